@@ -94,7 +94,8 @@ export default tseslint.config(
     rules: boundaries({ forTests: true }),
   },
   {
-    // The one project that runs whole apps inside its own process; nx forbids imports of apps whatever the tags say.
+    // The simulator is the only project that runs whole apps in its own process. nx forbids importing apps regardless
+    // of tags, so they are allowed by name.
     files: ['apps/simulator/**/*.ts'],
     rules: boundaries({ forTests: true, allow: ['@synod/coordinator', '@synod/worker-agent', '@synod/registry'] }),
   },

@@ -1,4 +1,4 @@
-// The layers inside apps/coordinator/src: kernel <- api <- features <- the files at the top, which put them together.
+// Enforces the layers inside apps/coordinator/src: kernel <- api <- features <- the top-level files that assemble them.
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { filesUnder, ROOT } from '../lib/workspace.mjs';
@@ -13,7 +13,7 @@ function placeOf(file) {
   return { layer, feature: rest[0], isIndex: rest.length === 2 && rest[1] === 'index.js' };
 }
 
-/** The other features that a feature's files import, tests aside. */
+/** The other features that a feature imports, not counting its tests. */
 function dependenciesOf(feature) {
   const isSource = (path) => path.endsWith('.ts') && !/\.spec(-support)?\.ts$/.test(path);
   const imported = filesUnder(join(SOURCE, 'features', feature), isSource).flatMap((file) =>
@@ -25,13 +25,13 @@ function dependenciesOf(feature) {
 }
 
 function dependsOn(feature, wanted) {
-  // A Set also iterates over what is added meanwhile.
+  // Iterating over a Set also visits the items added during the iteration.
   const reached = new Set([feature]);
   for (const next of reached) for (const dependency of dependenciesOf(next)) reached.add(dependency);
   return reached.has(wanted);
 }
 
-/** The id of the message for a forbidden import, or undefined. */
+/** Returns the message id if the import is forbidden, and otherwise undefined. */
 function violationOf(from, to) {
   if (from.layer === 'top') return undefined;
   if (from.layer === 'kernel') return to.layer === 'kernel' ? undefined : 'kernel';

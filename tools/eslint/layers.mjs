@@ -1,7 +1,7 @@
-// The layers and who may use whom: base <- core <- contract <- adapter <- app. An arrow never points right.
-// Read by eslint.config.mjs; each project declares its `layer:*` and `scope:*` tags in its package.json.
+// The project layers: base <- core <- contract <- adapter <- app. A layer never imports a layer to its right.
+// eslint.config.mjs reads this file. Each project declares its `layer:*` and `scope:*` tags in its package.json.
 
-/** Layers that the sources of a layer may import. */
+/** For each layer, the layers that its source files may import. */
 const LAYERS = {
   base: ['base'],
   core: ['base', 'core'],
@@ -12,7 +12,7 @@ const LAYERS = {
   tool: ['base', 'core', 'contract', 'adapter', 'testing', 'app', 'tool'],
 };
 
-/** Projects with a narrower choice than their layer's: the only projects that each may import, besides itself. */
+/** Projects with stricter rules than their layer. Each may import only itself and the listed projects. */
 const SCOPES = {
   hashing: ['base'],
   consensus: ['base'],
@@ -24,16 +24,16 @@ const SCOPES = {
   cron: ['base'],
   observability: ['base'],
   config: ['base'],
-  // What is published stands on the wire types, with no core behind it; and so does rpc, which makes all channels.
+  // The published client must not depend on core projects. Neither may rpc, which creates the client's channels.
   rpc: ['base', 'wire'],
   client: ['base', 'wire', 'rpc'],
   certificates: ['base'],
   testkit: ['base'],
-  // It runs in browsers, and knows the cluster by its public API alone.
+  // The console runs in browsers, and uses only the cluster's public API.
   console: ['wire'],
 };
 
-/** What a spec file may import on top of that. */
+/** The additional layer and projects that spec files may import. */
 const TESTING_LAYER = 'testing';
 const TESTING_SCOPES = ['testkit', 'conformance', 'certificates'];
 
@@ -44,7 +44,7 @@ export function depConstraints({ forTests }) {
   const layers = Object.entries(LAYERS).map(([layer, allowed]) => ({
     sourceTag: `layer:${layer}`,
     onlyDependOnLibsWithTags: [...new Set(forTests ? [...allowed, TESTING_LAYER] : allowed)].map((it) => `layer:${it}`),
-    // Core is plain computation: no npm package at all. Its specs may use any.
+    // Core projects are pure computation and may import no npm package. Their specs may import any.
     ...(layer === 'core' && !forTests ? { bannedExternalImports: ['*'] } : {}),
   }));
   const scopes = Object.entries(SCOPES).map(([scope, allowed]) => ({

@@ -1,7 +1,10 @@
-// Lists for the `no-restricted-*` rules: STYLE's bans for all code, and the purity of core projects.
+// Lists for the `no-restricted-*` rules: style bans for all code, and the bans that keep core projects pure.
 import { builtinModules } from 'node:module';
 
-/** For all code. One list per rule and file, as a later `no-restricted-syntax` replaces an earlier one. */
+/**
+ * Applies to all code. Every `no-restricted-syntax` list must repeat this entry, because a later list replaces an
+ * earlier list.
+ */
 export const NO_EXPORT_STAR = {
   selector: 'ExportAllDeclaration',
   message: 'No `export *`: name what is exported.',
@@ -16,7 +19,10 @@ export const NO_DEFAULT_EXPORT = [
 
 const PAIRED_ASSIGNMENT = 'Write one assignment for each variable.';
 
-/** Forms whose only purpose is to keep the formatter from laying code out. Conditional spreads and swaps are fine. */
+/**
+ * Bans constructs whose only purpose is to keep the formatter from laying code out. Conditional spreads and swaps are
+ * allowed.
+ */
 export const NO_SQUEEZED_CODE = [
   {
     selector: 'ObjectExpression > SpreadElement > ObjectExpression',
@@ -34,7 +40,7 @@ export const NO_SQUEEZED_CODE = [
   },
 ];
 
-/** For the console. */
+/** Bans the APIs that turn a string into HTML, to prevent script injection in the console. */
 export const NO_MARKUP_FROM_TEXT = {
   selector:
     ':matches(Identifier, JSXIdentifier)[name=/[a-z]HTML(Unsafe)?$|^(srcdoc|DOMParser|createContextualFragment)$/]',
@@ -43,7 +49,10 @@ export const NO_MARKUP_FROM_TEXT = {
 
 const pure = (what) => `Core is a pure, synchronous function of state and input: no ${what}.`;
 
-/** Core: nothing asynchronous, nothing that depends on a locale or on a machine's floating point. */
+/**
+ * Bans asynchronous and locale-dependent syntax in core projects. `CORE_PROPERTIES` bans machine-dependent floating
+ * point.
+ */
 export const CORE_SYNTAX = [
   { selector: 'AwaitExpression', message: pure('await') },
   { selector: 'ForOfStatement[await=true]', message: pure('await') },
@@ -121,7 +130,10 @@ export const CORE_GLOBALS = [
   'Function',
 ].map((name) => ({ name, message: pure(name) }));
 
-/** Core imports: relative files and other core projects; never npm, never Node. The nx rule does not see built-ins. */
+/**
+ * Core projects may import only relative files and workspace projects, never npm packages or Node modules. The nx rule
+ * doesn't see Node's built-in modules.
+ */
 export const CORE_IMPORTS = {
   paths: builtinModules.map((name) => ({ name, message: pure(`Node module (${name})`) })),
   patterns: [

@@ -1,10 +1,10 @@
-// Files that must fail lint. Each is linted as if it were `as`, a file of that project; `rule` has to be among what is reported.
-// With `message`, what is reported has to match that too.
-// Boundary cases are here because @nx/enforce-module-boundaries fails open: it reports nothing when it can't find a project.
+// Code that must fail lint. Each case is linted as if it were the file `as`, and `rule` must be among the reports.
+// If a case has a `message`, the report must match that too.
+// The boundary cases exist because @nx/enforce-module-boundaries silently reports nothing when it can't find a project.
 import { join, relative } from 'node:path';
 import { ROOT, filesUnder } from '../lib/workspace.mjs';
 
-/** Some spec file of a project: typed rules want a file that exists. */
+/** The path of any spec file in a project. Rules that use types need a file that exists. */
 function specOf(root) {
   const [spec] = filesUnder(join(ROOT, root, 'src'), (path) => path.endsWith('.spec.ts'));
   return spec === undefined ? `${root}/src/index.spec.ts` : relative(ROOT, spec);
@@ -347,7 +347,7 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
   },
 ];
 
-/** Files that must pass, so that a rule that reports everything is noticed too. */
+/** Code that must pass lint, to catch a rule that reports everything. */
 export const PASSING = [
   {
     name: 'a conditional spread and a swap',

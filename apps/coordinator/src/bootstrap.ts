@@ -28,7 +28,7 @@ import {
   trimOptions,
 } from './options.js';
 
-/** Starts a coordinator; resolves when it listens. A leader is elected behind that. */
+/** Starts a coordinator, and resolves when it is listening. A leader is elected afterwards. */
 export async function bootstrap(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -49,7 +49,7 @@ export async function bootstrap(
   const notify = notifySettings(options);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
-  // It serves all services, and one load of all is quicker than one of each.
+  // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
   loadWire();
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
   followCertificate(security, logger);

@@ -178,7 +178,7 @@ describe('a coordinator with a real data directory', () => {
     const next = await coordinatorAt();
     const address = await next.start('127.0.0.1:0');
     const { jobs: kept } = await callPatiently(jobsAt(address), 'listJobs', { pageSize: 1_000 });
-    // What was acknowledged is there; what was refused in the middle of its way may be.
+    // Every acknowledged job must exist. A job whose call failed during the shutdown may exist too.
     expect(kept.length).toBeGreaterThanOrEqual(done + 1);
     expect(kept.length).toBeLessThanOrEqual(201);
   });
@@ -235,7 +235,7 @@ describe('a coordinator with a real data directory', () => {
       const moved = members.map(({ id }) => ({ id, address: `${id}.new:1` }));
       const { roster } = await open({ initialMembers: moved });
       expect(roster.others).toMatchObject([{ id: 'c2', address: 'c2.new:1' }]);
-      // The log is told by whom it concerns alone.
+      // A new address is proposed to the log only after the moved member has reported the address itself.
       expect(roster.relocated.size).toBe(0);
       roster.foundAt('c2', 'c2.new:1');
       expect([...roster.relocated]).toEqual([['c2', 'c2.new:1']]);

@@ -46,7 +46,7 @@ const STOP_GRACE_MS = 500;
 
 /** A coordinator process: the kernel and its features, with a real disk, connections to the other members, and the two servers. */
 export class Coordinator {
-  /** The entries of all RPCs that it serves. */
+  /** The declarations of all RPCs that this coordinator serves. */
   readonly rpcs: Rpcs;
   private readonly transport: Transport;
   private readonly disk: DiskWatch;

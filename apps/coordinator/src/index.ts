@@ -1,4 +1,4 @@
-// What the simulator drives: the kernel and the scheduling features, without servers, files and connections.
+// Exports for the simulator: the kernel and the scheduling features, without servers, files and connections.
 export { proposeForCallers } from './api/access/propose-for.js';
 export { EventWatch } from './features/events/event-watch.js';
 export type { EventLog } from './features/events/event-log.js';

@@ -2,12 +2,13 @@ import { setFlagsFromString } from 'node:v8';
 import { runApp } from '@synod/observability';
 import { bootstrap } from './bootstrap.js';
 
-// V8 learns which objects live long and allocates their like in the old generation at once. Under an even load it takes requests of
-// a few milliseconds for such objects; their garbage then waits, with every buffer in it, for full collections that hold the leader up.
+// V8 learns which allocation sites create long-lived objects, and allocates those directly in the old generation. Under
+// steady load it mistakes requests that live a few milliseconds for such objects. They and their buffers are then freed
+// only by full garbage collections, which pause the leader.
 setFlagsFromString('--no-allocation-site-pretenuring');
 
-// With a million jobs a full collection slows a coordinator for a second or more. After one that was to give memory back, V8 would leave
-// so little room that the next one follows within a minute.
+// With a million jobs, a full garbage collection slows a coordinator for a second or more. By default, after a
+// collection that shrinks the heap, V8 leaves so little headroom that the next full collection follows within a minute.
 setFlagsFromString('--heap-growing-percent=200');
 
 void runApp({ name: 'coordinator', start: (context) => bootstrap(process.argv.slice(2), process.env, context) });

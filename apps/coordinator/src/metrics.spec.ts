@@ -11,7 +11,7 @@ import { addKernelMetrics } from './kernel/kernel-metrics.js';
 import type { OwnStatus } from './kernel/member-status.js';
 import { aWorker, TestState } from './testing/basics.spec-support.js';
 
-/** What a scrape shows, a value by its series. */
+/** A coordinator's metrics over test state. `scrape` returns the value of each series. */
 class Scraped {
   readonly state = new TestState();
   readonly clock = new VirtualClock();

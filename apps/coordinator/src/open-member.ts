@@ -15,7 +15,10 @@ import { closeDurable, isMember, openDurable } from './kernel/storage/data-direc
 import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
 import type { joining, recovering } from './options.js';
 
-/** How this coordinator comes into a group. All but `recovery` is for a directory that is in none. */
+/**
+ * How this coordinator becomes a member of a group. Founding, joining and restoring apply only to a data directory that
+ * isn't in a group yet. Recovery applies to a directory that is.
+ */
 export interface OpenMemberOptions
   extends
     Omit<FoundingModules, 'members' | 'first' | 'needsTokens'>,
@@ -30,7 +33,7 @@ export interface OpenMemberOptions
   readonly featureLevel: number;
 }
 
-/** Opens the data directory; an empty one gets its place in a group first. */
+/** Opens the data directory. If the directory is empty, first founds a group, joins a group or restores a backup. */
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const { directory, members, restore, recovery } = options;
   const storage = storageOf(options);
@@ -54,7 +57,7 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   return openDurable({ ...storage, identityIfNew: await newPlace(options) }, options);
 }
 
-/** The options of the data directory alone. */
+/** Picks the options that concern the data directory. */
 function storageOf({ directory, id, address, clusterName, history }: OpenMemberOptions): DurableOptions {
   return { directory, id, address, clusterName, history, initialMembers: undefined };
 }

@@ -160,14 +160,14 @@ export const COORDINATOR_OPTIONS = defineOptions({
   },
 });
 
-/** How much of the log is kept; a step of a trim is a twentieth of that. */
+/** How much of the log is kept. The minimum size of a trim is capped at a twentieth of the kept slots. */
 export function trimOptions(options: { readonly logKeptSlots: number; readonly logKeptMib: number }): TrimOptions {
   const { logKeptSlots: keptSlots, logKeptMib } = options;
   const stepSlots = Math.min(DEFAULT_TRIM_OPTIONS.stepSlots, Math.ceil(keptSlots / 20));
   return { ...DEFAULT_TRIM_OPTIONS, keptSlots, keptBytes: logKeptMib * MIB, stepSlots };
 }
 
-/** What is kept of logs; undefined: nothing. */
+/** The size and age limits for archived job logs, or undefined if no logs are archived. */
 export function keptLogs(options: {
   readonly keepLogsMib: number;
   readonly keepLogsFor: number;
@@ -176,7 +176,7 @@ export function keptLogs(options: {
   return { maxBytes: options.keepLogsMib * MIB, keptForMs: options.keepLogsFor };
 }
 
-/** How this coordinator joins a group; undefined: it doesn't. */
+/** The validated options for joining a group, or undefined without `--join`. */
 export function joining(options: {
   readonly join: readonly string[];
   readonly joinToken: string | undefined;
@@ -202,7 +202,7 @@ export function joining(options: {
   return { join: addresses, token: parseJoinToken(token)?.invitation ?? token, replaces };
 }
 
-/** What a recovery goes by; undefined: there is none. */
+/** The validated options for a recovery, or undefined without `--recover`. */
 export function recovering(options: {
   readonly recover: boolean;
   readonly survivor: readonly string[];
@@ -215,7 +215,7 @@ export function recovering(options: {
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
 }
 
-/** The members named by `--initial-members`; undefined when none were. */
+/** The members named by `--initial-members`, sorted by id, or undefined if none were named. */
 export function initialMembers(texts: readonly string[], id: string): readonly Member[] | undefined {
   if (texts.length === 0) return undefined;
   const members = texts.map((text) => {
@@ -241,8 +241,8 @@ export function initialMembers(texts: readonly string[], id: string): readonly M
 }
 
 /**
- * What can be refused before the data directory is touched: a directory that was formatted for a start that was refused would
- * stand in the way of the right one. Throws RpcSetupError or UsageError.
+ * Checks the addresses before the data directory is touched, because a directory initialized by a failed start would
+ * block the corrected start. Throws RpcSetupError or UsageError.
  */
 export function checkAddresses(
   options: { readonly listen: string; readonly advertise: string | undefined },
@@ -256,10 +256,13 @@ export function checkAddresses(
   );
 }
 
-/** From the port of gRPC to that of HTTP. */
+/** The default HTTP port is the gRPC port plus this offset. */
 const HTTP_PORT_OFFSET = 100;
 
-/** Where HTTP is served; undefined: nowhere. Throws UsageError, or RpcSetupError for what is no address. */
+/**
+ * The address of the HTTP server, or undefined if HTTP is off. Throws UsageError, or RpcSetupError for a malformed
+ * address.
+ */
 export function httpAddress(options: {
   readonly listen: string;
   readonly httpListen: string | undefined;
@@ -268,7 +271,7 @@ export function httpAddress(options: {
   if (httpListen === 'off') return undefined;
   if (httpListen !== undefined) return formatAddress(parseAddress(httpListen));
   const { host, port } = parseAddress(listen);
-  // Any free port of one is any free port of the other.
+  // If gRPC takes any free port, so does HTTP.
   if (port === 0) return formatAddress({ host, port });
   if (port + HTTP_PORT_OFFSET <= 65_535) return formatAddress({ host, port: port + HTTP_PORT_OFFSET });
   throw new UsageError(
@@ -277,7 +280,9 @@ export function httpAddress(options: {
   );
 }
 
-/** Where others reach HTTP: on the host that they know, unless it listens on another than gRPC does. */
+/**
+ * The HTTP address to advertise. It uses the advertised gRPC host, unless HTTP listens on a different host than gRPC.
+ */
 export function advertisedHttp(bound: string, listen: string, advertised: string): string {
   const { host, port } = parseAddress(bound);
   const isSameHost = isWildcard(host) || host === parseAddress(listen).host;
@@ -288,7 +293,10 @@ function isWildcard(host: string): boolean {
   return ['0.0.0.0', '::', '0:0:0:0:0:0:0:0'].includes(host);
 }
 
-/** A group beyond this host can't find a member that advertises loopback, say because it was started again without its `--listen`. */
+/**
+ * Refuses to advertise a loopback address when members run on other hosts, because they couldn't reach it. This happens
+ * when a coordinator is restarted without its `--listen`.
+ */
 export function checkAdvertised(members: readonly Member[], advertised: string): void {
   const beyond = members.some((member) => !isLoopback(parseAddress(member.address).host));
   if (beyond && isLoopback(parseAddress(advertised).host)) {

@@ -1,5 +1,6 @@
 /**
- * The order of the routes in the OpenAPI document, as it was released. A new RPC needs no line here: its route follows the listed ones.
+ * The released order of the routes in the OpenAPI document. A new RPC needs no line here: its route is placed after the
+ * listed routes.
  */
 export const ROUTE_ORDER: readonly string[] = [
   'submitJobs',

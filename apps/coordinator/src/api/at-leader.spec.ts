@@ -4,7 +4,7 @@ import type { AtLeaderModules, LeadersAnswer } from './at-leader.js';
 
 const CALL = { relayed: false, remainingMs: 1_000 };
 
-/** c1, which follows these in turn: it hears of the next one 200 ms after it asks. */
+/** Coordinator c1, which follows the given leaders in turn. Each wait for a leadership change takes 200 ms. */
 function follower(...leaders: readonly (string | undefined)[]): AtLeaderModules {
   let place = 0;
   return {

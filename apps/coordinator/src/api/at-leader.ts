@@ -8,21 +8,27 @@ export interface AtLeaderModules {
   readonly coordinatorId: NodeId;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly leader: () => NodeId | undefined;
-  /** Resolves when this node follows another leader, or a little later. */
+  /** Resolves when the leader changes, or after a short timeout. */
   readonly leadershipChange: () => Promise<void>;
 }
 
-/** What only the leader can answer: said here when this is it, else by asking it. */
+/**
+ * A request that only the leader can answer. `here` runs if this coordinator leads, and otherwise `there` calls the
+ * leader.
+ */
 export interface LeadersAnswer<Answer> {
   here(): Promise<Answer>;
   there(leader: NodeId, remainingMs: number): Promise<Answer>;
 }
 
 const RETRY_AFTER_MS = 500;
-/** Of the caller's time, what is kept for telling it that the leader gave no answer. */
+/** How much of the caller's deadline is reserved for replying that the leader didn't answer. */
 const ANSWER_MS = 100;
 
-/** Asks the leader, and the next one while the lead changes or the leader has died. One that was asked by another coordinator doesn't ask on. */
+/**
+ * Runs a request on the leader, and retries on the next leader if the leader changes or dies. A call that another
+ * coordinator relayed is not relayed again.
+ */
 export async function atLeader<Answer>(
   modules: AtLeaderModules,
   call: { readonly relayed: boolean; readonly remainingMs: number },
@@ -56,7 +62,10 @@ function isUnknownThere(error: unknown): boolean {
   return error instanceof RpcError && error.status === 'UNIMPLEMENTED';
 }
 
-/** While a group is upgraded. What the caller asked knows the request: it must not seem to be the wrong address. */
+/**
+ * The error for a leader that lacks the RPC during a rolling upgrade. Passing on UNIMPLEMENTED would suggest that the
+ * caller used the wrong address.
+ */
 function leaderIsOlder(leader: NodeId | undefined): Error {
   const message = `${leader ?? 'The leader'} leads, and runs an earlier version that can't do this: upgrade all coordinators first.`;
   return failedPrecondition('FEATURE_LEVEL_TOO_LOW', message);

@@ -2,10 +2,10 @@ import type { Clock } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
 import type { Propose } from '../kernel/commands/gateway-options.js';
 
-/** Seconds. */
+/** Histogram bucket bounds, in seconds. */
 const COMMAND_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
-/** Proposals whose time from the call to the answer, which follows apply here, is measured. */
+/** Wraps `propose` to count failures, and to measure the time until this coordinator has applied each command. */
 export function timedProposals(propose: Propose, metrics: ExposedMetrics, clock: Pick<Clock, 'monotonicMs'>): Propose {
   const durations = metrics.histogram(
     'synod_command_applied_duration_seconds',

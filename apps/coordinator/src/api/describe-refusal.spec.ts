@@ -4,7 +4,7 @@ import { describeRefusal, type Refusing } from './describe-refusal.js';
 
 const NOW_MS = 60_000;
 
-/** c1 of three, which has heard its peers so long ago. */
+/** The status of c1 in a group of three. `silentMs` is the time since the last message from each peer. */
 function refusing(leader: string | undefined, ...silentMs: readonly number[]): Refusing {
   const peers = silentMs.map((ms, index) => {
     return { nodeId: `c${String(index + 2)}`, learner: false, heardAtMs: NOW_MS - ms, unfitReason: '' };

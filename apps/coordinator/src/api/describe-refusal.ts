@@ -11,8 +11,8 @@ export interface Refusing extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'
 }
 
 /**
- * What a caller is told. Where there is no leader that is the reason, with all that is known of it: queues that are full then are only what comes
- * of it, and more patience or less load would not help.
+ * Turns an error into the status that the caller receives. If the cluster has no leader, the status says so and
+ * explains why. Full request queues are then only a symptom, and a longer timeout or less load would not help.
  */
 export function describeRefusal(error: unknown, refusing: () => Refusing): StatusDescription | undefined {
   const described = describeError(error);
@@ -38,7 +38,7 @@ export function errorDescriber(kernel: Kernel): DescribeError {
     }));
 }
 
-/** What may come of it that there is no leader. */
+/** The error reasons that a missing leader can cause. */
 const ABOUT_LEADERS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
 /** An election takes about half a second. */
 const NO_LEADER = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });

@@ -4,7 +4,10 @@ import { callerOf } from './access/caller.js';
 
 const RELAYED_KEY = 'synod-relayed';
 
-/** Marks a call that one coordinator passes on to another, which doesn't pass it on again. With `of`, the other judges that caller's token itself. */
+/**
+ * Metadata that marks a call as relayed by a coordinator, so that the receiver doesn't relay it again. If the original
+ * call is given, its token is passed along for the receiver to check.
+ */
 export function relayedMetadata(of?: CallContext): Metadata {
   const metadata = new Metadata();
   metadata.set(RELAYED_KEY, '1');
@@ -12,7 +15,10 @@ export function relayedMetadata(of?: CallContext): Metadata {
   return metadata;
 }
 
-/** Such a call skips checks that the first coordinator has made, so the mark of other callers is not believed. */
+/**
+ * Whether another coordinator relayed this call. Relayed calls skip some checks, so the mark is ignored unless the
+ * caller may relay.
+ */
 export function isRelayed(call: CallContext): boolean {
   return call.metadata.get(RELAYED_KEY).length > 0 && callerOf(call)?.mayRelay !== false;
 }

@@ -6,7 +6,7 @@ import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
 import type { FindJob } from '../kernel/state/job-lookup.js';
 
-/** Proposes a command in the name of whoever makes the call. */
+/** Proposes a command on behalf of the caller. */
 export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
 
 /** What most handlers need. Each table of RPCs picks the members that it uses. */
@@ -20,15 +20,18 @@ export interface RpcContext {
 /** How long work without a caller's deadline, such as a backup, waits for a leader. */
 export const READ_PATIENCE_MS = 10_000;
 
-/** A caller without a deadline waits so long for a leader. */
+/** The longest time that a call waits for a leader, even if it has a later deadline or none. */
 const DEFAULT_WAIT_MS = 30_000;
 
-/** How long a call may wait for a leader: a little less than its client does, so that the client still hears why. */
+/**
+ * How long a call may wait for a leader. This is a little less than the client's deadline, so that the client still
+ * receives the reason for a failure.
+ */
 export function patienceMs(remainingMs: number): number {
   return Math.max(1, Math.min(DEFAULT_WAIT_MS, remainingMs - 100));
 }
 
-/** The reply of this type; a refusal is thrown. */
+/** Returns the reply, narrowed to the expected type. Throws if the command was refused. */
 export function expectReply<Type extends CommandReply['type']>(
   reply: CommandReply,
   type: Type,
@@ -38,7 +41,7 @@ export function expectReply<Type extends CommandReply['type']>(
   return reply as Extract<CommandReply, { type: Type }>;
 }
 
-/** Where jobs come from is left out while a member of the group can't read it. */
+/** Removes the command's `source` field while the cluster's feature level is too low for all members to decode it. */
 export function readableBy<Given extends SubmitJobs | SetSchedule>(
   { featureLevel }: Pick<JobsView, 'featureLevel'>,
   command: Given,

@@ -19,7 +19,7 @@ export type RpcHandlers = Intersection<HandlersOf<Service>>;
 
 export type RpcName = keyof RpcHandlers;
 
-/** What an RPC needs to build an HTTP route of its own design. */
+/** Helpers for an RPC that builds a custom HTTP route. */
 export interface RouteTools {
   readonly schemas: MessageSchemas;
   /** The standard route of this RPC, for a caller that wants to adjust it. */

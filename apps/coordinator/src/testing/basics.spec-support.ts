@@ -13,12 +13,12 @@ export const quiet: Logger = {
   child: () => quiet,
 };
 
-/** Lets all run that waits for nothing but promises and immediates. */
+/** Lets pending promises and immediates run. */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Lets virtual time pass in steps, so that what each sets off is done before the next. */
+/** Advances virtual time in steps, and lets the work that each step triggers finish before the next step. */
 export async function advance(clock: VirtualClock, durationMs: number, stepMs = 10): Promise<void> {
   await settled();
   for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
@@ -27,7 +27,9 @@ export async function advance(clock: VirtualClock, durationMs: number, stepMs = 
   }
 }
 
-/** How a promise stands: 'pending', 'resolved', or the code that it was rejected with. No rejection of it escapes. */
+/**
+ * The state of a watched promise: 'pending', 'resolved', or the code of its error. A rejection is never left unhandled.
+ */
 export interface Watched {
   state: string;
 }
@@ -41,7 +43,7 @@ export function watched(promise: Promise<unknown>): Watched {
   return seen;
 }
 
-/** How a promise stands after all has settled. */
+/** The state of a promise after pending promises and immediates have run. */
 export async function stateOf(promise: Promise<unknown>): Promise<string> {
   const seen = watched(promise);
   await settled();
@@ -73,7 +75,7 @@ export function aSpec(changes: Partial<JobSpec> = {}): JobSpec {
   };
 }
 
-/** Of a job that was submitted with this slot and has ended. */
+/** The record of a finished job that was submitted in the given log slot. */
 export function aFinishedJob(slot: number, changes: Partial<JobRecord> = {}): JobRecord {
   return {
     jobId: mintJobId(0, slot, 0),
@@ -119,10 +121,10 @@ export function anEnd(changes: Partial<AttemptEnd> = {}): AttemptEnd {
   };
 }
 
-/** A state machine by itself, with what each entry caused. */
+/** A state machine without a log. Applying commands returns their replies and events. */
 export class TestState {
   readonly machine: JobsStateMachine;
-  /** The stamp of what is applied. */
+  /** The timestamp given to applied commands. */
   nowMs = 1;
   private sequence = 0;
 
@@ -133,12 +135,12 @@ export class TestState {
     this.machine = createJobsStateMachine(options);
   }
 
-  /** Applies these as one entry. */
+  /** Applies the commands as one log entry. */
   apply(...bodies: readonly Command[]): AppliedEntry {
     return this.applyFrom(this.coordinatorId, ...bodies);
   }
 
-  /** The same, proposed by another coordinator. */
+  /** Like `apply`, for commands that the given coordinator proposed. */
   applyFrom(nodeId: string, ...bodies: readonly Command[]): AppliedEntry {
     const envelopes = bodies.map((body): CommandEnvelope => {
       this.sequence += 1;

@@ -4,7 +4,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { methodAt } from '../api/access/permissions.js';
 import type { RpcName, Rpcs } from '../api/rpc.js';
 
-/** `callUnary` with limits that only a hang reaches, in place of the defaults of a few seconds. */
+/** `callUnary` with timeouts that only a hang reaches, instead of the defaults of a few seconds. */
 export const callPatiently: typeof callUnary = (client, method, request, options) =>
   callUnary(client, method, request, { deadlineMs: HANG_LIMIT_MS, connectTimeoutMs: HANG_LIMIT_MS, ...options });
 

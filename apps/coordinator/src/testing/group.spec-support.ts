@@ -50,7 +50,7 @@ import type { MemorySnapshotDisk } from './memory-snapshots.spec-support.js';
 const { Forward, Exchange, FetchHistory, FetchSnapshot } = services.PaxosService.service;
 const LATENCY_MS = 1;
 
-/** What of a node survives a crash. */
+/** The data of a node that survives a crash. */
 interface NodeDisk {
   readonly log: MemoryDisk;
   readonly checkpoint: MemoryCheckpointDisk;
@@ -58,7 +58,7 @@ interface NodeDisk {
   readonly history: MemoryHistoryStore;
 }
 
-/** One coordinator without its server and its disk. */
+/** One in-memory coordinator, without servers or a real disk. */
 export class TestNode {
   readonly applied: AppliedEntry[] = [];
   readonly kernel: CoordinatorKernel;
@@ -87,7 +87,7 @@ export class TestNode {
     this.history = new History(disk.history, { clock, timers: clock, logger: quiet, groupId: 0, limits });
     const { checkpoint, history, snapshots } = this;
     const die = (reason: string): void => {
-      // A process that crashed does nothing more.
+      // Ignore calls from a node that has already crashed.
       if (group.running(id) !== this) return;
       this.died = reason;
       group.deaths.push(`${id}: ${reason}`);
@@ -170,7 +170,7 @@ function newDisk(): NodeDisk {
   };
 }
 
-/** A link in memory: what crosses it crosses as bytes. */
+/** An in-memory Forward stream from a follower to the leader. Messages are serialized, as on a real connection. */
 class MemoryForward extends EventEmitter {
   private open = true;
 
@@ -200,7 +200,7 @@ class MemoryForward extends EventEmitter {
     this.open = false;
   }
 
-  /** As when the process at the other end dies. */
+  /** Fails the stream, as when the process at the other end dies. */
   break(): void {
     this.group.clock.after(LATENCY_MS, () => {
       if (this.open) this.emit('error', new Error('broken'));
@@ -223,14 +223,14 @@ export class TestGroup {
   readonly clock = new VirtualClock();
   readonly ids: readonly NodeId[];
   private readonly disks = new Map<NodeId, NodeDisk>();
-  /** That all members support. */
+  /** The highest feature level that all members support. */
   featureLevel = MAX_FEATURE_LEVEL;
-  /** Chunks of snapshots that cross, at most, before the stream breaks; it breaks once. */
+  /** If set, a snapshot stream fails once, after this many chunks. */
   breakSnapshotAfter: number | undefined;
   snapshotChunks = 0;
-  /** How long a flush of an image takes; 0: it is done at once. */
+  /** How long a checkpoint flush takes. With 0, it completes immediately. */
   checkpointFlushMs = 0;
-  /** Nodes that ended themselves, and why. */
+  /** The nodes that stopped on a fatal error, each with the reason. */
   readonly deaths: string[] = [];
   private readonly nodes = new Map<NodeId, TestNode>();
   private readonly links: { from: NodeId; to: NodeId; link: MemoryForward }[] = [];
@@ -279,7 +279,7 @@ export class TestGroup {
     return [...this.nodes.values()];
   }
 
-  /** One that serves and that a majority can reach. */
+  /** The node that serves as leader and can reach a majority, if there is such a node. */
   leader(): TestNode | undefined {
     return this.all.find(
       (node) => node.serving && this.all.filter((other) => !this.isCut(node.id, other.id)).length > this.ids.length / 2,
@@ -296,7 +296,7 @@ export class TestGroup {
     return this.all.filter((node) => node !== this.leader());
   }
 
-  /** The process ends without a word; what it flushed stays. */
+  /** Kills a node without a shutdown. Only flushed data survives. */
   crash(id: NodeId): void {
     const node = this.nodes.get(id);
     this.nodes.delete(id);
@@ -307,7 +307,7 @@ export class TestGroup {
     for (const other of this.all) other.replication.host.peerDisconnected(id);
   }
 
-  /** Nothing crosses between these and the others, and nobody is told. */
+  /** Partitions the given nodes from the others. Messages are dropped silently, without a disconnect. */
   cutOff(...ids: readonly NodeId[]): void {
     for (const one of ids) {
       for (const other of this.ids) {
@@ -343,7 +343,7 @@ export class TestGroup {
     return new Promise((resolve) => this.clock.after(checkpointFlushMs, resolve));
   }
 
-  /** The disk of a node, also while it doesn't run. */
+  /** A node's disk. It is available even while the node is down. */
   diskOf(id: NodeId): NodeDisk {
     const disk = this.disks.get(id);
     if (disk === undefined) throw new Error(`${id} never ran`);
@@ -392,7 +392,7 @@ export class TestGroup {
     return link;
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   async pass(durationMs: number, stepMs = 1): Promise<void> {
     await settled();
     for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
@@ -401,7 +401,7 @@ export class TestGroup {
     }
   }
 
-  /** How each node is, for a test that waits in vain. */
+  /** Describes each node's status, for the error message of a wait that timed out. */
   private describe(): string {
     const nodes = this.all.map((node) => {
       const status = node.replication.host.status();
@@ -412,7 +412,7 @@ export class TestGroup {
     return [...nodes, ...this.deaths].join('; ');
   }
 
-  /** Lets time pass until it holds. */
+  /** Advances virtual time until the condition holds. Throws after `limitMs`. */
   async until(what: string, holds: () => boolean, limitMs = 20_000): Promise<void> {
     await settled();
     for (let passedMs = 0; !holds(); passedMs += 1) {
@@ -422,7 +422,7 @@ export class TestGroup {
     }
   }
 
-  /** Waits for the outcome of a promise, as time passes. */
+  /** Advances virtual time until the promise settles, and returns its result. */
   async outcome<T>(what: string, promise: Promise<T>): Promise<T> {
     let done = false;
     const end = (): void => {

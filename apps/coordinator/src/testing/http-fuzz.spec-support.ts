@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import type { OpenApiDocument } from '../api/http/document.js';
 import type { JsonSchema } from '../api/http/message-schemas.js';
 
-// Requests as an OpenAPI document describes them, and some that it does not: made of nothing but the document and a few plausible words.
+// Generates valid and some invalid requests from an OpenAPI document and a few plausible values.
 
 export interface FuzzedRequest {
   readonly operationId: string;
   readonly method: string;
-  /** As in the document. */
+  /** The path template, as written in the OpenAPI document. */
   readonly path: string;
   /** Path and query, percent-encoded. */
   readonly url: string;
@@ -15,7 +15,7 @@ export interface FuzzedRequest {
   readonly body: string | undefined;
 }
 
-/** Values that are likely to mean something, by the name of their property or parameter. */
+/** Plausible values, such as existing ids, by property or parameter name. */
 export type Words = Readonly<Record<string, readonly unknown[]>>;
 
 interface Parameter {
@@ -25,7 +25,7 @@ interface Parameter {
   readonly schema: JsonSchema;
 }
 
-/** An operation of the document, as far as it is looked into. */
+/** An OpenAPI operation, with only the fields that the tests read. */
 export interface Operation {
   readonly operationId: string;
   readonly parameters?: readonly Parameter[];
@@ -34,7 +34,7 @@ export interface Operation {
 }
 
 const MAX_DEPTH = 7;
-/** How much more often what the schema allows is chosen than anything else. */
+/** How much more often a valid value is generated than arbitrary JSON. */
 const VALID_WEIGHT = 40;
 
 export function operationsOf(document: OpenApiDocument): { method: string; path: string; operation: Operation }[] {
@@ -47,7 +47,7 @@ export function operationsOf(document: OpenApiDocument): { method: string; path:
   );
 }
 
-/** Requests of all operations, each as likely. */
+/** Generates requests for all operations, each operation with equal probability. */
 export class RequestFuzzer {
   constructor(
     private readonly document: OpenApiDocument,
@@ -146,7 +146,8 @@ export class RequestFuzzer {
       return fc.dictionary(TEXT, this.value(additionalProperties as JsonSchema, '', depth + 1), { maxKeys: 3 });
     }
     const entries = Object.entries(properties as Readonly<Record<string, JsonSchema>>);
-    // All that there may be at once is seldom what makes sense: a few are chosen, those that the document demands among them.
+    // A request with every property set is rarely valid. Pick a few, and add those that are required or have plausible
+    // values.
     const chosen = fc.subarray(entries, { maxLength: Math.min(entries.length, 4) });
     return chosen.chain((few) => {
       const needed = entries.filter(([key]) => (required as readonly string[]).includes(key) || key in this.words);
@@ -163,7 +164,7 @@ export class RequestFuzzer {
   }
 }
 
-/** Of properties that exclude each other, mostly one. */
+/** Drops each chosen property that is mutually exclusive with a needed property or an earlier chosen property. */
 function withoutRivals(
   few: readonly (readonly [string, JsonSchema])[],
   schema: JsonSchema,
@@ -190,7 +191,7 @@ function requiredOf(parameters: readonly Parameter[], place: Parameter['in']): s
     .map(({ name }) => name);
 }
 
-/** Made once: fast-check takes milliseconds to set up a string of graphemes. */
+/** Created once, because fast-check takes milliseconds to set up a generator of graphemes. */
 const TEXT = fc.oneof(
   fc.stringMatching(/^[a-z0-9-]{1,12}$/),
   fc.string({ maxLength: 20 }),
@@ -205,7 +206,7 @@ function queryOf(query: object): string {
   return new URLSearchParams(pairs).toString();
 }
 
-/** Of headers only what a client could send at all. */
+/** Converts header values to strings, and drops values that an HTTP client can't send. */
 function headerTexts(headers: object): Record<string, string> {
   const texts = Object.entries(headers).map(([name, value]) => [name, String(value)] as const);
   return Object.fromEntries(texts.filter(([, value]) => /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/.test(value)));

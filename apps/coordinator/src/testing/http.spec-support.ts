@@ -12,21 +12,21 @@ import { quiet } from './basics.spec-support.js';
 
 const time = { clock: systemClock, timers: systemTimers, logger: quiet };
 
-/** What a server said. */
+/** An HTTP response. */
 export interface Answer {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
-  /** Of its JSON; undefined for another kind. */
+  /** The parsed body, or undefined if the body isn't JSON. */
   readonly json: Record<string, unknown> | undefined;
 }
 
-/** A group of one coordinator with a data directory and an HTTP server of its own, called as any program would. */
+/** A single real coordinator with a temporary data directory, which tests call over HTTP. */
 export class HttpBench {
   private constructor(
     readonly coordinator: Coordinator,
     readonly url: string,
-    /** Of its gRPC server. */
+    /** The address of the coordinator's gRPC server. */
     readonly address: string,
     private readonly directory: string,
   ) {}
@@ -57,7 +57,7 @@ export class HttpBench {
     return bench;
   }
 
-  /** Until the group has all the features that its one member supports. */
+  /** Waits until the cluster has reached the given feature level. */
   private async atLevel(featureLevel: number): Promise<void> {
     for (;;) {
       const { json } = await this.get('/v1/cluster');
@@ -84,7 +84,7 @@ export class HttpBench {
     return this.call('POST', path, body, headers);
   }
 
-  /** Submits one job and gives its id. */
+  /** Submits one job and returns its id. */
   async submit(spec: object = { exec: { command: 'true' } }): Promise<string> {
     const { status, json, text } = await this.post('/v1/jobs', spec);
     if (status !== 201) throw new Error(`submit: ${String(status)} ${text}`);
@@ -101,7 +101,7 @@ export class HttpBench {
   }
 }
 
-/** Events of a stream from the moment it is opened. */
+/** Reads server-sent events from an HTTP response. */
 export class EventReader {
   private readonly parser = new SseParser();
   private readonly events: ReceivedEvent[] = [];
@@ -111,7 +111,7 @@ export class EventReader {
     private readonly abort: AbortController,
   ) {}
 
-  /** Throws when the answer is no stream. */
+  /** Opens the stream. Throws unless the response has status 200 and a body. */
   static async open(url: string, headers: Record<string, string> = {}): Promise<EventReader> {
     const abort = new AbortController();
     const response = await fetch(url, { headers: { accept: 'text/event-stream', ...headers }, signal: abort.signal });
@@ -121,7 +121,7 @@ export class EventReader {
     return new EventReader(response.body.getReader(), abort);
   }
 
-  /** The next event, its data read as JSON; undefined at the end of the stream. */
+  /** The next event, with its data parsed as JSON. Returns undefined at the end of the stream. */
   async next(): Promise<{ readonly id: string; readonly event: string; readonly data: unknown } | undefined> {
     for (;;) {
       const event = this.events.shift();

@@ -15,7 +15,7 @@ interface Part {
   readonly chunks: Uint8Array[];
 }
 
-/** What of snapshots survives a crash. */
+/** The snapshot data that survives a crash. */
 export interface MemorySnapshotDisk {
   outgoing: Part | undefined;
   incoming: Part | undefined;
@@ -32,9 +32,9 @@ const unpack = (chunk: Uint8Array): CheckpointRecord[] =>
 
 const sumOf = (data: Uint8Array): number => data.reduce((sum, byte) => (sum * 31 + byte) >>> 0, 7);
 
-/** Snapshots without files. */
+/** Stores outgoing and incoming snapshots in memory. */
 export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
-  /** Of each new snapshot. */
+  /** The number of snapshots created so far. */
   made = 0;
 
   constructor(

@@ -13,7 +13,10 @@ export const ACCESS_OPTIONS = {
   }),
 };
 
-/** Whether it can tell the processes of its cluster from other callers. Else tokens protect nothing: anybody could call as a coordinator. */
+/**
+ * Whether this coordinator can distinguish the cluster's own processes from other callers. If it can't, tokens protect
+ * nothing, because anyone could pose as a coordinator.
+ */
 export function knowsProcesses(security: RpcSecurity): boolean {
   return ownCertificate(security)?.identity !== undefined || clusterKeyIn(security) !== undefined;
 }
@@ -25,7 +28,10 @@ export interface FoundingAccess {
   readonly security: RpcSecurity;
 }
 
-/** Whether a group of so many, founded with these options, needs tokens. */
+/**
+ * Whether a new group with these options and this number of members requires tokens. Throws UsageError if it should
+ * require them but can't.
+ */
 export function foundedWithTokens(
   { access, featureLevel, listen, security }: FoundingAccess,
   members: number,

@@ -4,18 +4,18 @@ import type { CommandCaller, JobSpec, TokenRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
-/** Whom the gate has found behind a call. */
+/** The caller that the access gate identified for a call. */
 export interface Caller extends CommandCaller {
   readonly method: string;
-  /** As records name it; empty when nothing is known. */
+  /** The caller's name in job records and the audit log. Empty if the caller is unknown. */
   readonly principal: string;
-  /** The token by which it may make this call. */
+  /** The token that authorizes this call, if any. */
   readonly token: TokenRecord | undefined;
-  /** The only queues that it may see; none: all. */
+  /** The queues that the caller may see. Empty means all queues. */
   readonly queues: readonly string[];
-  /** It is a coordinator, or nothing tells it from one. */
+  /** Whether the caller may relay calls: it is a coordinator, or can't be distinguished from a coordinator. */
   readonly mayRelay: boolean;
-  /** Set when it has lost its right in the middle of the call. */
+  /** Set if the gate ended the call while it was running, for example because the token was revoked. */
   readonly endedBy?: Error;
 }
 
@@ -25,7 +25,7 @@ export function setCaller(call: CallContext, caller: Caller): void {
   callers.set(call, caller);
 }
 
-/** Undefined for a call that passed no gate. */
+/** Returns undefined for a call that didn't pass through the access gate. */
 export function callerOf(call: CallContext): Caller | undefined {
   return callers.get(call);
 }
@@ -38,12 +38,15 @@ export function maySee(call: CallContext, queue: string): boolean {
   return coversQueue({ queues: queuesOf(call) }, queue);
 }
 
-/** Throws `wrongQueue`. */
+/** Throws `wrongQueue` if the caller may not see the queue. */
 export function checkQueue(call: CallContext, queue: string): void {
   if (!maySee(call, queue)) throw new CommandRefusedError({ code: 'wrongQueue', queue });
 }
 
-/** A workflow shows its steps: it takes the queues of all of them. */
+/**
+ * Whether the caller may see a job. A workflow reveals its steps, so the caller needs access to the queues of all
+ * steps.
+ */
 export function maySeeSpec(call: CallContext, spec: JobSpec): boolean {
   return queuesOf(call).length === 0 || queuesOfSpec(spec).every((queue) => maySee(call, queue));
 }
@@ -53,7 +56,7 @@ export function checkSpec(call: CallContext, spec: JobSpec): void {
   if (queuesOf(call).length > 0) for (const queue of queuesOfSpec(spec)) checkQueue(call, queue);
 }
 
-/** Finds jobs for this caller: rejects with `wrongQueue` for one of a queue that it may not see. */
+/** Wraps `findJob` so that it rejects with `wrongQueue` if the caller may not see the job's queue. */
 export function findJobFor(call: CallContext, findJob: FindJob): FindJob {
   return async (jobId) => {
     const job = await findJob(jobId);

@@ -44,7 +44,9 @@ function aGate() {
     reads: { pass: () => Promise.resolve().then(() => state.catchUp()) },
     refusals: { count: () => undefined, record: () => undefined },
   });
-  /** Gives what has become of the call so far. */
+  /**
+   * Starts a call through the gate. The returned `outcome` is 'open' until the call fails, and then the error's code.
+   */
   const call = async (method: string, secret = 'secret') => {
     const metadata = new Metadata();
     if (secret !== '') metadata.set('authorization', `Bearer ${secret}`);

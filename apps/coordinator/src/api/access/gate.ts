@@ -18,7 +18,7 @@ import type { TokenDigest } from './token-secrets.js';
 
 export interface GateModules {
   readonly access: Pick<AccessView, 'mode' | 'token'>;
-  /** What counts until the state says it. */
+  /** The access mode to use until the replicated state contains a mode. */
   readonly firstMode: AccessMode;
   readonly security: RpcSecurity;
   readonly reads: Pick<ReadGate, 'pass'>;
@@ -27,14 +27,14 @@ export interface GateModules {
   readonly timers: Timers;
 }
 
-/** How often open calls are checked for tokens that have expired. */
+/** How often open calls are checked for expired tokens. */
 const SWEEP_MS = 500;
-/** How often a leader is asked whether this coordinator knows all revocations. */
+/** How often this coordinator confirms with the leader that it has applied all token revocations. */
 const CONFIRM_EVERY_MS = 2_000;
-/** Without its answer, tokens are believed for this long. */
+/** How long tokens are still accepted after the last confirmation from the leader. */
 const MAX_UNCONFIRMED_MS = 10_000;
 
-/** A call, with what it has shown. */
+/** A call, and the credentials that it presented. */
 interface Visit extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
   readonly call: CallContext;
   readonly method: string;
@@ -44,16 +44,20 @@ interface Visit extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
 }
 
 /**
- * Every call of gRPC and HTTP passes here before its handler.
+ * Authorizes every gRPC and HTTP call before its handler runs.
  *
- * Tokens are looked up in this replica's state, which may lag. That is safe: a change is checked again when it is applied, and a read waits until
- * this replica has applied all that was acknowledged before it. Applying a revocation ends the calls of that token, this read among them.
+ * Tokens are looked up in this replica's state, which may lag behind the leader's. That is safe: a change is authorized
+ * again when it is applied, and a read waits until this replica has applied everything that was acknowledged before the
+ * read arrived. Applying a revocation ends all calls that use the token, including such a waiting read.
  */
 export class Gate {
-  /** Reads and streams under way, but for those of the cluster's own processes. */
+  /** Reads and streams in progress, except those of the cluster's own processes. */
   private readonly open = new Set<Visit>();
   private confirmedAtMs = -Infinity;
-  /** An open cluster asks for no confirmation. Streams that were let in then get their time from the end of that. */
+  /**
+   * When the access mode was last `open`. That mode needs no confirmation from the leader, so after a switch to tokens,
+   * running streams get `MAX_UNCONFIRMED_MS` counted from this time.
+   */
   private lastOpenAtMs = -Infinity;
   private readonly takesUnidentified: boolean;
   private readonly cancelTimers: readonly CancelTimer[];
@@ -61,7 +65,7 @@ export class Gate {
   constructor(private readonly modules: GateModules) {
     this.takesUnidentified = modules.security.allowUnidentified === true || !knowsProcesses(modules.security);
     const confirm = (): void => {
-      // A failure shows as the time passes.
+      // A failure needs no handling: `confirmedAtMs` gets older until `isUnconfirmed` is true.
       if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
     };
     this.cancelTimers = [
@@ -82,7 +86,7 @@ export class Gate {
       };
     }
     const key = clusterKeyIn(this.modules.security);
-    // Inner RPCs share the port of clients and can forward any command, so even an open cluster guards them.
+    // Internal RPCs share the clients' port and can forward any command, so even an open cluster guards them.
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
@@ -102,14 +106,20 @@ export class Gate {
     };
   }
 
-  /** Told of every failed call, as handlers refuse too: for a wrong queue, or another's name. */
+  /**
+   * Called for every failed call, to record denials. Handlers deny calls too, for example for a forbidden queue or for
+   * using another node's name.
+   */
   failed(call: CallContext, { status, reason }: Pick<StatusDescription, 'status' | 'reason'>): void {
     const caller = callerOf(call);
     if (caller !== undefined && (status === 'UNAUTHENTICATED' || status === 'PERMISSION_DENIED'))
       this.modules.refusals.record(caller, reason);
   }
 
-  /** Ends the calls that would not be let in now. Called as soon as tokens or the mode have changed. */
+  /**
+   * Ends the open calls that would be denied now. Runs periodically, and whenever a token is revoked or the access mode
+   * changes.
+   */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
     if (this.mode === 'open') {
@@ -127,7 +137,7 @@ export class Gate {
     }
   }
 
-  /** Calls under way that would end if tokens were needed. */
+  /** The calls in progress that would be ended if tokens were required. */
   tolerated(): readonly { readonly caller: Caller; readonly reason: string }[] {
     return [...this.open]
       .map((visit) => this.judge(visit))
@@ -142,7 +152,10 @@ export class Gate {
     return this.modules.clock.monotonicMs() - this.confirmedAtMs > MAX_UNCONFIRMED_MS;
   }
 
-  /** A token that is unknown here may have been made a moment ago; one that is known may have been revoked while this coordinator was cut off. */
+  /**
+   * Whether to confirm with the leader before deciding on a call. An unknown token may have been created a moment ago,
+   * and a known token may have been revoked while this coordinator was partitioned.
+   */
   private isInDoubt(visit: Visit): boolean {
     const { digest, permission } = visit;
     if (digest === undefined || permission.public) return false;
@@ -170,7 +183,7 @@ export class Gate {
     call.onEnd(() => this.open.delete(visit));
   }
 
-  /** Also tells the call's handler who calls. */
+  /** Decides on a call, and attaches the caller to the call's context for the handler. */
   private judge(visit: Visit): { readonly caller: Caller; readonly denial: Denial | undefined } {
     const { call, method, address, permission, identity } = visit;
     const credentials = this.credentialsOf(visit);
@@ -217,7 +230,7 @@ function noLeader(): Error {
   return new RequestRefusedError({ code: 'noLeader', retryAfterMs: SWEEP_MS });
 }
 
-/** Without the port, which is another for each connection. */
+/** The peer's address without the port, which differs for each connection. */
 function hostOf(peer: string): string {
   return peer.replace(/:\d+$/, '').replace(/^::ffff:/, '');
 }

@@ -3,16 +3,19 @@ import { tokenState } from '@synod/jobs';
 import type { TokenRecord } from '@synod/jobs';
 import type { Permission } from './permissions.js';
 
-/** What a caller has shown. */
+/** The credentials that a caller presented. */
 export interface Credentials {
   readonly identity: Identity | undefined;
   readonly hasClusterKey: boolean;
   readonly showsToken: boolean;
-  /** Undefined also for one that the cluster doesn't know. */
+  /** Undefined if the caller presented no token, or a token that the cluster doesn't know. */
   readonly token: TokenRecord | undefined;
 }
 
-/** No error: an open cluster finds one for most calls, and throws none of them. */
+/**
+ * Why a call is denied. This is not an Error, because an open cluster computes a denial for most calls and never throws
+ * it.
+ */
 export interface Denial {
   readonly status: 'UNAUTHENTICATED' | 'PERMISSION_DENIED';
   readonly reason: string;
@@ -32,7 +35,10 @@ const UNIDENTIFIED = unknown(
   'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may show a token of the role worker instead.',
 );
 
-/** Whether it is one of the cluster's processes that this method is for. Who shows a token is judged by that alone. */
+/**
+ * Whether the caller is a cluster process that may call this method. A caller that presents a token is authorized by
+ * that token alone.
+ */
 export function isProcessFor(
   { processes = [] }: Permission,
   { identity, hasClusterKey, showsToken }: Credentials,
@@ -41,7 +47,7 @@ export function isProcessFor(
   return identity === undefined ? hasClusterKey && processes.length > 0 : processes.includes(identity.role);
 }
 
-/** Why a cluster that needs tokens refuses this call; undefined: it doesn't. */
+/** Returns why a cluster that requires tokens denies this call, or undefined if the call is allowed. */
 export function judge(permission: Permission, credentials: Credentials, nowMs: number): Denial | undefined {
   if (permission.public || isProcessFor(permission, credentials)) return undefined;
   const { token, showsToken, identity } = credentials;
@@ -64,7 +70,7 @@ export function judge(permission: Permission, credentials: Credentials, nowMs: n
   };
 }
 
-/** As records name who showed it. */
+/** The name of a token's holder in job records and the audit log. */
 export function tokenName({ name, tokenId }: TokenRecord): string {
   return `token ${name} (${tokenId})`;
 }

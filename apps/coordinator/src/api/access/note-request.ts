@@ -3,22 +3,25 @@ import { isRelayed } from '../relayed.js';
 import { expectReply, patienceMs } from '../rpc-context.js';
 import type { RpcContext } from '../rpc-context.js';
 
-/** Ids of members are shorter. */
+/** Longer targets are truncated. Any valid member id fits. */
 const MAX_TARGET_CHARACTERS = 64;
 
-/** Writes into the audit that somebody asks for something that is no command. Its way through the log also shows that their token still counts. */
+/**
+ * Adds an audit event for a request that is not itself a command, such as a backup. The event goes through the
+ * replicated log, which also verifies that the caller's token is still valid.
+ */
 export async function noteRequest(
   { view, propose }: Pick<RpcContext, 'view' | 'propose'>,
   call: CallContext,
   request: string,
   target = '',
 ): Promise<void> {
-  // The coordinator that was asked first has done it.
+  // The coordinator that first received the call has already added the event.
   if (isRelayed(call)) return;
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
   const reply = propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
   if (view.access.mode() === 'tokens') expectReply(await reply, 'requestNoted');
-  // An open cluster that can't write its log can still be backed up, or be given another leader.
+  // Don't wait in an open cluster: backups and leadership transfers must work even if the log can't be written.
   else reply.catch(() => undefined);
 }
 

@@ -3,17 +3,26 @@ import type { TokenRecord, TokenRole } from '@synod/jobs';
 
 /** Who may call a method. */
 export interface Permission {
-  /** Tokens of these roles. */
+  /** The token roles that may call the method. */
   readonly roles: readonly TokenRole[];
-  /** Processes of the cluster, by their certificate or the cluster key. */
+  /** The cluster processes that may call the method. They authenticate with their certificate or the cluster key. */
   readonly processes?: readonly ProcessRole[];
-  /** For nobody else in an open cluster either, where its processes know each other. */
+  /**
+   * The method is internal: even an open cluster denies it to other callers, if the cluster can authenticate its own
+   * processes.
+   */
   readonly inner?: true;
-  /** Needs no token. */
+  /** The method needs no token. */
   readonly public?: true;
-  /** Also tokens for some queues: the handler keeps them to those, or tells nothing of any queue. */
+  /**
+   * Also accepts tokens that are limited to some queues. The handler must enforce the limit, or reveal nothing about
+   * any queue.
+   */
   readonly byQueue?: true;
-  /** One change, whose caller is checked again as it is applied. All other calls are ended when their token ends. */
+  /**
+   * The call makes a single change, which is authorized again when it is applied. Any other call is ended when its
+   * token expires or is revoked.
+   */
   readonly isChange?: true;
 }
 
@@ -29,12 +38,12 @@ export const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const
 export const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;
 export const ADMIN = { roles: ['admin'], isChange: true } as const;
 export const WORK = { roles: ['worker', 'admin'], byQueue: true, processes: ['agent'], inner: true } as const;
-/** One coordinator asks another, for a caller whom it has checked. */
+/** For calls that a coordinator relays on behalf of a caller that it has already authorized. */
 export const RELAYED = { processes: ['coordinator'] } as const;
 export const MEMBERS = { ...RELAYED, roles: [], inner: true } as const;
 export const NODES = { processes: ['coordinator', 'agent', 'registry'] } as const;
 
-/** What clients may call with this token; undefined: where none is needed. */
+/** The client methods that a token may call. Pass undefined if the cluster requires no tokens. */
 export function methodsFor(
   token: Pick<TokenRecord, 'role' | 'queues'> | undefined,
   permissions: Permissions,
@@ -46,7 +55,7 @@ export function methodsFor(
     .map(([method]) => method);
 }
 
-/** `getJob` of `/synod.v1.JobService/GetJob`. */
+/** The method name in a gRPC path: `/synod.v1.JobService/GetJob` gives `getJob`. */
 export function methodAt(path: string): string {
   return path.replace(/^.*\/(.)/, (_all, first: string) => first.toLowerCase());
 }

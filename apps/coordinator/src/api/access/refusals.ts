@@ -16,13 +16,16 @@ export interface RefusedCaller extends Refusal {
 
 export const REFUSALS_FILE = 'refusals.log';
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-/** Lines that wait for the disk, at most; further ones are only counted. */
+/** The most lines that may wait to be written. Further lines are only counted. */
 const MAX_UNWRITTEN = 1_000;
 const MAX_CALLERS = 1_000;
 
-/** Whom this coordinator refused. Anybody can cause a refusal, so none is replicated, and all that is kept is bounded. */
+/**
+ * Records the calls that this coordinator refused. Anyone can cause a refusal, so refusals are not replicated, and
+ * their memory and disk use is bounded.
+ */
 export class Refusals {
-  /** The one that called longest ago comes first. */
+  /** Ordered by the time of each caller's last call, oldest first. */
   private readonly callers = new Map<string, RefusedCaller>();
   private readonly file: string;
   private unwritten: object[] = [];
@@ -38,7 +41,7 @@ export class Refusals {
     this.file = join(directory, REFUSALS_FILE);
   }
 
-  /** For the report alone: an open cluster lets the call pass. */
+  /** Adds a refusal to the report but not to the file. Used for calls that an open cluster allows anyway. */
   count({ principal, address, method }: Omit<Refusal, 'reason'>, reason: string, calls = 1): void {
     const key = `${principal}\n${address}\n${reason}`;
     const before = this.callers.get(key)?.calls ?? 0;
@@ -54,7 +57,7 @@ export class Refusals {
     if (this.callers.size > MAX_CALLERS) this.callers.delete(this.callers.keys().next().value ?? '');
   }
 
-  /** For the report, and as a line of JSON in the file. */
+  /** Adds a refusal to the report, and appends it to the file as a line of JSON. */
   record(caller: Omit<Refusal, 'reason'>, reason: string): void {
     this.count(caller, reason);
     const { principal, address, method } = caller;

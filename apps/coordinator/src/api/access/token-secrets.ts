@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken } from '@synod/jobs';
 
-/** Scanners of repositories and logs can know a token by it. */
+/** Lets secret scanners recognize a token in repositories and logs. */
 const PREFIX = 'synod_';
 const ID_DIGITS = 12;
 
@@ -11,7 +11,7 @@ export function newSecret(): string {
   return PREFIX + randomBytes(32).toString('base64url');
 }
 
-/** Nobody guesses 256 random bits, so a quick hash without salt will do. */
+/** Hashes a token's secret. The secret has 256 random bits and can't be guessed, so a fast, unsalted hash is enough. */
 export function digestOf(secret: string): TokenDigest {
   const hash = createHash('sha256').update(secret).digest('hex');
   return { tokenId: hash.slice(0, ID_DIGITS), hash };

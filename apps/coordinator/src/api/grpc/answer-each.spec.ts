@@ -4,7 +4,7 @@ import { answerEach } from './answer-each.js';
 describe('a stream of requests and answers', () => {
   type Listener = (...args: unknown[]) => void;
 
-  /** A server's stream whose client takes answers only when the test says so. */
+  /** A fake server stream. The test controls whether the client accepts more answers. */
   class TestStream {
     readonly requests: number[];
     readonly written: unknown[] = [];

@@ -2,20 +2,23 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { messagesOf } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 
-/** How the messages of a stream are answered, which may carry several requests and several answers. */
+/** How to answer the requests on a stream. One message may carry several requests or several answers. */
 export interface Answering<Message, Request, Answer, Reply> {
-  /** Requests whose answers are due, at most, but for the rest of a message: so what one stream holds in memory is bounded. */
+  /**
+   * The most unanswered requests, which bounds the stream's memory. The requests in the last message read may exceed
+   * this limit.
+   */
   readonly maxInFlight: number;
   readonly requestsOf: (message: Message) => readonly Request[];
-  /** Called in the order of the requests, at once; one that rejects ends the stream with its error. */
+  /** Called immediately for each request, in order. A rejection ends the stream with that error. */
   readonly answer: (request: Request) => Promise<Answer>;
-  /** Answers that became ready together, as messages. */
+  /** Packs answers that became ready together into reply messages. */
   readonly repliesOf: (answers: readonly Answer[]) => readonly Reply[];
 }
 
 /**
- * Answers each request of a stream, in the order in which the answers are ready. The stream is read no further while `maxInFlight`
- * answers are due, or the client does not take those that are written.
+ * Answers each request on a stream, in the order in which the answers become ready. Reading pauses while `maxInFlight`
+ * requests are unanswered, or while the client isn't reading the answers.
  */
 export async function answerEach<Message, Request, Answer, Reply>(
   stream: ServerDuplexStream<Message, Reply>,
@@ -42,7 +45,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
     wake();
   };
   const answered = (response: Answer): void => {
-    // What one log entry answers becomes ready within one run of the microtasks, and is written after it.
+    // All answers from one log entry become ready in the same run of microtasks, so write them together after that run.
     if (ready.length === 0) process.nextTick(write);
     ready.push(response);
   };

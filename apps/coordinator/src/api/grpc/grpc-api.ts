@@ -15,7 +15,7 @@ export interface GrpcApiOptions {
   readonly security: RpcSecurity;
 }
 
-/** The names for which the gRPC health check answers. The empty name stands for the whole server. */
+/** The service names that the gRPC health check reports on. The empty name stands for the whole server. */
 const HEALTH_NAMES = ['', 'synod.v1.JobService', 'synod.v1.AgentService'];
 
 /** The gRPC server with all services. It doesn't listen yet. */

@@ -13,12 +13,15 @@ const PREFLIGHT = {
   'access-control-max-age': '600',
 };
 
-/** Pages of this cluster's consoles may call; those of any other origin can neither read an answer nor change anything. */
+/**
+ * Allows cross-origin requests from this cluster's consoles. Pages from any other origin can neither read responses nor
+ * change anything.
+ */
 export function admitConsoles(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
   app.addHook('onRequest', async ({ method, headers: { host, origin } }, reply) => {
-    // Output that looks like a script must not be run by another page.
+    // Stops other pages from running job output that looks like a script.
     reply.header('x-content-type-options', 'nosniff');
     const isConsole = origin !== undefined && origins.known().includes(origin);
     checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);
@@ -32,16 +35,20 @@ export function admitConsoles(app: FastifyInstance, origins: MemberOrigins, loop
   });
 }
 
-/** For a server with an authority. While tokens say who calls, nobody is asked for a certificate: browsers have none. */
+/**
+ * Requires client certificates while the cluster is open, for a server that has a certificate authority. While tokens
+ * are required, the server asks for no certificate, because browsers have none.
+ */
 export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
   const server = app.server as unknown as Server & { requestCert: boolean };
   server.prependListener('connection', () => {
     if (server.requestCert !== needsTokens()) return;
     server.requestCert = !needsTokens();
-    // A session that began without a certificate would be resumed without one, and count as authorized.
+    // Invalidate TLS sessions. A session that started without a certificate could otherwise resume and count as
+    // authorized.
     server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
-  // A connection may be older than the opening of the cluster.
+  // Check each request too, because its connection may date from before the cluster became open.
   app.addHook('onRequest', async ({ socket }, reply) => {
     const peer = socket as TLSSocket;
     if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;

@@ -3,7 +3,7 @@ import { extname, join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import type { MemberOrigins } from './member-origins.js';
 
-// The console, from files beside the program. They hold nothing of the cluster, so anybody gets them.
+// Serves the web console from files next to the program. The files contain no cluster data, so they need no token.
 
 const FOLDER = join(__dirname, 'console');
 const SECTIONS = ['jobs', 'schedules', 'queues', 'workers', 'cluster', 'placement'];
@@ -48,7 +48,7 @@ export function addConsole(app: FastifyInstance, origins: Pick<MemberOrigins, 'a
     const body = packed ?? (await read('assets', name));
     if (body === undefined) return reply.callNotFound();
     if (packed !== undefined) reply.header('content-encoding', 'gzip');
-    // Their names change with their content.
+    // An asset's file name changes with its content, so browsers may cache it forever.
     return reply
       .headers({ 'cache-control': 'max-age=31536000, immutable', vary: 'accept-encoding' })
       .type(type)

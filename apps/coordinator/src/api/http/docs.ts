@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { createRequire } from 'node:module';
 import type { FastifyInstance } from 'fastify';
 
-// Swagger UI, from files beside the program: a page that fetches nothing from outside.
+// Serves Swagger UI from files next to the program. The page loads nothing from other sites.
 
 const FILES: Readonly<Record<string, string>> = {
   'swagger-ui.css': 'text/css; charset=utf-8',
@@ -27,13 +27,13 @@ const PAGE = `<!doctype html>
 </html>
 `;
 
-/** No validator badge: it would ask a server on the internet about this document. */
+/** Starts Swagger UI. The validator badge is off, because it would contact a server on the internet. */
 const START = `window.ui = SwaggerUIBundle({ url: '/openapi.json', dom_id: '#api', deepLinking: true, validatorUrl: null });\n`;
 
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/** In a bundle the files lie beside the program; see `synod.assets` in package.json. */
+/** The folder with Swagger UI's files. A bundle has them next to the program: see `synod.assets` in package.json. */
 function filesFolder(): string {
   const beside = join(__dirname, 'docs-assets');
   if (existsSync(beside)) return beside;

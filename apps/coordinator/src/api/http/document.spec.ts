@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => bench.stop());
 
-/** Methods that have no route of their own, and why. */
+/** The RPCs that have no HTTP route of their own, each with the reason. */
 const WITHOUT_ROUTE = {
   submitJob: 'POST /v1/jobs is both',
   submitStream: 'HTTP has no such streams: submit several at once',

@@ -2,7 +2,7 @@ import type { JsonSchema } from './message-schemas.js';
 import { PROBLEM_TYPE } from './problems.js';
 import type { Parameter, Route, RouteResponse } from './route.js';
 
-/** An OpenAPI 3.1 document, as far as it is looked into here. */
+/** An OpenAPI 3.1 document. Only the fields that this code reads have precise types. */
 export interface OpenApiDocument {
   readonly openapi: string;
   readonly info: Readonly<Record<string, unknown>>;
@@ -26,7 +26,7 @@ const PROBLEM_TEXTS: Readonly<Record<number, string>> = {
   503: 'No leader at the moment, or this coordinator stops: repeat the request unchanged, here or at another coordinator.',
 };
 
-/** Of every route. */
+/** The error statuses that every route can return. */
 const COMMON = [400, 401, 403, 431, 500, 503];
 
 const PROBLEM_SCHEMA: JsonSchema = {
@@ -52,7 +52,7 @@ const PROBLEM_SCHEMA: JsonSchema = {
   required: ['type', 'title', 'status', 'detail', 'code'],
 };
 
-/** The document of these routes. Requests are checked by the very schemas in it. */
+/** Builds the OpenAPI document for the routes. Requests are validated against the schemas in this same document. */
 export function buildDocument(
   routes: readonly Route[],
   schemas: Readonly<Record<string, JsonSchema>>,
@@ -74,7 +74,7 @@ export function buildDocument(
     servers: [{ url: '/' }],
     tags: [...new Set(routes.map(({ tag }) => tag))].map((name) => ({ name })),
     paths,
-    // An open cluster needs none.
+    // The empty alternative is for an open cluster, which needs no token.
     security: [{ token: [] }, {}],
     components: {
       schemas: { ...sorted(schemas), Problem: PROBLEM_SCHEMA },
@@ -124,7 +124,7 @@ function parametersOf(place: string, parameters: Readonly<Record<string, Paramet
 
 function responsesOf({ method, responses, problems = [], body }: Route): Record<string, unknown> {
   const own = Object.entries(responses).map(([status, response]) => [status, responseOf(response)] as const);
-  // Of a GET no body is looked at.
+  // The body of a GET is never read, so it can't be too large or of the wrong type.
   const withBody = body === undefined && method === 'GET' ? [] : [413, 415];
   const taken = new Set(Object.keys(responses).map(Number));
   const statuses = [...new Set([...COMMON, ...withBody, ...problems])]

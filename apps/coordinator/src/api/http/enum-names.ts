@@ -1,16 +1,18 @@
 import { ENUM_NAMES } from '@synod/wire';
 
-/** The words of an enum, with their names on the wire. What is unspecified has none: that is an absent property in JSON. */
+/**
+ * Maps an enum's JSON names to its protobuf names. The unspecified value has no JSON name: it is an absent property.
+ */
 export function wordsOf(enumName: string): Readonly<Record<string, string>> {
   return ENUM_NAMES[enumName as keyof typeof ENUM_NAMES];
 }
 
 const pairs = Object.values(ENUM_NAMES).flatMap((words) => Object.entries<string>(words));
 
-/** The words of all enums by their names on the wire. */
+/** Maps the protobuf name of every enum value to its JSON name. */
 export const WORD_OF: ReadonlyMap<unknown, string> = new Map(pairs.map(([word, name]) => [name, word]));
 
-/** What gRPC's statuses are called over HTTP. */
+/** The HTTP status code for each gRPC status name. */
 const STATUS_WORDS: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: '400',
   NOT_FOUND: '404',
@@ -22,12 +24,12 @@ const STATUS_WORDS: Readonly<Record<string, string>> = {
   UNAVAILABLE: '503',
 };
 
-/** `TIMED_OUT` is what comments say for `ATTEMPT_STATE_TIMED_OUT`. */
+/** Maps short enum names to JSON names. Proto comments write `TIMED_OUT` for `ATTEMPT_STATE_TIMED_OUT`. */
 const SHORT_NAMES = new Map(
   pairs.map(([word]) => [word.replaceAll(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase(), word]),
 );
 
-/** What the schema says of itself in its own spelling, in the spelling of JSON and HTTP. */
+/** Rewrites the protobuf field names, enum values and gRPC statuses in a text to their JSON and HTTP equivalents. */
 export function withJsonNames(text: string): string {
   return text
     .replace(/\b[a-z]+(?:_[a-z0-9]+)+\b/g, (name) => camelCase(name))
@@ -37,7 +39,7 @@ export function withJsonNames(text: string): string {
     );
 }
 
-/** `specs[3].exec.start_to_close` to `specs[3].exec.startToClose`. */
+/** Converts `specs[3].exec.start_to_close` to `specs[3].exec.startToClose`. */
 export function camelCase(path: string): string {
   return path.replace(/_([a-z0-9])/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -1,10 +1,10 @@
 import type { JsonSchema } from './message-schemas.js';
 
-// JSON has no bytes. What most people write by hand is text or JSON itself, so requests may have it so: beside each of these fields of bytes,
-// which are base64, there is a second way to say it.
+// JSON encodes bytes as base64, but handwritten requests mostly carry text or JSON. So some bytes fields have an alias,
+// a second property that accepts text or JSON directly.
 
 export interface FieldAlias {
-  /** The field of bytes that it stands for. */
+  /** The bytes field that the alias fills. */
   readonly field: string;
   readonly schema: JsonSchema;
   readonly toBytes: (value: unknown) => Buffer;
@@ -37,12 +37,12 @@ const NAMES = new Map(
   ),
 );
 
-/** The property that may stand for this field of bytes. */
+/** The name of the alias for a bytes field, if the field has an alias. */
 export function aliasNameOf(field: string): string | undefined {
   return NAMES.get(field);
 }
 
-/** By the name of the property. */
+/** The aliases in a message, by property name. */
 export function aliasesOf(message: string): Readonly<Record<string, FieldAlias>> {
   return ALIASES[message] ?? {};
 }

@@ -9,20 +9,20 @@ import type { OpenApiDocument } from './document.js';
 import { PROBLEM_TYPE } from './problems.js';
 import { SSE_TYPE } from './sse.js';
 
-/** `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test coordinator -- fuzz` */
+/** For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test coordinator -- fuzz` */
 const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
-/** The default is fixed, because the test demands that the requests reach every operation. */
+/** The default seed is fixed, because the test requires the requests to reach every operation. */
 const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
 
-/** A stream that says nothing for so long has begun well. */
+/** How long to wait for a stream's response. A stream that stays silent counts as started successfully. */
 const STREAM_PATIENCE_MS = 150;
 
-/** Looks whether what was answered is what the document says. */
+/** Checks responses against the OpenAPI document. */
 class Judge {
   private readonly operations: ReadonlyMap<string, Operation>;
   private readonly ajv = new Ajv2020({ strict: false, validateSchema: false });
   private readonly validators = new Map<string, ValidateFunction>();
-  /** By operation: how often which status was seen. */
+  /** How often each status was returned, by operation. */
   readonly seen = new Map<string, Map<number, number>>();
 
   constructor(document: OpenApiDocument) {
@@ -88,7 +88,7 @@ async function send(bench: HttpBench, request: FuzzedRequest, judge: Judge): Pro
     judge.judge(request, response.status, response.headers, text);
     if (type.startsWith(SSE_TYPE)) await response.body?.cancel();
   } catch (error) {
-    // Output that is waited for has not begun.
+    // An abort is expected: the stream had produced no output before the timeout.
     if (!abort.signal.aborted) throw error;
     abandoned.set(request.operationId, (abandoned.get(request.operationId) ?? 0) + 1);
   } finally {
@@ -124,13 +124,13 @@ describe('whatever is sent', () => {
       settings: [{ maxRunning: 3 }],
     });
     const judge = new Judge(document);
-    // Some of the requests have the cluster demand tokens.
+    // Use an admin token, because some generated requests switch the cluster to requiring tokens.
     const authorization = `Bearer ${String((await bench.post('/v1/tokens', { role: 'admin' })).json?.['token'])}`;
     const property = fc.asyncProperty(fuzzer.requests(), (request) =>
       send(bench, { ...request, headers: { ...request.headers, authorization } }, judge),
     );
     await fc.assert(property, { numRuns: REQUESTS, seed: SEED });
-    // It came through to what it is about: most operations did what they are for at least once.
+    // Check that the requests got past validation: most operations must have succeeded at least once.
     const done = [...judge.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
     expect(judge.seen.size).toBe(operationsOf(document).length);
     expect(done.length).toBeGreaterThan(judge.seen.size / 2);

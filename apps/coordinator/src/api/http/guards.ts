@@ -1,7 +1,7 @@
 import { isLoopback, parseAddress } from '@synod/rpc';
 import { HttpError, problemOf } from './problems.js';
 
-/** What of a request's headers says where it comes from. */
+/** The method of a request, and the headers that say where it comes from. */
 export interface Origin {
   readonly method: string;
   readonly host: string | undefined;
@@ -9,9 +9,9 @@ export interface Origin {
 }
 
 /**
- * Web sites must not reach a coordinator through the browser of somebody who may: there is no password on loopback. A page of another
- * origin may not change anything, and a name that was pointed at this host (DNS rebinding) is not answered. `loopbackOnly`: the server
- * listens there without TLS. Throws a problem with status 403.
+ * Stops web sites from reaching a coordinator through a user's browser, since loopback needs no password. Refuses
+ * changes from pages of another origin. If the server listens on loopback without TLS (`loopbackOnly`), also refuses
+ * other host names, which prevents DNS rebinding. Throws an HttpError with status 403.
  */
 export function checkOrigin({ method, host, origin }: Origin, loopbackOnly: boolean): void {
   if (loopbackOnly && !isLocalName(host)) {
@@ -51,7 +51,7 @@ function hostnameOf(url: string): string | undefined {
   }
 }
 
-/** Whether a server at this address is for this host alone. */
+/** Whether a server at this address is reachable only from this host. */
 export function isLoopbackAddress(address: string): boolean {
   return isLoopback(parseAddress(address).host);
 }

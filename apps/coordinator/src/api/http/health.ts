@@ -3,11 +3,11 @@ import { isHeard } from '../../kernel/replica/fitness.js';
 import { hearsMajority } from '../../kernel/member-status.js';
 import type { OwnStatus } from '../../kernel/member-status.js';
 
-/** One thing that is looked at. */
+/** The result of one health check. */
 export interface HealthCheck {
   readonly name: 'process' | 'leader' | 'state' | 'disk' | 'history';
   readonly ok: boolean;
-  /** Why not, and what to do; or how it is. */
+  /** The current condition. For a failed check, the cause and what to do. */
   readonly message: string;
 }
 
@@ -20,16 +20,16 @@ export interface HealthModules {
   readonly own: () => OwnStatus;
   readonly coordinatorId: string;
   readonly stopping: () => boolean;
-  /** What is known of why nobody leads; may be empty. */
+  /** Explains why there is no leader. Returns an empty string if the cause is unknown. */
   readonly whyNoLeader: () => string;
 }
 
-/** Whether this process works at all: one that doesn't should be started again. That it has no leader is no reason. */
+/** Whether this process is alive. If not, it should be restarted. A missing leader doesn't fail this check. */
 export function liveness(modules: HealthModules): Health {
   return outcome([processCheck(modules)]);
 }
 
-/** Whether requests may be sent here: it knows a leader, has its state, and can write. */
+/** Whether this coordinator can serve requests: it knows a leader, has loaded its state, and can write to its disk. */
 export function readiness(modules: HealthModules): Health {
   const own = modules.own();
   return outcome([processCheck(modules), leaderCheck(modules, own), stateCheck(modules, own), diskCheck(own)]);
@@ -63,7 +63,7 @@ function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStat
       ? { name: 'leader', ok: true, message: 'it leads' }
       : { name: 'leader', ok: false, message: `it leads, and no majority can follow (${whyNoLeader()})` };
   }
-  // Whom it follows is what it knew last: a follower that is cut off never learns of another one.
+  // `leader` may be stale, because a partitioned follower never learns of a new leader. So check for recent messages.
   return hears(own, leader)
     ? { name: 'leader', ok: true, message: `it follows ${leader}` }
     : { name: 'leader', ok: false, message: `it follows ${leader}, and doesn't hear it (${whyNoLeader()})` };

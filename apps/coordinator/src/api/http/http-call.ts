@@ -3,17 +3,25 @@ import { Metadata } from '@grpc/grpc-js';
 import type { FastifyRequest } from 'fastify';
 import { CallContext, peerIdentity } from '@synod/rpc';
 
-/** How long a request may wait for a leader, unless it says otherwise; the services leave themselves a little to say why. */
+/**
+ * How long a request may wait for a leader by default. Handlers give up slightly earlier, to have time to report why.
+ */
 export const DEFAULT_PATIENCE_MS = 30_000;
 
-/** What a client would wait, by `Prefer: wait=SECONDS` (RFC 7240), in milliseconds: 1 s to the default. */
+/**
+ * The timeout in milliseconds that the header `Prefer: wait=SECONDS` (RFC 7240) asks for, clamped between 1 s and the
+ * default.
+ */
 export function patienceOf(prefer: string | string[] | undefined): number {
   const [, seconds] = /(?:^|[,;\s])wait\s*=\s*"?(\d{1,9})"?(?:$|[,;\s])/i.exec([prefer ?? ''].flat().join()) ?? [];
   if (seconds === undefined) return DEFAULT_PATIENCE_MS;
   return Math.min(DEFAULT_PATIENCE_MS, Math.max(1, Number(seconds)) * 1_000);
 }
 
-/** A request over HTTP as the gate and the services see a call. They don't learn which door it came through. `gone` aborts when it is over. */
+/**
+ * Presents an HTTP request as a `CallContext`, so that the gate and the handlers treat HTTP and gRPC alike. `gone`
+ * aborts when the request ends.
+ */
 export function httpCall(
   { headers, socket }: FastifyRequest,
   cookieName: string,
@@ -23,7 +31,7 @@ export function httpCall(
   const deadline = new Date(Date.now() + patienceOf(headers['prefer']));
   const metadata = new Metadata();
   const authorization = headers.authorization || bearerIn(headers.cookie, cookieName);
-  // HTTP allows more characters than gRPC does; no token has them.
+  // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
   if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
   return new CallContext(
     {

@@ -1,6 +1,6 @@
 import { readBody } from './json-body.js';
 
-/** As the server's parser calls back. */
+/** A JSON parser with the same callback interface as Fastify's. */
 function parse(text: string, done: (fault: Error | null, json?: unknown) => void): void {
   let json: unknown;
   try {

@@ -1,10 +1,13 @@
 import { decodeText, UsageError } from '@synod/config';
 import { HttpError, problemOf } from './problems.js';
 
-/** Calls back with what is wrong, or with the JSON of a text; refuses names such as `__proto__`. */
+/** Parses JSON, and calls `done` with an error or the value. Rejects keys such as `__proto__`. */
 type JsonParser = (text: string, done: (fault: Error | null, json?: unknown) => void) => void;
 
-/** The JSON of a body, without a number that would arrive as another one, or a name whose first value would be lost. @throws HttpError with the line and what to write */
+/**
+ * Parses a JSON request body. Refuses numbers that would lose digits, and duplicate keys. Throws an HttpError that
+ * names the line and says how to fix it.
+ */
 export function readBody(bytes: Uint8Array, parse: JsonParser): unknown {
   const text = textOf(bytes);
   let result: { readonly fault: Error | null; readonly json?: unknown } = { fault: null };
@@ -35,7 +38,10 @@ function notTaken(text: string): HttpError {
   return bodyInvalid('The names __proto__ and constructor are not taken.');
 }
 
-/** Node tells a position, or the ten characters before the one that it did not expect and some behind it, or that the text ends too early. */
+/**
+ * Finds a syntax error's offset from Node's message. The message gives a position, or quotes the unexpected token with
+ * up to ten characters before it and some after it, or says that the text ended early.
+ */
 function placeOfFault(text: string, message: string): number {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
   if (position !== undefined) return Number(position);
@@ -44,12 +50,12 @@ function placeOfFault(text: string, message: string): number {
   return text.indexOf(near) + (cut === undefined ? near.indexOf(token) : 10);
 }
 
-/** Few bodies have anything of the kind. */
+/** A quick test for numbers that may lose digits, so that most bodies skip the full scan. */
 const MAY_LOSE = /\d{16}|\de\+?\d{3}/i;
-/** Strings and numbers of a text that is JSON. */
+/** Matches the strings and numbers in valid JSON. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|-?\d[\d.eE+-]*/g;
 
-/** Numbers have 53 bits here: one with more digits would be cut in silence. */
+/** Refuses integers that don't fit in a JavaScript number's 53 bits, because parsing would silently round them. */
 function refuseLostDigits(text: string): void {
   if (!MAY_LOSE.test(text)) return;
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
@@ -60,12 +66,12 @@ function refuseLostDigits(text: string): void {
   }
 }
 
-/** Longer bodies are written by programs, and those write a name once. */
+/** Longer bodies aren't checked for duplicate keys: they come from programs, which don't repeat keys. */
 const TYPED_CHARACTERS = 16_384;
-/** Names, with their colon; other strings; the ends of objects. */
+/** Matches a key with its colon, any other string, or a brace. */
 const NAME = /("(?:[^"\\]+|\\.)*")(\s*:)?|[{}]/g;
 
-/** Of a name that stands twice in an object, JSON takes the last value in silence. */
+/** Refuses an object with a duplicate key, because parsing would silently keep only the last value. */
 function refuseTwins(text: string): void {
   if (text.length > TYPED_CHARACTERS) return;
   const objects: Set<string>[] = [];

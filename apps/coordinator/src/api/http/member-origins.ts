@@ -4,20 +4,20 @@ export interface MemberOriginsModules {
   readonly ownUrl: () => string | undefined;
   readonly consoleUrl: string | undefined;
   readonly others: () => readonly string[];
-  /** The HTTP address of another member; empty when it has none. */
+  /** Asks another member for its HTTP address. Resolves with an empty string if the member has none. */
   readonly ask: (memberId: string, deadlineMs: number) => Promise<string>;
   readonly timers: Timers;
 }
 
 const ROUND_MS = 1_000;
-/** A member that has answered is asked again after this many rounds: it may have moved. */
+/** A member with a known address is asked again after this many rounds, because it may have moved. */
 const ROUNDS_KNOWN = 30;
-/** A page doesn't wait longer for a member that hangs. */
+/** How long loading a console page waits for an unresponsive member. */
 const PAGE_PATIENCE_MS = 250;
 
 /**
- * Where the consoles of this cluster are served. A page of one may call the others, so that it goes on when its own coordinator has died. They
- * are asked in advance, as a dead one says nothing.
+ * Tracks the origins at which the members serve the console. A console page may call any member, so that it keeps
+ * working when its own coordinator dies. Addresses are collected in advance, because a dead member can't be asked.
  */
 export class MemberOrigins {
   private readonly addresses = new Map<string, string>();
@@ -46,7 +46,7 @@ export class MemberOrigins {
     return [...new Set(all.filter((url) => URL.canParse(url)).map((url) => new URL(url).origin))];
   }
 
-  /** The same, after those were asked that have not answered yet. */
+  /** Like `known`, but first asks the members whose addresses are still unknown. */
   async all(): Promise<readonly string[]> {
     await this.learn(PAGE_PATIENCE_MS, false);
     return this.known();

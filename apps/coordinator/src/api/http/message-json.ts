@@ -6,7 +6,7 @@ import { aliasesOf } from './field-aliases.js';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Exactly what the gRPC door would hand over: through the bytes and back, so that both doors fill in and drop the same. */
+/** Serializes and deserializes a message, so that HTTP gets exactly the same defaults and dropped fields as gRPC. */
 function asReceived(message: string, value: object): Values {
   const codec = codecOf(message);
   return codec.deserialize(codec.serialize(value)) as Values;
@@ -23,15 +23,18 @@ interface Codec {
   deserialize(bytes: Buffer): object;
 }
 
-/** A message as a gRPC handler takes it, from JSON that its schema has let through. */
+/** Converts validated JSON to the message that a gRPC handler takes. */
 export function wireFromJson(message: string, json: Values): Values {
   return asReceived(message, toWire(message, json));
 }
 
-/** Items of a long list that are encoded before others get their turn. */
+/** How many items of a long list are encoded before yielding to the event loop. */
 const SLICE_ITEMS = 100;
 
-/** The same as bytes, for a handler that takes those. The list `field` may be long, and is encoded in slices: messages in a row are one message. */
+/**
+ * Converts validated JSON to a serialized message, for a handler that takes bytes. The list in `field` may be long, so
+ * it is encoded in slices. Protobuf decodes the concatenated slices as one message.
+ */
 export async function bytesFromJson(message: string, json: Values, field: string): Promise<Buffer> {
   const codec = codecOf(message);
   const { [field]: list, ...rest } = json;
@@ -66,7 +69,10 @@ function partToWire({ kind, type }: FieldShape, value: unknown): unknown {
   return type === 'uint64' || type === 'int64' ? String(value) : value;
 }
 
-/** What a gRPC handler answered, as JSON: defaults are there, what is unset or unspecified is not. */
+/**
+ * Converts a gRPC handler's response to JSON. Default values are included. Unset fields and unspecified enums are
+ * omitted.
+ */
 export function jsonFromWire(message: string, response: object): Record<string, unknown> {
   return toJson(message, asReceived(message, response));
 }
@@ -90,7 +96,7 @@ function toJson(message: string, wire: Values): Record<string, unknown> {
 
 function partToJson({ kind, type }: FieldShape, value: unknown): unknown {
   if (kind === 'message') return toJson(type, value as Values);
-  // A number that a newer program sent has no word here.
+  // An unknown enum value from a newer version has no JSON name, and is omitted.
   if (kind === 'enum') return WORD_OF.get(value);
   return value instanceof Uint8Array ? Buffer.from(value).toString('base64') : value;
 }

@@ -3,23 +3,26 @@ import type { FieldShape, ScalarType } from '@synod/wire';
 import { withJsonNames, wordsOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
 
-/** A JSON schema of draft 2020-12, which is what OpenAPI 3.1 has. */
+/** A JSON Schema of draft 2020-12, the draft that OpenAPI 3.1 uses. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 const UNSIGNED_64 = '^(?:0|[1-9][0-9]{0,15})$';
 const SIGNED_64 = '^-?(?:0|[1-9][0-9]{0,15})$';
 const BASE64 = '^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$';
-/** More than any field may hold; the pattern can't be looked for in some millions of characters, where the stack ends. */
+/**
+ * Larger than any field allows. The limit exists because matching `BASE64` against millions of characters overflows the
+ * stack.
+ */
 const BASE64_MAX_CHARACTERS = 2 ** 20;
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
 /** Fencing tokens use all 64 bits. */
 const TOKEN_64 = '^(?:0|[1-9][0-9]{0,19})$';
 const TOKEN: JsonSchema = { type: 'string', pattern: TOKEN_64, examples: ['281474976710657'] };
 
-/** Of an entry of a map in a query. */
+/** The pattern of one map entry in a query string: `name=value`. */
 export const NAME_VALUE = '^[^=]+=';
 
-/** What the patterns of these schemas ask for, in words: "must be …". */
+/** A description of each pattern, to complete the error message "must be …". */
 export const PATTERN_WORDS: Readonly<Record<string, string>> = {
   [UNSIGNED_64]: 'a whole number from 0 on, as a string or a number',
   [SIGNED_64]: 'a whole number, as a string or a number',
@@ -28,18 +31,19 @@ export const PATTERN_WORDS: Readonly<Record<string, string>> = {
   [NAME_VALUE]: 'name=value',
 };
 
-/** Where schemas of messages lie in the document. */
+/** The location of the message schemas in the OpenAPI document. */
 export const SCHEMAS_PATH = '#/components/schemas/';
 
 /**
- * JSON schemas of wire messages, collected as they are asked for. The JSON is that of Protocol Buffers (camelCase names, 64-bit numbers as
- * text, bytes as base64), with words for enums. A message that a request may hold is closed: a misspelt name is an error, not silence.
+ * Builds and collects the JSON schemas of protobuf messages on demand. The JSON follows the protobuf mapping (camelCase
+ * names, 64-bit numbers as strings, bytes as base64), but with short names for enum values. Request schemas forbid
+ * unknown properties, so that a misspelled name is an error.
  */
 export class MessageSchemas {
   readonly schemas: Record<string, JsonSchema> = {};
   private readonly inRequests = new Set<string>();
 
-  /** A reference to the schema of a message that a request may hold. Ask for these before any {@link inResponse}. */
+  /** A reference to the schema of a message used in requests. Call this before any {@link inResponse}. */
   inRequest(message: string): JsonSchema {
     this.add(message, true);
     return reference(message);
@@ -50,7 +54,7 @@ export class MessageSchemas {
     return reference(message);
   }
 
-  /** The same without some fields, which the request has elsewhere. */
+  /** The schema of a request message without the given fields, which come from elsewhere, such as the path or query. */
   requestBody(message: string, without: readonly string[]): JsonSchema {
     return this.object(message, true, without);
   }
@@ -93,7 +97,7 @@ export class MessageSchemas {
     const about = described(path);
     if (field.isMap) return { type: 'object', ...about, additionalProperties: value };
     if (field.repeated) return { type: 'array', ...about, items: value };
-    // 2020-12 allows words beside a reference.
+    // Draft 2020-12 allows keywords such as `description` next to a `$ref`.
     return { ...value, ...(about.description === undefined ? {} : about) };
   }
 
@@ -104,12 +108,12 @@ export class MessageSchemas {
   }
 }
 
-/** Whether a response always has it: what may be absent in the schema, and enums that may be unspecified, are left out then. */
+/** Whether a response always contains the field. Optional fields, nested messages and enums may be omitted. */
 function isAlwaysThere({ optional, kind, repeated, isMap }: FieldShape): boolean {
   return repeated || isMap || (!optional && kind === 'scalar');
 }
 
-/** On the wire the last one would win, silently. */
+/** A schema that allows at most one property from each group. Protobuf would silently keep only the last. */
 function oneAtMost(groups: readonly (readonly string[])[]): JsonSchema {
   const pairs = groups.flatMap((group) =>
     group.flatMap((one, index) => group.slice(index + 1).map((other) => ({ required: [one, other] }))),

@@ -36,7 +36,7 @@ const HEALTH_SCHEMA: JsonSchema = {
   required: ['status', 'checks'],
 };
 
-/** What machines that look after a coordinator ask for. */
+/** The routes for monitoring and tooling: health checks, metrics and the OpenAPI document. */
 export function operationsRoutes({ health, metrics, document }: OperationsModules): Route[] {
   const of = { method: 'GET', tag: OPERATIONS_TAG } as const;
   const well = { description: 'It is well.', content: { 'application/json': HEALTH_SCHEMA } };
@@ -86,7 +86,7 @@ function answer({ ok, checks }: Health): RouteAnswer {
   return { status: 503, json: { status: 'unavailable', checks }, headers: { 'retry-after': '1' } };
 }
 
-/** For a path that is none of ours. */
+/** The 404 response for an unknown path. */
 export function noSuchPath(method: string, path: string): { readonly json: unknown; readonly contentType: string } {
   const detail = `There is no ${method} ${path.slice(0, 200)}: /docs and /openapi.json say what there is.`;
   return { json: problemOf(404, 'PATH_UNKNOWN', 'Not found', detail), contentType: PROBLEM_TYPE };

@@ -4,7 +4,7 @@ import { RpcError } from '@synod/rpc';
 import type { FieldViolation, StatusDescription, StatusName } from '@synod/wire';
 import { camelCase, withJsonNames } from './enum-names.js';
 
-/** An error as RFC 9457 has it. `type` and `code` are stable: programs match on them. */
+/** An error response in the format of RFC 9457. `type` and `code` are stable, so programs can match on them. */
 export interface Problem {
   readonly type: string;
   readonly title: string;
@@ -18,7 +18,7 @@ export interface Problem {
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
-/** Of what carries no time of its own, such as a coordinator that stops. */
+/** The retry delay for errors that don't specify one, such as a coordinator that is shutting down. */
 const RETRY_AFTER_DEFAULT_MS = 1_000;
 
 const STATUSES: Readonly<Record<Exclude<StatusName, 'OK'>, readonly [status: number, title: string]>> = {
@@ -40,14 +40,14 @@ const STATUSES: Readonly<Record<Exclude<StatusName, 'OK'>, readonly [status: num
   DEADLINE_EXCEEDED: [503, 'It took too long'],
 };
 
-/** Thrown by the HTTP room itself, where no other protocol has a word for it. */
+/** An error raised by the HTTP layer itself, with no gRPC equivalent. */
 export class HttpError extends Error {
   constructor(readonly problem: Problem) {
     super(problem.detail);
   }
 }
 
-/** `code` UPPER_SNAKE; the type is made of it. */
+/** Creates a problem. `code` is in UPPER_SNAKE_CASE, and the problem's `type` is derived from it. */
 export function problemOf(
   status: number,
   code: string,
@@ -65,7 +65,7 @@ export function problemOf(
   };
 }
 
-/** A request that is not of the form that its schema demands. */
+/** The error for a request that doesn't match its schema. */
 export function invalid(violations: readonly FieldViolation[]): HttpError {
   return new HttpError(
     problemOf(400, 'INVALID_REQUEST', STATUSES.INVALID_ARGUMENT[1], listed(violations), { violations }),
@@ -80,7 +80,7 @@ function listed(violations: readonly FieldViolation[]): string {
   return `${shown.join('; ')}${more > 0 ? `; and ${String(more)} more` : ''}.`;
 }
 
-/** How fields of a gRPC request are called in this one. */
+/** Translates a field name of the gRPC request to its name in the HTTP request. */
 export type FieldNames = (field: string) => string;
 
 export interface ProblemModules {
@@ -88,7 +88,10 @@ export interface ProblemModules {
   readonly logger: Logger;
 }
 
-/** What a caller is told of an error; one that nobody can describe is logged, and told with an id only. */
+/**
+ * Converts an error to the problem that the caller receives. An unexpected error is logged, and the caller gets only an
+ * id to find it in the log.
+ */
 export function toProblem(error: unknown, modules: ProblemModules, fieldNames: FieldNames = (field) => field): Problem {
   if (error instanceof HttpError) return error.problem;
   const described = error instanceof RpcError ? error.facts : modules.describe(error);
@@ -125,7 +128,7 @@ function fromStatus(described: StatusDescription, fieldNames: FieldNames): Probl
   );
 }
 
-/** What Fastify refuses before a handler runs. */
+/** Converts the errors that Fastify raises before a handler runs. Returns undefined for any other error. */
 function fromFramework(error: unknown): Problem | undefined {
   const { code, statusCode } = error as { readonly code?: unknown; readonly statusCode?: unknown };
   switch (code) {
@@ -156,7 +159,7 @@ function fromFramework(error: unknown): Problem | undefined {
   }
 }
 
-/** For bytes that are no request that could be routed; `code` is that of Node. */
+/** The problem for input that can't be parsed as an HTTP request. `code` is Node's error code. */
 export function unreadable(code: string): Problem {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
@@ -173,7 +176,7 @@ export function unreadable(code: string): Problem {
   }
 }
 
-/** Seconds, as the header has it. */
+/** The value of the `Retry-After` header in seconds, or undefined if the response needs none. */
 export function retryAfterHeader({ retryAfterMs, status }: Problem): string | undefined {
   if (retryAfterMs === undefined && status !== 503 && status !== 429) return undefined;
   return String(Math.max(1, Math.ceil((retryAfterMs ?? RETRY_AFTER_DEFAULT_MS) / 1_000)));

@@ -3,13 +3,16 @@ import { ContractError } from '@synod/contracts';
 import { readTime, TimeError } from '@synod/cron';
 import type { Route } from './route.js';
 
-/** A parameter that people type as they would a flag. */
+/** A query parameter that takes a time or duration in the same notation as a command-line flag. */
 export interface TypedTime {
   readonly description: string;
   readonly read: (name: string, text: string) => string | number;
 }
 
-/** `about` says what it is for. A duration counts back from now, or with `ahead` forwards. */
+/**
+ * A parameter that takes a point in time. `about` starts its description. A duration counts back from now, or forward
+ * if `ahead` is set.
+ */
 export function time(about: string, ahead = false): TypedTime {
   return {
     description: `${about}, such as 2026-12-24T18:00Z, Unix time in seconds or milliseconds, or 2h for two hours ${ahead ? 'from now' : 'ago'}.`,
@@ -38,7 +41,9 @@ export function duration(description: string): TypedTime {
   };
 }
 
-/** The route with these parameters in its query. It gets each in milliseconds: `since` as `sinceMs`. */
+/**
+ * Adds time parameters to a route's query. The handler receives each in milliseconds, for example `since` as `sinceMs`.
+ */
 export function withTimes(route: Route, times: Readonly<Record<string, TypedTime>>): Route {
   const parameters = Object.entries(times).map(
     ([name, { description }]) => [name, { schema: { type: 'string' }, description }] as const,

@@ -2,23 +2,23 @@ import type { CallContext } from '@synod/rpc';
 import type { JsonSchema } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
 
-/** What of a request a route gets: of the form that its schemas demand. */
+/** The request as a route's handler receives it, already validated against the route's schemas. */
 export interface RouteInput {
   readonly path: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, unknown>>;
-  /** By the name under which the route declares it. */
+  /** The declared headers, with their names spelled as the route declares them. */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** An empty object when the request has none. */
+  /** An empty object if the request has no body. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** What the client would rather have: the header `Accept`. */
+  /** The value of the `Accept` header. */
   readonly accept: string;
-  /** The caller uses TLS, to this server or to a proxy before it. */
+  /** Whether the caller uses TLS, either to this server or to a proxy in front of it. */
   readonly isSecure: boolean;
-  /** Who calls, and how long it waits. Its signal aborts when the client is gone, or this coordinator stops. */
+  /** The caller and its deadline. The signal aborts when the client disconnects or this coordinator stops. */
   readonly call: CallContext;
 }
 
-/** An answer in JSON, or a stream of another kind. */
+/** A route's response: JSON, text, or a stream of chunks. */
 export type RouteAnswer =
   | { readonly status: number; readonly json: unknown; readonly headers?: Readonly<Record<string, string>> }
   | { readonly status: number; readonly text: string; readonly contentType: string }
@@ -32,25 +32,31 @@ export interface Parameter {
 
 export interface RouteResponse {
   readonly description: string;
-  /** By media type. */
+  /** The schema of the response body, by media type. */
   readonly content?: Readonly<Record<string, JsonSchema>>;
   readonly headers?: Readonly<Record<string, Parameter>>;
 }
 
 export interface RouteBody {
   readonly schema: JsonSchema;
-  /** To begin with: a request that does something sensible. */
+  /** A working example body for the OpenAPI document. */
   readonly example: unknown;
   readonly required: boolean;
   readonly maxBytes?: number;
-  /** Of a schema `anyOf`, the index of the form that a body is meant to have: what is wrong is said of that one. */
+  /**
+   * For an `anyOf` schema, returns the index of the alternative that a body is meant to match. Validation errors refer
+   * to that alternative.
+   */
   readonly formOf?: (body: unknown) => number;
 }
 
-/** One method of one path: what it takes, what it answers, what it does. The document and the checks are made of it. */
+/**
+ * One HTTP method on one path, with its inputs, responses and handler. The OpenAPI document and the request validation
+ * are generated from routes.
+ */
 export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** As in OpenAPI: `/v1/jobs/{jobId}:cancel`. */
+  /** The path in OpenAPI notation, such as `/v1/jobs/{jobId}:cancel`. */
   readonly path: string;
   /** The name of the RPC, if the route serves one. */
   readonly operationId: string;
@@ -62,14 +68,14 @@ export interface Route {
   readonly headers?: Readonly<Record<string, Parameter>>;
   readonly body?: RouteBody;
   readonly responses: Readonly<Record<number, RouteResponse>>;
-  /** Statuses of problems besides those that every route has. */
+  /** The error statuses that this route can return, besides those common to all routes. */
   readonly problems?: readonly number[];
   readonly fieldNames?: FieldNames;
   readonly handle: (input: RouteInput) => Promise<RouteAnswer> | RouteAnswer;
 }
 
-/** JSON bodies, unless a route says otherwise. */
+/** The size limit of a JSON body, unless the route sets its own. */
 export const BODY_MAX_BYTES = 1024 * 1024;
 
-/** Of routes for the machines that look after a coordinator. */
+/** The OpenAPI tag of the monitoring routes, such as health checks and metrics. */
 export const OPERATIONS_TAG = 'operations';

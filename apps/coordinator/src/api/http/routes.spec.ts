@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { EventReader, HttpBench } from '../../testing/http.spec-support.js';
 import type { Answer } from '../../testing/http.spec-support.js';
 
-// A real coordinator, alone and without workers: what is submitted waits, so that its state is known.
+// These tests use one real coordinator without workers, so submitted jobs stay ready and their state is predictable.
 let bench: HttpBench;
 
 beforeAll(async () => {
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => bench.stop());
 
-/** What of a problem programs match on. */
+/** Checks that a response is a well-formed problem, and returns its status and code. */
 const problem = ({ status, headers, json }: Answer): unknown[] => {
   expect(headers.get('content-type')).toMatch(/^application\/problem\+json/);
   expect(json).toMatchObject({ status, type: expect.stringMatching(/^urn:synod:problem:[a-z-]+$/) as unknown });
@@ -163,7 +163,7 @@ describe('jobs over HTTP', () => {
     expect((await bench.post(`${path}:cancel`, { reason: 'no need' })).json).toEqual({ alreadyFinal: false });
     expect((await bench.get(path)).json).toMatchObject({ state: 'cancelled', cancelReason: 'no need' });
     expect((await bench.post(`${path}:cancel`)).json).toEqual({ alreadyFinal: true });
-    // As some clients encode it.
+    // Some clients percent-encode the colon.
     expect((await bench.post(`${path}%3Aretry`)).status).toBe(200);
     expect(problem(await bench.post(`${path}:retry`))).toEqual([409, 'JOB_STATE_UNFIT']);
   });

@@ -29,7 +29,7 @@ import fastify from 'fastify';
 export interface HttpServerModules extends ProblemModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
-  /** By the `operationId` of a route. */
+  /** The permission of each route, by `operationId`. */
   readonly permissions: Permissions;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
@@ -39,32 +39,36 @@ export interface HttpServerModules extends ProblemModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly security: RpcSecurity;
-  /** host:port; decides whether TLS is needed and which names it answers to. */
+  /** The host:port to listen on. It decides whether TLS is required and which `Host` headers are accepted. */
   readonly address: string;
-  /** Whether the state is still being loaded: until then only health checks are answered. */
+  /** Whether the state is still loading. During that time, only public routes such as health checks are served. */
   readonly starting: () => boolean;
 }
 
 export interface HttpServer {
-  /** For tests: requests without a connection. */
+  /** Lets tests inject requests without a connection. */
   readonly app: FastifyInstance;
   readonly scheme: 'http' | 'https';
   /**
-   * Serves, and resolves with the bound address. Rejects with RpcSetupError `addressInUse`, `addressUnavailable`.
+   * Starts listening, and resolves with the bound address. Rejects with RpcSetupError `addressInUse` or
+   * `addressUnavailable`.
    */
   listen(): Promise<string>;
-  /** Ends streams, takes no more requests, lets those under way end for `graceMs`. Twice is fine. */
+  /** Ends streams, stops accepting requests, and gives requests in progress `graceMs` to finish. Safe to call twice. */
   stop(graceMs: number): Promise<void>;
 }
 
-/** Of answers that are streams: a proxy that gathers one before it passes it on would hold events back. */
+/** Set on streaming responses to turn off buffering in proxies, which would delay events. */
 const STREAM_HEADER = 'x-accel-buffering';
-/** Seconds. */
+/** Histogram bucket bounds, in seconds. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
-/** A client may take so long to send a request. */
+/** How long a client may take to send a request. */
 const REQUEST_TIMEOUT_MS = 30_000;
 
-/** Throws RpcSetupError `insecureAddress`, `tls…` as a gRPC server at this address would. */
+/**
+ * Creates the HTTP server. Like a gRPC server at this address, throws RpcSetupError `insecureAddress` or a TLS setup
+ * error.
+ */
 export function createHttpServer(modules: HttpServerModules): HttpServer {
   const { security, address } = modules;
   const tls = httpsCredentials(address, security);
@@ -74,7 +78,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     requestTimeout: REQUEST_TIMEOUT_MS,
     forceCloseConnections: 'idle',
     rewriteUrl: (request) => innerUrl(request.method ?? '', request.url ?? '/'),
-    // What is too long for an id is said by those who know ids.
+    // A generous limit, so that the handlers reject overlong ids, with a better message than the router's.
     routerOptions: { maxParamLength: 16_384 },
     clientErrorHandler: answerUnreadable,
     frameworkErrors: (error, _request, reply) => {
@@ -82,7 +86,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     },
   }) as unknown as FastifyInstance;
   const calls = new Set<AbortController>();
-  // What a browser may send without asking first is not taken for a request.
+  // Browsers send text/plain to other origins without a CORS preflight, so don't accept it.
   app.removeContentTypeParser('text/plain');
   app.removeContentTypeParser('application/json');
   const parseJson = app.getDefaultJsonParser('error', 'error');
@@ -125,7 +129,7 @@ class FastifyHttpServer implements HttpServer {
     readonly app: FastifyInstance,
     readonly scheme: HttpServer['scheme'],
     private readonly address: string,
-    /** One for each request under way. */
+    /** One controller for each request in progress. */
     private readonly calls: ReadonlySet<AbortController>,
     private readonly timers: Timers,
   ) {}
@@ -169,17 +173,19 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
   return new RpcSetupError({ code: 'addressUnavailable', address }, message, { cause });
 }
 
-/** The last colon of a POST's path stands before what is to be done; ids may have colons of their own. */
+/**
+ * Matches the action in a POST path, as in `/v1/jobs/ID:cancel`. The last colon counts, because ids may contain colons.
+ */
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
-/** Others have one only behind the name of a collection. */
+/** Matches the action in the path of any other method, where it can only follow a collection name: `/v1/jobs:count`. */
 const QUESTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 function innerUrl(method: string, url: string): string {
   return url.replace(method === 'POST' ? ACTION : QUESTION, '$1/~$2$3');
 }
 
-/** How a route of the document is called within. */
+/** Converts an OpenAPI path to Fastify's syntax: `/v1/jobs/{jobId}:cancel` becomes `/v1/jobs/:jobId/~cancel`. */
 function innerPath(path: string): string {
   return path.replace(/:([A-Za-z]+)$/, '/~$1').replace(/\{(\w+)\}/g, ':$1');
 }
@@ -194,7 +200,7 @@ function addRoute(
   const check = checks.of(route);
   const permission = modules.permissions.get(route.operationId);
   const guard = modules.gate.guard(route.operationId, permission);
-  // Whether the others need a token is known only once the state is loaded.
+  // Only public routes are served during startup: whether the others need a token is unknown until the state is loaded.
   const isPublic = permission?.public === true;
   const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
@@ -204,7 +210,7 @@ function addRoute(
     exposeHeadRoute: route.tag === OPERATIONS_TAG,
     ...(route.body?.maxBytes === undefined ? {} : { bodyLimit: route.body.maxBytes }),
     config: { path: route.path },
-    // Before the body is read: a stranger's is never parsed.
+    // Authorize before the body is read, so that an unauthorized caller's body is never parsed.
     onRequest: async (request, reply) => {
       const gone = new AbortController();
       calls.add(gone);
@@ -226,7 +232,7 @@ function addRoute(
     },
     handler: async (request, reply) => {
       const call = admitted.get(request);
-      // Fastify goes on to here when a refused caller hangs up.
+      // Fastify still runs the handler if a refused caller disconnects.
       if (call === undefined) return reply;
       try {
         const given = check({
@@ -247,7 +253,10 @@ function addRoute(
   });
 }
 
-/** A stream that has begun is cut off, so that nobody takes it for whole. */
+/**
+ * Sends an error response. If a stream has already started, destroys the connection so that the client doesn't take the
+ * stream for complete.
+ */
 function fail(
   reply: FastifyReply,
   call: CallContext,
@@ -289,7 +298,7 @@ function sendAnswer(reply: FastifyReply, answer: RouteAnswer): FastifyReply {
     .send(Readable.from(answer.chunks, { objectMode: false }));
 }
 
-/** With an end of line: answers are read in terminals, too. */
+/** Serializes JSON with a trailing newline, because responses are also read in terminals. */
 function lineOf(json: unknown): string {
   return `${JSON.stringify(json)}\n`;
 }
@@ -301,7 +310,7 @@ function sendProblem(reply: FastifyReply, problem: ReturnType<typeof toProblem>)
   return reply.status(problem.status).header('cache-control', 'no-store').type(PROBLEM_TYPE).send(lineOf(problem));
 }
 
-/** What never becomes a request is answered on its socket, in the form of all other problems. */
+/** Answers input that isn't a valid HTTP request directly on the socket, in the same format as other errors. */
 function answerUnreadable(error: Error & { readonly code: string }, socket: Socket): void {
   if (error.code === 'ECONNRESET' || socket.destroyed) return;
   const problem = unreadable(error.code);
@@ -316,7 +325,7 @@ function answerUnreadable(error: Error & { readonly code: string }, socket: Sock
   socket.destroy(error);
 }
 
-/** Requests by route, for what a route does and how long it takes; a stream counts when it ends. */
+/** Records the number and duration of requests by route. A stream is counted when it ends. */
 function observe(app: FastifyInstance, metrics: ExposedMetrics): void {
   const labels = ['method', 'route', 'status'];
   const requests = metrics.counter('synod_http_requests_total', 'Requests over HTTP that were answered', labels);

@@ -7,12 +7,14 @@ export const SESSION_PERMISSIONS = { logIn: READ, logOut: PUBLIC };
 
 const KEPT_FOR_SECONDS = 30 * 86_400;
 
-/** Cookies don't tell ports apart: two clusters on one host need two names. */
+/**
+ * The session cookie's name includes the cluster id, because cookies ignore ports and two clusters may share a host.
+ */
 export function cookieName(clusterId: string): string {
   return `synod-${clusterId.replace(/[^\w-]/g, '')}`;
 }
 
-/** A browser keeps its token in a cookie, where no script can read it. */
+/** Routes that let a browser keep its token in an HttpOnly cookie, where scripts can't read it. */
 export function sessionRoutes(clusterId: string): Route[] {
   const of = {
     path: '/v1/session',

@@ -3,7 +3,7 @@ import { advance, settled } from '../../testing/basics.spec-support.js';
 import { sseText } from './sse.js';
 import type { SseEvent } from './sse.js';
 
-/** A stream of events that the test gives, and what its reader got. */
+/** An event stream that the test feeds. It collects the text that the reader receives. */
 class TestStream {
   readonly clock = new VirtualClock();
   readonly abort = new AbortController();

@@ -1,25 +1,25 @@
 import type { Timers } from '@synod/base';
 import type { Parameter } from './route.js';
 
-/** One event of a stream of server-sent events. */
+/** One server-sent event. */
 export interface SseEvent {
-  /** Where a client that comes back goes on: it sends this as `Last-Event-ID`. */
+  /** The position to resume from. A reconnecting client sends it as `Last-Event-ID`. */
   readonly id?: string;
   readonly event?: string;
-  /** Sent as one line of JSON; an event without data only moves the id. */
+  /** Sent as one line of JSON. An event without data only advances the client's last event id. */
   readonly data?: unknown;
 }
 
 export const SSE_TYPE = 'text/event-stream';
 
-/** Proxies close what is silent for longer. */
+/** How often an idle stream sends a comment, so that proxies don't close the connection. */
 const KEEP_ALIVE_MS = 15_000;
-/** After a break, a client waits so long before it comes back. */
+/** How long a client waits before it reconnects. */
 const RETRY_MS = 1_000;
 
 /**
- * Events as the text of a stream, with a comment now and then while there are none. A failure in the middle is told as an event
- * `problem`, and ends the stream: the client comes back with the id of the last event that it got.
+ * Formats events as a server-sent event stream, with keep-alive comments while it is idle. A failure is sent as a
+ * `problem` event and ends the stream. The client then reconnects with the id of the last event that it received.
  */
 export async function* sseText(
   events: AsyncIterable<SseEvent>,
@@ -41,12 +41,12 @@ export async function* sseText(
     isOver = true;
     if (!modules.signal.aborted) yield textOf({ event: 'problem', data: modules.problem(error) });
   } finally {
-    // Its end comes when the signal aborts; nobody waits for it here.
+    // Don't wait for the iterator to close: it finishes only when the signal aborts.
     if (!isOver) void iterator.return?.().then(undefined, () => undefined);
   }
 }
 
-/** What is to come, waited for in parts. */
+/** Wraps a promise so that it can be awaited repeatedly, each time with a timeout. */
 class Next<T> {
   private settled: (() => T) | undefined;
   private wake: () => void = () => undefined;
@@ -68,7 +68,7 @@ class Next<T> {
     );
   }
 
-  /** Whether it came within this time. */
+  /** Waits up to `timeMs`, and returns whether the promise has settled. */
   async within(timeMs: number, timers: Timers): Promise<boolean> {
     if (this.settled === undefined) {
       await new Promise<void>((resolve) => {
@@ -82,7 +82,7 @@ class Next<T> {
     return this.settled !== undefined;
   }
 
-  /** What came; throws what was thrown. */
+  /** Returns the settled promise's value, or throws its error. */
   result(): T {
     if (this.settled === undefined) throw new TypeError('it has not come yet');
     return this.settled();

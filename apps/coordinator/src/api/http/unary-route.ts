@@ -17,23 +17,26 @@ export interface UnaryRoute {
   readonly tag: string;
   readonly summary: string;
   readonly description?: string;
-  /** Fields of the request that the path has, the query has; all others are the body's. A GET or DELETE has none. */
+  /**
+   * The request fields that come from the path and from the query. All other fields come from the body, except that GET
+   * and DELETE have no body.
+   */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];
-  /** A message of the request whose fields stand in the query beside those. */
+  /** A nested message in the request whose fields are also query parameters, in addition to `inQuery`. */
   readonly restOfQuery?: { readonly field: string; readonly message: string; readonly names: readonly string[] };
-  /** Of those in the query, the ones without which nothing can be asked. */
+  /** The names in `inQuery` that are required. */
   readonly required?: readonly string[];
-  /** The body is this one field rather than an object of all that is left. */
+  /** If set, the body is the value of this one field, instead of an object with all remaining fields. */
   readonly bodyField?: string;
   readonly bodyRequired?: boolean;
-  /** A body to begin with; default: an empty one. */
+  /** An example body for the OpenAPI document. Default: an empty object. */
   readonly example?: object;
-  /** Set by the route itself. */
+  /** Request fields that the route sets to constant values. */
   readonly fixed?: Readonly<Record<string, unknown>>;
-  /** Fields that are of no use here. */
+  /** Request fields that are omitted from the body, because they don't apply to this route. */
   readonly leftOut?: readonly string[];
-  /** The answer is this one field of the response, which is a message. */
+  /** If set, the HTTP response is only this field of the gRPC response. The field must be a message. */
   readonly responseField?: string;
   readonly problems?: readonly number[];
   readonly fieldNames?: FieldNames;
@@ -41,7 +44,7 @@ export interface UnaryRoute {
   readonly times?: Readonly<Record<string, TypedTime>>;
 }
 
-/** Makes routes of gRPC methods: the same handler answers at both doors. */
+/** Creates HTTP routes for unary RPCs, so that the same handler serves gRPC and HTTP. */
 export class UnaryRoutes {
   constructor(
     private readonly schemas: MessageSchemas,
@@ -84,7 +87,7 @@ export class UnaryRoutes {
     return spec.times === undefined ? route : withTimes(route, spec.times);
   }
 
-  /** Calls the handler that answers this method over gRPC, with the request as that takes it: decoded, or as bytes. */
+  /** Calls an RPC's gRPC handler. `request` must have the form that the handler takes: a decoded message or bytes. */
   async call(rpc: RpcName, request: object, input: RouteInput): Promise<object> {
     const handler = this.rpcs[rpc].handler as unknown as UnaryHandler<object, object>;
     if (handler.kind !== 'unary') throw new TypeError(`${rpc} answers no single request`);
@@ -123,7 +126,7 @@ export class UnaryRoutes {
   }
 }
 
-/** A map in a query: one `name=value` for each of its entries. */
+/** The query parameter for a map field. It is repeated, with one `name=value` for each entry. */
 const MAP_PARAMETER: Parameter = {
   schema: { type: 'array', items: { type: 'string', pattern: NAME_VALUE, examples: ['team=red'] } },
   description: 'As name=value; several: all of them.',
@@ -144,7 +147,7 @@ function serviceOf(rpc: RpcName): string {
   return found[0];
 }
 
-/** `submitJobs` is `SubmitJobs` in the protos. */
+/** An RPC's name in the protos: `submitJobs` becomes `SubmitJobs`. */
 function nameInSchema(rpc: string): string {
   return `${rpc.charAt(0).toUpperCase()}${rpc.slice(1)}`;
 }

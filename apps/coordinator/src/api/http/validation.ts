@@ -11,19 +11,19 @@ const DOCUMENT_ID = 'synod';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** A request as it came in: texts, and whatever JSON its body was. */
+/** A request before validation: parameters as strings, and the body as arbitrary JSON. */
 export interface RawRequest {
   readonly path: object;
   readonly query: object;
-  /** Those that the route declares, by its names. */
+  /** Only the headers that the route declares, under their declared names. */
   readonly headers: object;
   readonly body: unknown;
 }
 
-/** What of a {@link RouteInput} a request has. */
+/** The fields of a {@link RouteInput} that come from validating the request. */
 export type CheckedRequest = Pick<RouteInput, 'path' | 'query' | 'headers' | 'body'>;
 
-/** What is wrong with a request, by the schemas of the document itself. */
+/** Validates requests against the schemas in the OpenAPI document. */
 export class RequestChecks {
   private readonly bodies: () => Ajv2020;
   private readonly parameters: () => Ajv2020;
@@ -34,8 +34,8 @@ export class RequestChecks {
   }
 
   /**
-   * The checks of one route; they throw a problem with status 400. They are compiled with the first request: few are used in the life of a
-   * process, and none should hold up its start.
+   * Returns a route's validator, which throws an HttpError with status 400. Schemas are compiled on the first request,
+   * because most routes are never used and compiling them would slow down startup.
    */
   of(route: Route): (raw: RawRequest) => CheckedRequest {
     const path = once(() => this.named(route.pathParameters));
@@ -69,7 +69,7 @@ export class RequestChecks {
     };
   }
 
-  /** The same for parameters, which come as text. */
+  /** Returns a validator for path, query or header parameters, which arrive as strings. */
   private named(declared: Readonly<Record<string, Parameter>> = {}): (value: object) => Values {
     const properties = Object.fromEntries(Object.entries(declared).map(([name, { schema }]) => [name, schema]));
     const required = Object.keys(declared).filter((name) => declared[name]?.required === true);
@@ -82,7 +82,10 @@ export class RequestChecks {
   }
 }
 
-/** Whatever checks, writes or reads a body goes down into it by recursion. Protocol Buffers end it at 100, with the request around the body. */
+/**
+ * The deepest nesting allowed in a body, because bodies are validated and encoded recursively. Protobuf's own limit is
+ * 100 levels, including the request message around the body.
+ */
 const MAX_LEVELS = 90;
 
 function isDeeperThan(value: unknown, levels: number): boolean {
@@ -95,9 +98,12 @@ function once<T>(make: () => T): () => T {
   return () => (made ??= { value: make() }).value;
 }
 
-/** Numbers and flags of parameters are read from their text; a body has types of its own. */
+/**
+ * Creates a schema validator. Parameters need `coerceTypes` to turn strings into numbers and booleans. Bodies don't,
+ * because JSON has types.
+ */
 function ajv(coerceTypes: false | 'array'): Ajv2020 {
-  // The document is more than a schema: its other words are no mistakes.
+  // Strict mode is off, because the OpenAPI document has keywords that JSON Schema doesn't know.
   return new Ajv2020({ coerceTypes, strict: false, validateSchema: false, allErrors: false, verbose: true });
 }
 
@@ -110,7 +116,7 @@ function check(validate: ValidateFunction, value: unknown): void {
   throw invalid((validate.errors ?? []).slice(-MAX_TOLD).map(violationOf));
 }
 
-/** Where several forms are allowed, each of them tells why it does not fit. */
+/** The most violations in one response. A schema with alternatives reports a violation for each alternative. */
 const MAX_TOLD = 10;
 
 function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
@@ -146,7 +152,10 @@ function violationOf({ instancePath, keyword, params, message, schema, parentSch
   }
 }
 
-/** What a value of the schema must be, in words; undefined where the schema says it well enough. */
+/**
+ * Describes the format that a schema's pattern requires. Returns undefined if the validator's own message is good
+ * enough.
+ */
 function formOf(schema: unknown, field: string): string | undefined {
   const words = PATTERN_WORDS[String((schema as { readonly pattern?: unknown } | undefined)?.pattern)];
   const alias = aliasNameOf(field.slice(field.lastIndexOf('.') + 1));
@@ -154,7 +163,7 @@ function formOf(schema: unknown, field: string): string | undefined {
   return alias === undefined ? `must be ${words}` : `must be ${words}; or use ${alias}`;
 }
 
-/** Of a schema that excludes pairs; see `oneAtMost`. */
+/** The names of the mutually exclusive properties in a schema built by `oneAtMost`. */
 function alternativesOf(schema: unknown): string[] {
   const pairs = (schema as { readonly anyOf?: readonly { readonly required: readonly string[] }[] }).anyOf ?? [];
   return [...new Set(pairs.flatMap(({ required }) => required))];

@@ -14,10 +14,10 @@ export interface AccessReportModules {
 
 type Report = { [Key in keyof WireGetAccessReportResponseInput]-?: NonNullable<WireGetAccessReportResponseInput[Key]> };
 
-/** What this coordinator knows. */
+/** The access report of this coordinator alone. */
 export function ownReport({ coordinatorId, gate, refusals, knowsProcesses, peerIds }: AccessReportModules): Report {
   const tolerated = gate.tolerated();
-  // A stream that was opened long ago still calls now.
+  // Refresh the time of each open stream, so that a stream opened long ago shows as a current caller.
   for (const { caller, reason } of tolerated) refusals.count(caller, reason, 0);
   const obstacles = [];
   if (peerIds().length > 0 && !knowsProcesses()) {
@@ -31,7 +31,7 @@ export function ownReport({ coordinatorId, gate, refusals, knowsProcesses, peerI
   return { access: accessModes.toWire[gate.mode], refused, obstacles, unreachable: [] };
 }
 
-/** What all of them know. */
+/** Merges the access reports of all reachable coordinators. */
 export async function clusterReport(modules: AccessReportModules): Promise<Report> {
   const peerIds = modules.peerIds();
   const answers = await Promise.allSettled(peerIds.map(modules.reportOf));

@@ -25,7 +25,10 @@ export interface AccessRpcModules extends RpcContext, AccessReportModules {
 }
 
 const FIRST_ADMIN: TokenRequest = { name: 'bootstrap', role: 'admin', queues: [], expiresAtMs: undefined };
-/** A killed command leaves its file behind, which must not count for ever. */
+/**
+ * How long the proof file of `synod token bootstrap` is valid. A killed command leaves its file behind, so the file
+ * must expire.
+ */
 const PROOF_LIFETIME_MS = 120_000;
 
 const CALLER_PATIENCE_MS = 1_000;
@@ -48,7 +51,7 @@ export function accessRpcs(modules: AccessRpcModules) {
     },
 
     bootstrapToken: {
-      // The handler demands a proof of its own.
+      // The handler requires its own proof: a file that the caller wrote to the data directory.
       permission: PUBLIC,
       handler: unary(({ proof }, call) => bootstrapToken(modules, proof, call)),
     },
@@ -82,7 +85,7 @@ export function accessRpcs(modules: AccessRpcModules) {
       permission: ANY_TOKEN,
       http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Who calls, with role and queues' },
       handler: unary(async (_, call) => {
-        // Also without a leader: the console asks this first, and is needed most then.
+        // Answer even without a leader: the console calls this first, and is needed most during an outage.
         await reads.pass(Math.min(CALLER_PATIENCE_MS, patienceMs(call.remainingMs))).catch(() => undefined);
         const { principal = '', token } = callerOf(call) ?? {};
         return {
@@ -165,7 +168,10 @@ async function bootstrapToken(modules: AccessRpcModules, proof: string, call: Ca
   return createToken(modules, FIRST_ADMIN, call);
 }
 
-/** Neither the coordinators nor the last admin are locked out by it. */
+/**
+ * Changes the access mode without locking anyone out. Before requiring tokens, checks that the coordinators can
+ * authenticate each other, and creates an admin token if no valid one exists.
+ */
 async function setAccess(modules: AccessRpcModules, mode: AccessMode, call: CallContext) {
   let adminToken = '';
   if (mode === 'tokens') {

@@ -16,7 +16,7 @@ export interface AccessOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
   readonly accessCheck: Pick<AccessCheck, 'gate' | 'refusals'>;
-  /** The permissions of all features. Not to be called before the start. */
+  /** The permissions of all features. Don't call this before all features have been created. */
   readonly permissions: () => Permissions;
   readonly transport: Pick<Transport, 'accessClient'>;
   readonly directory: string;
@@ -25,7 +25,7 @@ export interface AccessOptions {
 
 /** How long another coordinator may take to report the callers that it refused. */
 const REPORT_DEADLINE_MS = 1_000;
-/** A new group refuses `setAccess` until its feature level has risen. */
+/** The delay before `setAccess` is retried. A new group refuses that command until its feature level has risen. */
 const RETRY_MS = 100;
 
 /** Tokens, the access mode and the audit log. The check of each call is in `api/access`. */
@@ -55,7 +55,7 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
   } satisfies Feature;
 }
 
-/** Records in the state, and so in backups, that the group was founded with tokens. */
+/** Records that the group was founded with tokens in the replicated state, so that backups keep the access mode. */
 function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
   if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;
   const later = (): number => RETRY_MS;

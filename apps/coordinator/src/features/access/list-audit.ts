@@ -9,7 +9,7 @@ import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { timingOfRecord } from '../schedules/index.js';
 
-/** Of the schedules in one page; a message may have 8 MiB. */
+/** Limits the total size of the former schedule specs in one page, to stay well below the 8 MiB message limit. */
 const MAX_PAGE_BYTES = 2 * 1024 * 1024;
 
 export async function listAudit(
@@ -41,7 +41,10 @@ function matches(record: AuditRecord, { sinceMs, subject, target, principal, bef
   return (subject === undefined || record.subject === subject) && (target === '' || record.target === target);
 }
 
-/** Who may see a job or schedule may see who changed it. The rest is for those who operate the whole cluster. */
+/**
+ * Throws unless the caller may run this audit query. Anyone who may see a job or schedule may see who changed it. Other
+ * queries need an operator or admin token for all queues.
+ */
 async function checkReader(
   { view, findJob }: RpcContext,
   { subject, target }: AuditQuery,

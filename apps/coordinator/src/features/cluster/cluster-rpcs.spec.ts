@@ -15,7 +15,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
     pool.close();
   });
 
-  /** Whom c1 names as the leader. `heardAtMs`: when the replica heard from both others. */
+  /** The leader that c1 reports. `heardAtMs` is when c1 last received a message from its two peers. */
   async function leaderOf(own: Partial<OwnStatus>, heardAtMs: number): Promise<string | undefined> {
     const peers = ['c2', 'c3'].map((id) => ({ id, address: '127.0.0.1:1' }));
     const replica = { peers: peers.map(({ id }) => ({ nodeId: id, learner: false, heardAtMs })), unfitReason: '' };

@@ -24,17 +24,17 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clusterId: string;
   readonly view: Pick<JobsView, 'counts' | 'hold' | 'workers'>;
   readonly base: number;
-  /** Writes into the audit what is asked for. */
+  /** Records a request in the audit log. */
   readonly note: NoteRequest;
   readonly atLeader: AtLeaderModules;
   readonly own: () => OwnStatus;
   readonly peers: () => readonly { readonly id: string; readonly address: string }[];
-  /** Those that are about to join. */
+  /** The members that are joining and don't vote yet. */
   readonly learners: () => readonly NodeId[];
   readonly client: (peer: NodeId) => InstanceType<(typeof services)['ClusterService']>;
 }
 
-/** How long another coordinator may take to say how it is. */
+/** How long another coordinator may take to report its status. */
 const PEER_DEADLINE_MS = 1_000;
 
 export function clusterRpcs(modules: ClusterRpcModules) {
@@ -152,7 +152,10 @@ function transferModules(modules: ClusterRpcModules, call: CallContext): Transfe
   };
 }
 
-/** Of those that answer, the one with the highest ballot that says it leads; else the one that this coordinator follows; else nobody. */
+/**
+ * The leader to report: the reachable member with the highest ballot that claims to lead, or else the reachable member
+ * that this coordinator follows. Empty if there is neither.
+ */
 function leaderAmong(members: readonly WireMemberInput[], own: OwnStatus, ownId: NodeId): string {
   const able = members.filter(({ id, role }) => role !== undefined && (id !== ownId || hearsMajority(own)));
   const leaders = able.filter(({ role }) => role === 'MEMBER_ROLE_LEADER');
@@ -184,7 +187,7 @@ async function peerStatus(
   }
 }
 
-/** No connection is one thing; a process that takes a call and doesn't answer is another. */
+/** Distinguishes a member that accepts the call but doesn't answer from a member that can't be connected to. */
 function whyUnreachable(error: unknown): string {
   if (error instanceof RpcError && error.status === 'DEADLINE_EXCEEDED') return 'unreachable: no answer within 1 s';
   return 'unreachable';

@@ -2,7 +2,7 @@ import type { WireMemberInput } from '@synod/wire';
 import { healthSummary, lacksRoom } from './health-summary.js';
 import type { Standing } from './health-summary.js';
 
-/** Members by a letter each: `v` votes, `x` votes and is away, `l` has no vote yet. */
+/** Creates one member for each letter: `v` is a voter, `x` an unreachable voter, and `l` a learner. */
 function members(letters: string, ...problems: readonly string[]): WireMemberInput[] {
   return Array.from(letters, (letter, index) => ({
     id: `c${String(index + 1)}`,

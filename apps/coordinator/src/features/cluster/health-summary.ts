@@ -1,13 +1,13 @@
 import type { WorkerRecord } from '@synod/jobs';
 import { RECENT_LOSS_MS, type WireMemberInput } from '@synod/wire';
 
-/** What the verdict is made of. */
+/** The facts that the health summary is built from. */
 export interface Standing {
   readonly members: readonly WireMemberInput[];
-  /** Empty when there is none. */
+  /** Empty if there is no leader. */
   readonly leaderId: string;
   readonly workers: readonly SummaryWorker[];
-  /** It was restored from a backup, and nobody has released it. */
+  /** Whether the cluster was restored from a backup and hasn't been released yet. */
   readonly isHeld: boolean;
   readonly backupFailed: boolean;
   readonly nowMs: number;
@@ -18,10 +18,13 @@ type SummaryWorker = Pick<
   'workerId' | 'state' | 'lostAtMs' | 'movedJobs' | 'closedByItself' | 'schedulingReason'
 >;
 
-/** Workers that are named, of each kind of trouble. */
+/** The most workers that the summary names for each kind of problem. */
 const MOST_NAMED = 3;
 
-/** How the cluster is, in one line: "all well", or what is wrong, the worst first. */
+/**
+ * Summarizes the cluster's health in one line: either "all well: …", a prefix that the console parses, or the problems,
+ * worst first.
+ */
 export function healthSummary(standing: Standing): string {
   const { members, leaderId } = standing;
   const outdated = members.map(({ problem = '' }) => OUTDATED[problem]).find((text) => text !== undefined);
@@ -32,7 +35,7 @@ export function healthSummary(standing: Standing): string {
   return troubles.length > 0 ? troubles.join('; ') : `all well: ${strength(votes, members)}; ${workersText(standing)}`;
 }
 
-/** Of such a cluster nothing else is true, however well its members are. */
+/** Messages for a cluster whose state is outdated. They replace the whole summary, however healthy the members are. */
 const OUTDATED: Readonly<Record<string, string>> = {
   oldCopies:
     'these coordinators run on older copies of their disks: a worker has served a later state of this cluster. ' +
@@ -45,10 +48,10 @@ const OUTDATED: Readonly<Record<string, string>> = {
 interface Votes {
   readonly voters: readonly WireMemberInput[];
   readonly away: readonly string[];
-  /** They are there, and can't write. */
+  /** Voters that are reachable but can't write, because their disks are full. */
   readonly full: readonly string[];
   readonly quorum: number;
-  /** So many more may fail; negative when too few are left. */
+  /** How many more voters may fail without losing the quorum. Negative if the quorum is already lost. */
   readonly spare: number;
 }
 
@@ -60,7 +63,7 @@ function votesOf(members: readonly WireMemberInput[]): Votes {
   return { voters, away, full, quorum, spare: voters.length - away.length - full.length - quorum };
 }
 
-/** Whether too few have room to write anything: whoever leads then does so in name only. */
+/** Whether full disks leave too few voters for a quorum. A leader then can't write anything. */
 export function lacksRoom(members: readonly WireMemberInput[]): boolean {
   const { full, spare } = votesOf(members);
   return full.length > 0 && spare < 0;
@@ -78,7 +81,7 @@ function troublesOfMembers({ voters, away, full, spare }: Votes): string[] {
   return [...troubles, spare > 0 ? `${spare} more may fail` : 'no other coordinator may fail'];
 }
 
-/** By the problem of a member: what is said of one, and of several. */
+/** The singular and plural message for each member problem. `%` stands for the member ids. */
 const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
   diskFull: ['disk of % is full', 'disks of % are full'],
   diskLow: ['disk of % is nearly full', 'disks of % are nearly full'],
@@ -130,7 +133,7 @@ function lossText({ workerId, lostAtMs = 0, movedJobs }: SummaryWorker, nowMs: n
   return `${workerId} lost ${roughly(nowMs - lostAtMs)} ago${moved}`;
 }
 
-/** `40 s`, `3 min`, `5 h`. */
+/** Formats a duration in a single unit: `40 s`, `3 min` or `5 h`. */
 function roughly(durationMs: number): string {
   const seconds = Math.max(0, Math.round(durationMs / 1_000));
   if (seconds < 60) return `${seconds} s`;

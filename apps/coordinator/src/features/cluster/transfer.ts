@@ -8,16 +8,19 @@ export interface TransferModules {
   readonly memberIds: readonly NodeId[];
   readonly leader: () => NodeId | undefined;
   readonly transfer: (to: NodeId | undefined) => Promise<TransferOutcome>;
-  /** Asks the leader, who doesn't ask on. */
+  /** Relays the request to the leader, which doesn't relay it again. */
   readonly relay: (leader: NodeId, to: string, remainingMs: number) => Promise<WireTransferLeadershipResponseInput>;
-  /** Resolves when this node follows another leader, or a little later. */
+  /** Resolves when the leader changes, or after a short timeout. */
   readonly leadershipChange: () => Promise<void>;
 }
 
-/** Looks for the new leader's name, at most, after it took over. */
+/** How many times to check for the new leader's id after a successful transfer. */
 const MAX_LOOKS = 20;
 
-/** Hands the lead to `target`, or the one that is furthest; at the leader itself, or by asking it. */
+/**
+ * Transfers leadership to `target`, or to the most up-to-date member if `target` is empty. A follower relays the
+ * request to the leader.
+ */
 export async function transferLeadership(
   modules: TransferModules,
   target: string,

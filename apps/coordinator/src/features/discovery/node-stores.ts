@@ -8,7 +8,7 @@ import { systemRandom } from '@synod/observability';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 
-/** The node store in this group's own log. */
+/** Creates the embedded node store, which keeps its registrations in this group's replicated log. */
 export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
   const { view, leadership, clock, timers, logger } = kernel;
   const { link } = leadership;
@@ -41,18 +41,21 @@ export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
   );
 }
 
-/** How to reach Consul and ZooKeeper, as the options say. */
+/** The options for connecting to Consul and ZooKeeper. */
 export interface DiscoverySettings extends ConsulValues, ZooKeeperValues {
   readonly consul: string | undefined;
 }
 
-/** A node store outside the cluster, and where it is. */
+/** An external node store. `place` describes its location for `synod cluster status`. */
 export interface OutsideNodeStore {
   readonly place: string;
   readonly store: NodeStore;
 }
 
-/** Where this coordinator makes itself known besides the group's own log: Consul and ZooKeeper, when their addresses are given. */
+/**
+ * Creates the external stores that this coordinator registers in: Consul and ZooKeeper, if their addresses are
+ * configured.
+ */
 export function outsideNodeStores(
   settings: DiscoverySettings,
   { clock, timers, logger }: Pick<Kernel, 'clock' | 'timers' | 'logger'>,
@@ -72,14 +75,17 @@ export function outsideNodeStores(
   return stores;
 }
 
-/** How they are, as far as this coordinator knows. */
+/** The health of an external node store, as this coordinator sees it. */
 export function statusOfNodeStore({ place, store }: OutsideNodeStore): StoreStatus {
   const health = store.health();
   const { reason = '', sinceMs } = health.healthy ? {} : health;
   return { use: 'nodeStore', place, problem: reason, sinceMs };
 }
 
-/** Registers the node in each store. A store that is away is tried again by itself, and keeps nobody from serving. */
+/**
+ * Registers the node in each store, without waiting. A store retries by itself while it is unreachable, and doesn't
+ * block serving.
+ */
 export function registerNode(stores: readonly NodeStore[], node: NodeRecord, logger: Logger): void {
   for (const store of stores) {
     store.register(node).catch((error: unknown) => {
@@ -88,7 +94,7 @@ export function registerNode(stores: readonly NodeStore[], node: NodeRecord, log
   }
 }
 
-/** A registration that found no leader for so long is tried again by the store. */
+/** How long a registration waits for a leader. After this timeout, the store retries it. */
 const PROPOSE_TIMEOUT_MS = 5_000;
 const TTL_MS = 10_000;
 

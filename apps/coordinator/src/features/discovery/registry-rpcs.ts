@@ -3,7 +3,7 @@ import type { NodeStore } from '@synod/discovery';
 import { NODES, READ } from '../../api/access/permissions.js';
 import { defineRpcs } from '../../api/rpc.js';
 
-/** RegistryService over the node store in this group's own log. The standalone registry has the same handlers. */
+/** The RPCs of RegistryService, backed by the embedded node store. The standalone registry uses the same handlers. */
 export function registryRpcs(store: NodeStore) {
   const handlers = registryServiceHandlers(store);
   return defineRpcs({

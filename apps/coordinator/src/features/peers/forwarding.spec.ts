@@ -58,7 +58,8 @@ describe('forwarded requests at the leader', () => {
   it('P8: heartbeats are heard when they arrive and confirmed by a round that begins after', async () => {
     const { ask, order, reads } = setUp();
     const answer = ask(relayed);
-    // Who was gone and is heard in one message is here.
+    // The disconnect is handled first, so a worker with a disconnect and a heartbeat in one message counts as
+    // connected.
     expect(order).toEqual(['gone w1', 'heard w1', 'renewed n1', 'round']);
     reads[0]?.resolve(1);
     expect(await answer).toMatchObject({ heartbeatsConfirmed: { heartbeats: [beat('w1')], leader: { round: 3 } } });

@@ -16,24 +16,27 @@ import type { WireForwardRequest, WireForwardResponseInput } from '@synod/wire';
 import type { LeaderProposals } from '../../kernel/commands/leader-proposals.js';
 import type { StateAt } from '../../kernel/replica/state-comparison.js';
 
-/** The leader's side of a link. */
+/** What the leader needs to answer the requests that followers forward. */
 export interface ForwardingModules {
   readonly serving: () => boolean;
   readonly ballot: () => Ballot;
   readonly leader: () => NodeId | undefined;
   readonly proposals: LeaderProposals;
-  /** `promise`: of the follower that asks. */
+  /**
+   * Confirms the leadership with a quorum, and resolves with the applied slot. `promise` is the Paxos promise that the
+   * requesting follower holds.
+   */
   readonly read: (promise: HeldPromise | undefined) => Promise<number>;
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
-  /** Notes what a member's state is, and gives what a majority agrees on. */
+  /** Records a member's state hashes, and returns the hashes that a majority agrees on. */
   readonly compareStates: (nodeId: NodeId, hashes: readonly { slot: number; hash: string }[]) => readonly StateAt[];
-  /** What this leader knows of the worker, or of all that are online. */
+  /** The leader's heartbeat information for one worker, or for all online workers if `workerId` is undefined. */
   readonly workersHeard: (workerId: string | undefined) => readonly WorkerHeard[];
   readonly nodesRenewed: (renewals: readonly { nodeId: string; incarnation: number }[]) => void;
 }
 
-/** Answers one request of a follower. Commands are proposed at once, in the order of the calls. */
+/** Answers one request that a follower forwarded. Commands are proposed immediately, in the order of the calls. */
 export async function answerForwarded(
   modules: ForwardingModules,
   request: WireForwardRequest,
@@ -51,7 +54,7 @@ export async function answerForwarded(
   try {
     const appliedSlot = await modules.read(promiseOf(request));
     if (!heartbeats) return { requestId, readIndexed: { appliedSlot: String(appliedSlot) } };
-    // The round confirmed the ballot that was held when it began, and no other.
+    // The quorum round confirmed only the ballot that was held when the round started.
     if (!equalBallots(modules.ballot(), before)) return { requestId, error: notLeading(modules) };
     return { requestId, heartbeatsConfirmed: { heartbeats: heartbeats.heartbeats, leader: ballotToWire(before) } };
   } catch {
@@ -59,7 +62,7 @@ export async function answerForwarded(
   }
 }
 
-/** Followers of older versions send none. */
+/** The Paxos promise that the follower sent with its request. Followers of older versions send none. */
 function promiseOf({ promise }: WireForwardRequest): HeldPromise | undefined {
   if (!promise) return undefined;
   const { nodeId, storageId, ballot } = promise;
@@ -75,7 +78,10 @@ function compared(
   return { hashes: agreed.map(({ slot, hash }) => ({ slot: String(slot), hash })) };
 }
 
-/** Heard when it arrived; confirmed only in a round that begins after that. Who is gone may have come back in the same message. */
+/**
+ * Records relayed heartbeats on arrival. Only a quorum round that starts afterwards confirms them. Disconnects are
+ * handled first, because the same message may show that the worker has reconnected.
+ */
 function hear(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
   for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire))
     modules.gone(workerId, incarnation);

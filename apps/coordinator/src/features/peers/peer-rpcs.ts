@@ -37,23 +37,26 @@ export interface PeerRpcModules {
   readonly clusterId: string;
   readonly groupId: number;
   readonly isMember: (nodeId: NodeId) => boolean;
-  /** A coordinator sends messages here, until what this gives is called: where it says it is, and how it is answered if it is no member. */
+  /**
+   * Called when a coordinator opens an Exchange stream. `address` is the address that it advertises, and `answer`
+   * replies on the stream if it isn't a member. Returns a function to call when the stream closes.
+   */
   readonly exchangeOpened: (from: NodeId, address: string, answer: (message: Message) => void) => () => void;
-  /** As the peer was first heard; undefined when it never was. */
+  /** The storage id that a peer is known by, or undefined if none is known yet. */
   readonly storageIdOf: (peer: NodeId) => string | undefined;
   readonly snapshots: Pick<SnapshotServer, 'serve'>;
   readonly roster: Roster;
   readonly base: number;
-  /** What the group was called before it was restored or recovered, each time. */
+  /** The cluster ids that the group had before each restore or recovery. */
   readonly formerClusterIds: readonly string[];
   readonly needsTokens: () => boolean;
   readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
-/** Requests of one follower that wait for an answer, at most; its gateway sends fewer. */
+/** The most unanswered requests from one follower. A follower's command gateway stays below this limit. */
 const MAX_FORWARDED_IN_FLIGHT = 4_096;
 
-/** PaxosService as the other coordinators see it. */
+/** The RPCs of PaxosService, which the other coordinators call. */
 export function peerRpcs(modules: PeerRpcModules) {
   return defineRpcs({
     exchange: {
@@ -61,9 +64,9 @@ export function peerRpcs(modules: PeerRpcModules) {
       handler: bidi(async (stream, call) => {
         let from: NodeId | undefined;
         let fellSilent = (): void => undefined;
-        // Says that the stream stands: without an answer the sender would never hear of it.
+        // Send the headers now. Otherwise the sender would never learn that the stream is established.
         stream.sendMetadata(new Metadata());
-        // Events, and no loop: an iterator's turns would cost each message more than its handling. Nothing waits here.
+        // Use 'data' events: async iteration would cost more per message than handling it, and nothing here awaits.
         stream.on('data', ({ messages }: WireExchangeRequest) => {
           try {
             for (const wire of messages) {
@@ -134,13 +137,16 @@ export function peerRpcs(modules: PeerRpcModules) {
   });
 }
 
-/** To a member of the group as it was: with others of them it could be a majority, and serve what is long outdated. */
+/**
+ * The error for a member of the group from before a restore or recovery. Such members must stop, or they could form a
+ * majority and serve outdated state.
+ */
 function superseded(formerClusterId: string, clusterId: string): Error {
   const message = `${formerClusterId} was restored or recovered without this member, and is ${clusterId} now`;
   return failedPrecondition(GROUP_SUPERSEDED, message);
 }
 
-/** Without the key of invitations: anybody may ask. */
+/** Describes this group. Any caller may see the result, so it omits the key for join tokens. */
 export function groupIdentity(
   { clusterId, formerClusterIds, groupId, base, needsTokens }: PeerRpcModules,
   { version, members }: MemberSet,
@@ -155,7 +161,10 @@ export function groupIdentity(
   };
 }
 
-/** The core drops what a member of another format says, so that the two never vote together. People need to know who it is. */
+/**
+ * Logs a peer that uses another message format, so that operators can find it. The consensus core drops that peer's
+ * messages, so the two never vote together.
+ */
 function checkVersion({ header: { from, formatVersion } }: Message, logger: Logger): void {
   if (formatVersion === MESSAGE_FORMAT_VERSION) return;
   logger.error(
@@ -164,7 +173,10 @@ function checkVersion({ header: { from, formatVersion } }: Message, logger: Logg
   );
 }
 
-/** State and history are for members only. */
+/**
+ * Throws unless the caller is a member of this group with its known data directory. Only members may fetch state and
+ * history.
+ */
 export function checkMember(
   modules: PeerRpcModules,
   asker: { readonly clusterId: string; readonly groupId: number; readonly nodeId: string; readonly storageId: string },

@@ -2,10 +2,13 @@ import type { JobRecord } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import { durationMs, OUTCOMES, waitMs } from '../stats/index.js';
 
-/** Seconds. */
+/** Histogram bucket bounds, in seconds. */
 const JOB_BUCKETS = [0.01, 0.1, 0.5, 1, 5, 15, 60, 300, 900, 3_600, 14_400, 86_400];
 
-/** For the leader: told of the jobs that end. So the sum over all coordinators has each job once. */
+/**
+ * Registers the metrics of finished jobs, and returns the function that records them. Only the leader calls that
+ * function, so the sum over all coordinators counts each job once.
+ */
 export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRecord[]) => void {
   const finished = metrics.counter('synod_jobs_finished_total', 'Jobs that ended while this coordinator led', [
     'queue',
@@ -32,7 +35,7 @@ export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRec
       if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
       if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
     }
-    // Also 0: Prometheus sees no increase in a series that begins at 1.
+    // Add 0 for the other outcomes too, because Prometheus sees no increase in a series that starts at 1.
     for (const [queue, ofQueue] of counts)
       for (const outcome of OUTCOMES) finished.add(ofQueue[outcome] ?? 0, { queue, outcome });
   };

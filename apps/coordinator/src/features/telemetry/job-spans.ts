@@ -1,13 +1,16 @@
 import { createHash } from 'node:crypto';
 import type { JobRecord } from '@synod/jobs';
 
-// A job that has ended, as spans in the JSON of OTLP.
+// Converts a finished job to trace spans in OTLP's JSON format.
 
 const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
 const KINDS = { internal: 1, consumer: 5 };
 const STATUS_ERROR = 2;
 
-/** One from its submission to its end, and one below that for each attempt. None when its submitter's trace isn't sampled. */
+/**
+ * Returns a span for the job, from its submission or last manual retry to its end, and a child span for each attempt.
+ * Returns no spans if the submitter's trace isn't sampled.
+ */
 export function spansOf(job: JobRecord): readonly object[] {
   const { jobId, spec, state, firing, submittedAtMs, retriedAtMs: fromMs = submittedAtMs, finishedAtMs = fromMs } = job;
   const [, traceId = idOf(jobId, 32), parentSpanId, flags = '01'] =
@@ -60,7 +63,7 @@ function course(fromMs: number, toMs: number, state: string): object {
   return { startTimeUnixNano: `${fromMs}000000`, endTimeUnixNano: `${Math.max(fromMs, toMs)}000000`, status };
 }
 
-/** The same on every coordinator. */
+/** Derives a trace or span id from a text, so that every coordinator computes the same id. */
 function idOf(text: string, digits: number): string {
   return createHash('sha256').update(text).digest('hex').slice(0, digits);
 }

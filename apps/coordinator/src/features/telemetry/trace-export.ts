@@ -16,7 +16,10 @@ const TIMEOUT_MS = 10_000;
 const SPANS_AT_ONCE = 1_000;
 const MAX_WAITING_SPANS = 20_000;
 
-/** On the leader: sends a trace of each job that ends to a collector. What doesn't get there is dropped: nothing waits for traces. */
+/**
+ * A leader task that sends a trace of each finished job to an OpenTelemetry collector. Spans that can't be delivered
+ * are dropped, so tracing never blocks anything.
+ */
 export class TraceExport implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
