@@ -72,7 +72,7 @@ const MAX_WORKERS = 20_000;
  * follow these estimates. A host can be slow because of other processes on it, which shows in every attempt but not in
  * its capacity.
  *
- * Each duration is divided by the mean for its kind of task, so long jobs don't make a worker look slow. The ratios are
+ * Each duration is divided by the mean for its kind of task, so lengthy jobs don't make a worker look slow. Ratios are
  * averaged over about two seconds. The usual speed is that of the worker at the boundary of the fastest quartile.
  * Between 1.25 and 1.5 times the usual duration a worker keeps its current status, so that shares don't oscillate. Only
  * successful attempts count, because a worker whose attempts fail immediately is not fast.

@@ -32,7 +32,7 @@ export const LEASE_MUTANTS = [
       edit(
         HUB,
         `const known = batch.get(mark.workerId);
-        // What the leader covered is what was sent to it; anything else is acknowledged to nobody.
+        // Acknowledge only the exact heartbeats that this round sent to the leader.
         if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);`,
         `const known = this.arrived.get(mark.workerId) ?? batch.get(mark.workerId);
             if (known !== undefined) known.acknowledge(known.mark, ballot);`,

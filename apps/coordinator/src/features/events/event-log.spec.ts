@@ -177,7 +177,7 @@ describe('event watch', () => {
     const log = new EventLog(10);
     const { done, responses } = start(log);
     await settled();
-    // All of one turn: the watch has no chance to read in between.
+    // Append everything in one event loop turn, so that the watch can't read in between.
     for (let slot = 1; slot <= 100; slot += 1) log.append(entry(slot, submitted('x')));
     await settled();
     expect([done.state, responses.length]).toEqual(['cursorOutdated', 1]);

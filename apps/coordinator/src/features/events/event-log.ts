@@ -2,7 +2,7 @@ import { compareEventPositions, cursorToWire, RequestRefusedError } from '@synod
 import type { EventPosition } from '@synod/contracts';
 import type { AppliedEntry, JobEvent } from '@synod/jobs';
 
-/** An event with its place: the same on every replica. */
+/** An event and its position in the log. The position is the same on every replica. */
 export interface PlacedEvent {
   readonly position: EventPosition;
   readonly timeMs: number;
@@ -15,39 +15,39 @@ interface Block {
   readonly events: readonly JobEvent[];
 }
 
-/** Events kept in memory, at most; about 300 bytes each, as what attempts put out is left out. */
+/** The most events kept in memory. Each takes about 300 bytes, because the output of attempts is stripped. */
 const DEFAULT_MAX_EVENTS = 200_000;
 
 /**
- * The last events of this replica, one block for each log entry. A reader pulls at its own pace by cursor, so a slow one costs
- * nothing; one that falls behind what is kept gets `cursorOutdated`.
+ * This replica's most recent events, in one block per log entry. Readers pull by cursor at their own pace, so a slow
+ * reader costs nothing. A reader that falls behind the retained events gets `cursorOutdated`.
  */
 export class EventLog {
   private blocks: Block[] = [];
-  /** Blocks dropped from the front of the array but not yet cut off. */
+  /** The index of the first retained block. Earlier blocks are dropped, but the array has not been compacted yet. */
   private head = 0;
   private kept = 0;
   private lastSlot = 0;
-  /** The last event that is no longer kept. */
+  /** The position of the most recently dropped event. */
   private dropped: EventPosition = { slot: 0, index: 0 };
   private readonly readers = new Set<() => void>();
 
   constructor(private readonly maxEvents = DEFAULT_MAX_EVENTS) {}
 
-  /** Events in memory. */
+  /** The number of events in memory. */
   get size(): number {
     return this.kept;
   }
 
-  /** Readers that wait for what is to come. */
+  /** The number of readers that are waiting for new events. */
   get readerCount(): number {
     return this.readers.size;
   }
 
-  /** Called with every applied entry, in order. */
+  /** Call with every applied entry, in order. */
   append(applied: AppliedEntry): void {
     this.lastSlot = applied.slot;
-    // The assignment of a quiet part is for its worker alone.
+    // The assignment of a child job marked `quiet` is sent to its worker only, not to watchers.
     const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
     if (events.length === 0) return;
     this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
@@ -56,7 +56,10 @@ export class EventLog {
     if (this.readers.size > 0) for (const wake of [...this.readers]) wake();
   }
 
-  /** A state of `slot` took the place of all before: what happened up to it is not known here, and older cursors are outdated. */
+  /**
+   * Call when the state was replaced by a snapshot or checkpoint at `slot`. The events up to that slot are unknown
+   * here, so older cursors become outdated.
+   */
   skipTo(slot: number): void {
     this.blocks = [];
     this.head = 0;
@@ -66,14 +69,15 @@ export class EventLog {
     for (const wake of [...this.readers]) wake();
   }
 
-  /** The position behind everything so far. */
+  /** Returns the position after all events so far. */
   now(): EventPosition {
     return endOf(this.lastSlot);
   }
 
   /**
-   * Up to `limit` events behind `place`; empty at the end. A place beyond the end is that of another cluster, such as the one that was restored from
-   * this one's backup: whoever waited there would miss all that happens here.
+   * Returns up to `limit` events that follow the position `after`, or none if there are no newer events. Throws
+   * `cursorOutdated` if the position is too old or beyond the end. A position beyond the end comes from another
+   * cluster, such as one restored from this cluster's backup, and a reader waiting there would miss events.
    */
   read(after: EventPosition, limit: number): readonly PlacedEvent[] {
     if (compareEventPositions(after, this.dropped) < 0 || compareEventPositions(after, this.now()) > 0) {
@@ -88,7 +92,10 @@ export class EventLog {
     return found;
   }
 
-  /** The last `limit` events behind `place`, newest first, and whether those are all. */
+  /**
+   * Returns the newest `limit` events that follow the position `after`, newest first. `isAll` is false if some were
+   * left out.
+   */
   newest(after: EventPosition, limit: number): { readonly events: readonly PlacedEvent[]; readonly isAll: boolean } {
     const events: PlacedEvent[] = [];
     for (let at = this.blocks.length - 1; at >= this.head; at -= 1) {
@@ -103,7 +110,7 @@ export class EventLog {
     return { events, isAll: compareEventPositions(after, this.dropped) >= 0 };
   }
 
-  /** Calls `wake` whenever there is something new; the result stops it. */
+  /** Calls `wake` whenever events are appended or skipped. Returns a function that unsubscribes. */
   onAppend(wake: () => void): () => void {
     this.readers.add(wake);
     return () => this.readers.delete(wake);
@@ -134,10 +141,15 @@ export class EventLog {
   }
 }
 
-/** In the place of a block that is dropped and not yet cut off: what it held is free at once. */
+/**
+ * Replaces a dropped block until the array is compacted, so that the block's events can be garbage-collected right
+ * away.
+ */
 const EMPTY: Block = { slot: 0, timeMs: 0, events: [] };
 
-/** Watchers are told how an attempt ended, not what it put out: that is with the job, and may have 100 KiB. */
+/**
+ * Strips an attempt's result and output from the event. They can take 100 KiB, and watchers can get them from the job.
+ */
 function withoutOutput(event: JobEvent): JobEvent {
   if (event.type !== 'attemptFinished') return event;
   const { end } = event;
@@ -145,7 +157,7 @@ function withoutOutput(event: JobEvent): JobEvent {
   return { ...event, end: { ...end, result: '', stdoutTail: '', stderrTail: '' } };
 }
 
-/** Behind the last event that an entry can have. */
+/** Returns a position after every event of the entry in `slot`. */
 function endOf(slot: number): EventPosition {
   return { slot, index: END_OF_ENTRY };
 }

@@ -14,7 +14,7 @@ export function eventRpcs(modules: EventsRouteModules) {
       http: (tools) => eventsRoute(modules, tools),
       handler: serverStream(async (request, stream, call) => {
         const query = watchEventsFromWire(request);
-        // A watch from now must stand behind everything that was acknowledged before it was asked for.
+        // A watch without a cursor must start after every write that was acknowledged before the request.
         await modules.reads.pass(patienceMs(call.remainingMs));
         for await (const response of visibleEvents(
           modules.eventWatch.watch(query, call.signal),

@@ -7,20 +7,22 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { EventLog, PlacedEvent } from './event-log.js';
 import { lastOfEach, wantedEvents } from './wanted-events.js';
 
-/** The type of the event that stands for those which a merging watch leaves out. */
+/** The type of the marker event that a merging watch sends when it leaves out changes. */
 export const CHANGES_OMITTED = 'changesOmitted';
 const MAX_MERGED_EVENTS = 50;
 
-/** Events of one response, at most. */
+/** The most events in one response. */
 const MAX_EVENTS_PER_RESPONSE = 500;
 
-/** Events looked at before the reader gets its place, and others their turn, although it wanted none of them. */
+/**
+ * After this many consecutive events that don't match, the watch yields to the event loop and sends just its cursor.
+ */
 const MAX_UNWANTED_EVENTS = 5_000;
-/** Watches at a time, at most. */
+/** The most concurrent watches. */
 const MAX_WATCHES = 2_000;
 const RETRY_AFTER_MS = 1_000;
 
-/** WatchEvents over the event log: filters, and waits at the end for what is to come. */
+/** Implements WatchEvents: reads the event log, filters it, and waits for new events. */
 export class EventWatch {
   private watches = 0;
 
@@ -29,12 +31,15 @@ export class EventWatch {
     private readonly findJob: FindJob,
   ) {}
 
-  /** Watches that go on. */
+  /** The number of open watches. */
   get count(): number {
     return this.watches;
   }
 
-  /** What `query` asks for until `signal` aborts. Throws `cursorOutdated` when the reader is behind what is kept. */
+  /**
+   * Yields the events that match `query` until `signal` aborts. Throws `cursorOutdated` if the reader falls behind the
+   * retained events.
+   */
   async *watch(query: WatchEventsQuery, signal: AbortSignal): AsyncGenerator<WireWatchEventsResponseInput> {
     if (this.watches >= MAX_WATCHES) {
       throw resourceExhausted(
@@ -46,7 +51,7 @@ export class EventWatch {
     this.watches += 1;
     try {
       const position = query.after ?? this.log.now();
-      // The first response says from where the watch stands; a cursor that is too old throws here.
+      // Validate the cursor: `read` throws if it is too old. The first response then reports the starting position.
       this.log.read(position, 1);
       yield { events: [], cursor: cursorToWire(position) };
       yield* query.everyMs === undefined ? this.follow(position, query, signal) : this.merge(position, query, signal);
@@ -80,7 +85,10 @@ export class EventWatch {
     }
   }
 
-  /** Looks at the newest events alone, so that it costs the same however busy the cluster is. */
+  /**
+   * Yields merged changes once per interval. Only the newest events are read, so the cost is the same however busy the
+   * cluster is.
+   */
   private async *merge(
     position: EventPosition,
     query: WatchEventsQuery,

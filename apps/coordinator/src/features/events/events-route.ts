@@ -17,7 +17,7 @@ export interface EventsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'
   readonly timers: Timers;
 }
 
-/** WatchEvents as server-sent events. */
+/** Serves WatchEvents over HTTP as server-sent events. */
 export function eventsRoute(modules: EventsRouteModules, { schemas, problem }: RouteTools): Route {
   const parameter = (name: string) => ({ schema: schemas.property('WatchEventsRequest', name) });
   schemas.inResponse('Event');
@@ -58,16 +58,16 @@ async function watchEvents(
 ): Promise<RouteAnswer> {
   const { query, headers, call } = input;
   const { signal } = call;
-  // What a browser remembers is newer than what its page was made with.
+  // Prefer Last-Event-ID: when a browser reconnects, that header is newer than the cursor in the URL.
   const cursor = headers['Last-Event-ID'] ?? query['cursor'] ?? '';
   const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
   const watch = watchEventsFromWire(request);
-  // A watch from now must stand behind everything that was acknowledged before it was asked for.
+  // A watch without a cursor must start after every write that was acknowledged before the request.
   await modules.reads.pass(patienceMs(call.remainingMs));
   const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
-  // A cursor that is too old is told with a status.
+  // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.
   const first = await responses.next();
-  // Its place among the watches is free again even if the answer is never sent.
+  // Release the watch even if the response is never sent, because the number of watches is limited.
   call.onEnd(() => void responses.return(undefined));
   const events = eventsOf(first.done === true ? [] : [first.value], responses);
   return { status: 200, chunks: sseText(events, { timers: modules.timers, problem, signal }), contentType: SSE_TYPE };

@@ -4,7 +4,9 @@ import { maySeeSpec, queuesOf } from '../../api/access/caller.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { CHANGES_OMITTED } from './event-watch.js';
 
-/** A caller that is kept to some queues gets the events of their jobs, and no others. */
+/**
+ * Filters events for a caller that is restricted to certain queues: it sees only the events of jobs in those queues.
+ */
 export async function* visibleEvents(
   responses: AsyncIterable<WireWatchEventsResponseInput>,
   call: CallContext,

@@ -3,7 +3,10 @@ import type { JobEvent, JobRecord } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { PlacedEvent } from './event-log.js';
 
-/** Those that a watch asks for. Events don't say the queue or the schedule of their job: it is looked up, as it is now. */
+/**
+ * Returns the events that match a watch's query. Job events don't include the job's queue or schedule, so those are
+ * taken from the job's current record.
+ */
 export async function wantedEvents(
   events: readonly PlacedEvent[],
   query: WatchEventsQuery,
@@ -27,7 +30,7 @@ export async function wantedEvents(
   });
 }
 
-/** Of events that are newest first, the first of each job, worker, queue and schedule. */
+/** Keeps only the latest event of each job, worker, queue and schedule. `events` must be sorted newest first. */
 export function lastOfEach(events: readonly PlacedEvent[]): readonly PlacedEvent[] {
   const last = new Map<string, PlacedEvent>();
   for (const placed of events) {

@@ -21,21 +21,24 @@ export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHisto
   readonly describe: (error: unknown) => StatusDescription | undefined;
 }
 
-/** What is done to each job. */
+/** A bulk action: what to do to each selected job. */
 interface Action {
-  /** In which it can be done. */
+  /** The job states in which the action is allowed. */
   readonly states: readonly JobState[];
-  /** Those that a filter without states finds; absent: the same. */
+  /** The states to select when the filter names none. Defaults to `states`. */
   readonly defaultStates?: readonly JobState[];
-  /** Why it isn't done to a job in one of them. */
+  /** Returns the reason to skip a job even though its state is allowed, or undefined to proceed. */
   readonly denial: (job: JobRecord) => string | undefined;
-  /** Says why nothing was done after all. */
+  /** Applies the action. Returns a reason if it turned out to have no effect. */
   readonly apply: (modules: EndedJobModules, job: JobRecord) => Promise<string | undefined>;
 }
 
-/** Commands under way; they share entries of the log. */
+/** How many commands are proposed concurrently. Concurrent commands share log entries. */
 const BATCH_SIZE = 200;
-/** Of one job. Any other error would meet the rest too, and ends the call. */
+/**
+ * Error statuses that skip only the affected job. Any other error would hit the remaining jobs too, so it ends the
+ * call.
+ */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
 
 export function bulkRpcs(modules: BulkModules) {
@@ -61,7 +64,7 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'ready', 'assigned', 'running'],
           denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
-            // Who cancels what waits doesn't mean what has started meanwhile.
+            // A caller who selected only jobs that aren't running doesn't want to cancel a job that has started since.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
             const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
@@ -162,7 +165,7 @@ async function act(
   return { result: { jobIds, skipped, more } };
 }
 
-/** What is cut short must not look like the whole. */
+/** Fails an aborted call, so that a partial result is never mistaken for a complete one. */
 function throwIfAborted({ signal }: CallContext): void {
   if (signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
 }
@@ -173,7 +176,7 @@ function withStates(selection: Selection, { states, defaultStates = states }: Ac
     : { ...selection, filter: { ...selection.filter, states: defaultStates } };
 }
 
-/** Ends as soon as there are more than one call takes. */
+/** Returns the ids of matching jobs that the action applies to. Stops once there are more than `BULK_MAX_JOBS`. */
 async function find(
   modules: BulkModules,
   { filter }: Selection,
@@ -189,7 +192,7 @@ async function find(
   return jobIds;
 }
 
-/** Says why the job was skipped. */
+/** Applies the action to one job, unless this is a dry run. Returns the reason if the job was skipped. */
 async function actOn(
   job: JobRecord | undefined,
   { filter, dryRun }: Selection,
@@ -212,7 +215,10 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
   return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
 }
 
-/** The ids of a preview that found nothing are no job. The wire can't tell them from none, and would take the whole filter. */
+/**
+ * Makes an explicitly empty `jobIds` list, as returned by a dry run without matches, select no jobs. Protobuf can't
+ * distinguish an empty list from a missing one, so the RPC would act on every job that matches the filter.
+ */
 function withEmptyLists(route: Route): Route {
   const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };
   const isEmpty = (jobIds: unknown): boolean => Array.isArray(jobIds) && jobIds.length === 0;

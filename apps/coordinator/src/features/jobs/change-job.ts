@@ -8,7 +8,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
 
-/** Changes of one job, or of one part. */
+/** The RPCs that cancel, retry or change a single job, which may be a child job. */
 export function changeRpcs(context: RpcContext) {
   const modulesFor = (call: CallContext) => ({
     ...changingFor(context, call),

@@ -8,9 +8,9 @@ import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Whether a token may still write, for resources that can't compare tokens themselves. Linearizable, as the read passes the gate:
- * what it says held at some moment between request and answer. A write that follows is protected only if the resource remembers
- * the highest token it saw.
+ * Checks whether a fencing token is still current, for external resources that can't compare tokens themselves. The
+ * read is linearizable: the answer was true at some moment between request and response. A later write is only
+ * protected if the resource remembers the highest token that it has seen.
  */
 export function checkFenceHandler(
   modules: Pick<RpcContext, 'reads' | 'findJob'>,

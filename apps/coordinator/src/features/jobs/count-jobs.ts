@@ -15,7 +15,7 @@ import type { MatchingModules } from './matching-jobs.js';
 type CountModules = MatchingModules & Pick<RpcContext, 'reads'>;
 
 const MAX_GROUPS = 1_000;
-/** A count ends this long before its caller gives up. */
+/** Counting stops this long before the caller's deadline and returns a partial result. */
 const DEADLINE_MARGIN_MS = 500;
 
 const GROUP_OF = {

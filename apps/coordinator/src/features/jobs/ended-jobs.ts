@@ -7,28 +7,28 @@ import { findJobFor } from '../../api/access/caller.js';
 import { expectReply, patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
-// Jobs leave the state machine when they have ended: what is asked of them then is answered from history.
+// Finished jobs eventually leave the state machine. These functions fall back to the history for such jobs.
 
 export interface EndedJobModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
-  /** In the active state or in history. */
+  /** Looks up a job in the active state or in the history. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
 }
 
-/** In the name of whoever makes this call. */
+/** Binds `propose` and `findJob` to a call, so that they act with the caller's identity and permissions. */
 export function changingFor({ propose, findJob }: RpcContext, call: CallContext): EndedJobModules {
   const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
   return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
 }
 
-/** Whether the job had ended before. */
+/** Cancels a job. Returns true if the job had already ended. */
 export async function cancelJob({ propose, findJob }: EndedJobModules, command: CancelJob): Promise<boolean> {
   const reply = await propose(command);
   const isInHistory = isUnknown(reply) && (await findJob(command.jobId)) !== undefined;
   return isInHistory || expectReply(reply, 'jobCancelled').alreadyFinal;
 }
 
-/** A job that has left comes back as history has it. Gives its revision. */
+/** Retries a job and returns its new revision. A job that has left the state is restored from its history record. */
 export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
@@ -37,7 +37,7 @@ export async function retryJob({ propose, findJob }: EndedJobModules, command: R
   return expectReply(last, 'jobChanged').revision;
 }
 
-/** One that only history has is past changing. Gives its revision. */
+/** Changes a job and returns its new revision. Throws `jobRetired` if the job exists only in the history. */
 export async function changeJob({ propose, findJob }: EndedJobModules, command: ChangeJob): Promise<number> {
   const reply = await propose(command);
   const { jobId } = command;
@@ -47,7 +47,9 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
   return expectReply(reply, 'jobChanged').revision;
 }
 
-/** For a new job like this one, which starts at once. */
+/**
+ * Returns the spec for a copy of `job`, without its delay, start time and expiry time, so that the copy starts at once.
+ */
 export function specToResubmit(job: JobRecord): JobSpec {
   checkSecretsKept(job);
   if (job.part !== undefined)

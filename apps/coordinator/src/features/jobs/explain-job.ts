@@ -11,9 +11,9 @@ import type { RpcHandlers } from '../../api/rpc.js';
 import type { LivenessReader } from '../workers/index.js';
 import { isChildName } from '../workflows/index.js';
 
-/** What jobs get that don't say it, by what is set of their queue as this replica knows it. */
+/** Returns a function that gives a queue's defaults for unset job fields, from this replica's queue settings. */
 export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
-  // Ten thousand jobs of one request mostly have one queue.
+  // Cache the last queue: the thousands of jobs in one request usually share a queue.
   let last: { readonly queue: string; readonly defaults: Pick<JobSpec, 'lostAfterMs'> } | undefined;
   return (queue) => {
     if (last?.queue === queue) return last.defaults;
@@ -27,7 +27,10 @@ interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> 
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
 }
 
-/** Linearizable, but for what only the leader knows of workers: those of which it says nothing count as heard. */
+/**
+ * Explains why a job is pending. The read is linearizable except for worker liveness, which only the leader knows.
+ * Workers that the leader doesn't report on are assumed to be eligible.
+ */
 export function explainJobHandler(modules: ExplainModules): RpcHandlers['explainJob'] {
   const { view, reads, findJob, livenessReader } = modules;
   return unary(async (request, call) => {

@@ -23,7 +23,10 @@ export interface JobsOptions {
   readonly failed: JobRpcModules['failed'];
 }
 
-/** Submitting, reading, cancelling and retrying jobs. On the leader it also advances the time that delays and retries wait for. */
+/**
+ * Submits, reads, cancels and retries jobs. On the leader, it also advances the replicated time so that delayed jobs
+ * and retries become due.
+ */
 export function jobsFeature(
   kernel: Kernel,
   { propose, findJob, finishedJobs, workers, transport, failed }: JobsOptions,
@@ -58,7 +61,7 @@ export function jobsFeature(
   } satisfies Feature;
 }
 
-/** Clients for the other members, the leader first. They answer while finished jobs are missing here. */
+/** Returns clients for the other members, leader first. Lists are relayed to them while the local history has a gap. */
 function otherJobClients({ members, leadership }: Kernel, transport: JobsOptions['transport']) {
   const { leader } = leadership;
   const { otherIds } = members;

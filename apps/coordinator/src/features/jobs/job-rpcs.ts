@@ -55,19 +55,19 @@ export interface JobRpcModules extends RpcContext {
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
-  /** Without what only a task store has. */
+  /** This coordinator's own history, without the jobs that only a task store has. */
   readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
-  /** Told of a submission that fails while its stream goes on. */
+  /** Called when a submission fails while its stream stays open. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;
-  /** While records of finished jobs are missing here: the other members, to be asked instead. */
+  /** Returns clients for the other members while the local history has a gap, and otherwise undefined. */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
 
-/** Submissions of one SubmitStream under way, at most; the stream isn't read meanwhile. */
+/** The most submissions in flight on one SubmitStream. At the limit, the stream is not read. */
 const MAX_STREAM_IN_FLIGHT = 256;
-/** Of one message of answers: ids take 24 bytes, and a message 8 MiB at the most. */
+/** The most job ids in one response message. An id takes 24 bytes, and a message is limited to 8 MiB. */
 const MAX_BUNDLED_JOB_IDS = 50_000;
 
 export function jobRpcs(modules: JobRpcModules) {
@@ -218,7 +218,7 @@ async function knownJob({ findJob }: JobRpcModules, jobId: string, call: CallCon
   return job;
 }
 
-/** A page of the jobs that the caller may see; it may be short, or empty, and not the last. */
+/** Returns a page of the jobs that the caller may see. A page may be short or empty even if more pages follow. */
 async function listVisible(
   modules: JobRpcModules,
   asked: WireListJobsRequest,
@@ -247,7 +247,10 @@ async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallCo
   return listChildren({ view: modules.view, findJob: modules.findJob, history: modules.ownHistory }, parent, query);
 }
 
-/** A list that would be short here, as another member gives it; one that misses records itself refuses a relayed call. */
+/**
+ * Relays a list request to other members because the local history has a gap. A request that was already relayed is
+ * refused instead of being relayed again.
+ */
 async function listElsewhere(
   others: readonly InstanceType<(typeof services)['JobService']>[],
   request: WireListJobsRequest,

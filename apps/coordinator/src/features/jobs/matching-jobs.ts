@@ -11,10 +11,13 @@ export interface MatchingModules {
   readonly ownHistory: Pick<History, 'scan' | 'missing'>;
 }
 
-/** Some milliseconds. */
+/** How many jobs are scanned before yielding to the event loop. One batch takes a few milliseconds. */
 const SCAN_BATCH_SIZE = 2_000;
 
-/** All jobs of a filter that the caller may see, each once, in portions that may be empty: the active state, then history. */
+/**
+ * Yields each job that matches the filter and is visible to the caller exactly once: first from the active state, then
+ * from the history. Batches may be empty.
+ */
 export async function* matchingJobs(
   { view, ownHistory }: MatchingModules,
   filter: JobFilter,
@@ -24,7 +27,7 @@ export async function* matchingJobs(
   const needsHistory = filter.states.length === 0 || filter.states.some((state) => FINAL_JOB_STATES.has(state));
   if (needsHistory && ownHistory.missing !== undefined) throw historyIncomplete();
   const isVisible = ({ spec }: JobRecord): boolean => maySeeSpec(call, spec);
-  // They may end, and be in history, by the time that it is read.
+  // An active job may move to the history during the scan, so remember its id to avoid yielding it twice.
   const seen = new Set<JobId>();
   let before: JobId | undefined;
   do {

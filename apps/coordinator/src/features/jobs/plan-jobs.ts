@@ -13,10 +13,10 @@ import type { Pacing } from '../../kernel/pacing.js';
 import { queueDefaults } from './explain-job.js';
 import { readSubmission } from './read-submission.js';
 
-/** Jobs or steps that are held against all workers before others get their turn. */
+/** How many jobs or steps are checked against all workers before yielding to the event loop. */
 const CHECKS_PER_TURN = 50;
 
-/** What a submission would do; it is checked as one is. */
+/** Reports what a submission would do, without submitting it. The request is validated like a real submission. */
 export function planJobsHandler({
   view,
   reads,
@@ -46,7 +46,10 @@ export function planJobsHandler({
   });
 }
 
-/** Rejects with `invalidRequest` at the first job or step that no known worker could hold. `fieldOf` names a job of the request. */
+/**
+ * Rejects with `invalidRequest` at the first job or step that no known worker could run. `fieldOf` maps a job's index
+ * to its field name in the request.
+ */
 export async function checkHoldable(
   view: JobsView,
   specs: readonly JobSpec[],

@@ -6,19 +6,19 @@ import type { WireJobSpec, WireStep } from '@synod/wire';
 import type { Pacer } from '../../kernel/pacing.js';
 import { MAX_UNSTAGED_JOBS } from './submissions.js';
 
-/** Jobs that are read before others get their turn, at about 10 µs each. */
+/** How many jobs are read before yielding to the event loop. Each takes about 10 µs. */
 const SLICE_JOBS = 50;
-/** The same for jobs that are like the one before. */
+/** How many jobs that are identical to their predecessor are read before yielding to the event loop. */
 const SLICE_IDENTICAL_JOBS = 2_000;
-/** A job of this size may be a workflow of hundreds of steps. */
+/** A job above this size may be a workflow with hundreds of steps, so it is decoded in slices. */
 const LARGE_JOB_BYTES = 8_192;
-/** Numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
+/** The protobuf field numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
 const SPECS_FIELD = 1;
 const WORKFLOW_FIELD = 15;
 
 /**
- * A request of SubmitJobs, decoded and checked in slices. Of jobs that are alike and follow each other, as many files have them by the
- * thousand, one is read. Rejects with `invalidRequest`.
+ * Decodes and validates a SubmitJobs request in slices, yielding to the event loop in between. A run of identical jobs,
+ * which job files often contain by the thousand, is decoded only once. Rejects with `invalidRequest`.
  */
 export async function readEncodedSubmission(
   request: Uint8Array,
@@ -50,7 +50,7 @@ export async function readEncodedSubmission(
   return reader.finish();
 }
 
-/** A submission that came decoded, checked in slices. Rejects with `invalidRequest`. */
+/** Validates an already decoded submission in slices. Rejects with `invalidRequest`. */
 export async function readSubmission(
   submission: WireSubmissionChunk,
   defaults: SpecDefaults,
@@ -65,7 +65,10 @@ export async function readSubmission(
   return reader.finish();
 }
 
-/** To be called before a workflow is read. */
+/**
+ * Validates a workflow's steps in slices. Call this before reading the workflow, so that the read doesn't block the
+ * event loop.
+ */
 export async function checkStepsInSlices(spec: WireJobSpec, defaults: SpecDefaults): Promise<void> {
   const steps = readStepsAhead(spec, defaults);
   for (let read = 1; !steps.next().done; read += 1) if (read % SLICE_JOBS === 0) await yieldToEventLoop();
@@ -86,7 +89,10 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
   return { ...spec, workflow: { steps } };
 }
 
-/** A submission that is small enough for one command is in a hurry; a larger one gives way. */
+/**
+ * Pauses between slices. A submission that fits one command only yields to the event loop; a larger one is paced, to
+ * give other requests priority.
+ */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
   return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();
 }

@@ -22,22 +22,27 @@ export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
 
 export type Submitted = Extract<CommandReply, { readonly type: 'jobsSubmitted' }>;
 
-/** A submission of more jobs is staged. Up to here it is one command, which is quicker for its caller. */
+/** Submissions with more jobs than this are staged in slices. Smaller ones are a single command, which is faster. */
 export const MAX_UNSTAGED_JOBS = 1_000;
-/** Jobs of one slice: others wait for a few milliseconds while it is applied. */
+/** The number of jobs in one slice. Applying a slice delays other commands by a few milliseconds. */
 const SLICE_JOBS = 250;
-/** Submissions that this coordinator stages at a time; further ones wait for their turn. */
+/** How many submissions this coordinator stages concurrently. Further submissions wait. */
 const MAX_STAGING = 2;
-/** Staging is given up after this time, well before the state drops slices that nobody has claimed. */
+/**
+ * The timeout for staging a submission. It is well below the time after which the state machine drops unclaimed slices.
+ */
 const STAGING_LIMIT_MS = 30_000;
 
-/** Brings submissions into the log: small ones as one command, large ones in slices between which others get their turn (ADR 0023). */
+/**
+ * Writes submissions to the log: a small one as a single command, a large one in slices so that other commands can run
+ * in between (ADR 0023).
+ */
 export class Submissions {
   private readonly stagingLimiter = new ConcurrencyLimiter(MAX_STAGING);
 
   constructor(private readonly modules: SubmissionsModules) {}
 
-  /** Resolves when all jobs are in the state of this replica. Rejects as `propose` does, or with the refusal. */
+  /** Resolves once all the jobs are in this replica's state. Rejects if `propose` fails or the command is refused. */
   async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + patienceMs(call.remainingMs);
@@ -51,13 +56,15 @@ export class Submissions {
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { timers } = this.modules;
-    // Each slice is checked again. But the slices before a refused one would stay for a minute, and take the room of others.
+    // Check permissions for all jobs up front. Each slice is checked again, but the slices before a refused one would
+    // occupy staging space for a minute.
     for (const spec of submission.specs) checkSpec(call, spec);
     const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
     if (release === undefined) throw overloaded();
     try {
       const reply = await this.stage(submission, call, endMs);
-      // Slices were left out for a key that this replica knew, and the entry found it expired: time stands still in an idle log.
+      // `stage` skips the slices if this replica knows the idempotency key. The key can still turn out to be expired
+      // when the command is applied, because replicated time doesn't advance in an idle log. Then stage again.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
       return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
@@ -66,8 +73,10 @@ export class Submissions {
   }
 
   /**
-   * With a key, the slices go on after the first whether or not the caller still waits. Clients try again after a second, under the same key: if
-   * each try began anew, a submission that takes longer would never get through. Without a key nobody could find it again, so it ends with its call.
+   * Proposes the slices, then the submission itself. With an idempotency key, staging continues after the first slice
+   * even if the caller stops waiting. Clients retry after a second with the same key, so a slow submission would never
+   * finish if each retry started over. Without a key, no retry could find the submission, so staging ends with the
+   * call.
    */
   private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
@@ -78,7 +87,8 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
-    // One after the other: several at once would be gathered into one entry again. The first slice goes with the submission itself.
+    // Propose slices one at a time: concurrent ones would be batched into a single log entry again. The first slice is
+    // sent with the submission itself.
     for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
       const slice = specs.slice(from, from + SLICE_JOBS);
       expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
@@ -89,7 +99,7 @@ export class Submissions {
     return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
   }
 
-  /** Ids are told only when their jobs can be read. */
+  /** Waits until a staged job has been created, so that the caller never receives an id that it can't read yet. */
   private async untilCreated(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
     const { view, clock, jobChanges } = this.modules;
     while (view.isStillStaged(jobId)) {

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../api/http/message-schemas.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
 
-/** A request of 4 MiB of jobs as the log holds them, and what JSON needs for the same. */
+/** The log accepts 4 MiB of jobs per request. This limit leaves room for the same jobs as JSON. */
 const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
 
 const TEXT: JsonSchema = { type: 'string' };
@@ -19,7 +19,7 @@ const SUBMITTED_MANY: JsonSchema = {
   required: ['jobIds', 'replayed'],
 };
 
-/** One job as the whole body, or several that are submitted together. */
+/** The route for `POST /v1/jobs`. The body is either a single job or a list of jobs that are submitted atomically. */
 export function submitRoute({ schemas, call }: RouteTools): Route {
   const spec = schemas.inRequest('JobSpec');
   const several = {

@@ -3,7 +3,10 @@ import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-
 import { advance, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
 import { TimeAdvancer } from './time-advancer.js';
 
-/** A leader's time keeper over a real state machine; what it proposes is applied with the clock's stamp, or refused. */
+/**
+ * Creates a TimeAdvancer over a real state machine. Proposals are applied at the clock's time, or fail if `log.refuses`
+ * is set.
+ */
 function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();
@@ -24,7 +27,7 @@ function setUp() {
       return Promise.resolve(reply as NonNullable<typeof reply>);
     },
   });
-  /** Jobs that are ready after so long; the listener wakes the keeper as an applied entry does. */
+  /** Submits one job per delay, then wakes the advancer as an applied entry would. */
   const submit = (...delaysMs: readonly number[]) => {
     state.nowMs = clock.wallMs();
     const jobIds = delaysMs.flatMap((delayMs) => state.submit(1, { delayMs }));
@@ -109,7 +112,7 @@ describe('the time advancer of a leader', () => {
 
   it('uses the applied time when its own clock is behind', async () => {
     const { clock, state, advancer, proposed, stateOf } = setUp();
-    // The leader before had a clock that was ahead.
+    // The previous leader's clock was ahead.
     state.nowMs = clock.wallMs() + 5_000;
     const [jobId] = state.submit(1, { delayMs: 0, runAtMs: state.nowMs + 100 });
     state.nowMs += 100;

@@ -5,34 +5,37 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 
 export interface TimeAdvancerModules {
   readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs'>;
-  /** Its wall time is what entries are stamped with, so that apply finds due what is found due here. */
+  /**
+   * Must be the clock that timestamps log entries, so that whatever is due here is also due when the entry is applied.
+   */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes in the present leadership only. */
+  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
 /**
- * A wall clock may be set, so no wait relies on it for longer; an entry that changes what is due wakes the keeper at once.
+ * The longest sleep before checking the time again, because the wall clock may be adjusted. An entry that changes the
+ * next due time wakes the loop immediately.
  */
 const MAX_SLEEP_MS = 1_000;
 /**
- * Between two commands, unless one says that more is due. A queue that gets a thousand tokens a second is due each millisecond: it is
- * looked at a hundred times a second, and starts ten jobs each time.
+ * The minimum time between two commands, unless the reply says that more is due. A queue limited to 1,000 starts per
+ * second is due every millisecond; with this interval it is served 100 times per second and starts ten jobs each time.
  */
 const MIN_INTERVAL_MS = 10;
-/** After a command whose outcome is unknown. */
+/** The retry delay after a proposal whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
 
 /**
- * On the leader: when something in the state is due by the clock, proposes the entry that says so. Time enters the log by stamps alone,
- * and this is the one command that is there for its stamp. One is under way at a time.
+ * A leader task that proposes `advanceTime` when something in the state is due. Replicated time advances only through
+ * the timestamps of log entries, and this command exists just to carry one. At most one proposal is in flight.
  */
 export class TimeAdvancer implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** What the next look is for; undefined: it is for anything. */
+  /** The due time that the loop is sleeping for. Undefined means that any due time should wake the loop. */
   private awaitedDueMs: number | undefined;
 
   constructor(private readonly modules: TimeAdvancerModules) {
@@ -40,7 +43,7 @@ export class TimeAdvancer implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** An entry was applied: something else may be due next. Cheap when nothing is. */
+  /** Call after each applied entry, which may have changed the next due time. Cheap if it didn't. */
   wake(): void {
     const { nextDueMs } = this.modules.view;
     if (nextDueMs !== undefined && nextDueMs !== this.awaitedDueMs) this.loop.wake();
@@ -51,7 +54,7 @@ export class TimeAdvancer implements LeaderTask {
     const dueMs = view.nextDueMs;
     this.awaitedDueMs = undefined;
     if (dueMs === undefined) return Infinity;
-    // Applied time may be ahead of this clock, when the leader before had one that was.
+    // The applied time may be ahead of this clock if the previous leader's clock was ahead.
     const waitMs = dueMs - Math.max(clock.wallMs(), view.timeMs);
     if (waitMs <= 0) return this.propose();
     this.awaitedDueMs = dueMs;

@@ -10,7 +10,10 @@ interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
 
 const CHILD_POLL_MS = 250;
 
-/** Waits for a job's end. A part that is no job yet, or quiet, has no events: it is looked for again from time to time, and when its parent ends. */
+/**
+ * Waits up to `waitMs` for a job to end. A child job that hasn't been created yet, or is marked `quiet`, emits no
+ * events, so it is polled, and checked again when its parent ends.
+ */
 export async function untilEnded(
   { jobChanges, view, findJob }: WaitModules,
   jobId: string,

@@ -14,7 +14,7 @@ import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 
-/** Questions about placement: they read the state as it is, and change nothing. */
+/** Read-only RPCs that show and simulate the placement of jobs on workers. */
 export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'>) {
   return defineRpcs({
     showPlacement: {
@@ -89,7 +89,7 @@ function leaving(view: JobsView, { remove }: SimulatePlacementQuery): ReadonlySe
   return new Set(remove);
 }
 
-/** Like one that is there, which says what workers of this cluster are like; under names that are free. */
+/** Creates the simulated workers to add. They are copies of an online worker, with ids that are not in use. */
 function joining(view: JobsView, { add, addCapacity, addLabels, remove }: SimulatePlacementQuery): WorkerRecord[] {
   if (add === 0) return [];
   const online = view.workers().filter(({ state }) => state === 'online');

@@ -14,13 +14,15 @@ interface Proposed {
   readonly reject: (error: Error) => void;
 }
 
-/** A leader's loop over a real state, planner and liveness; the test applies what is proposed, or does not. */
+/**
+ * A planner loop over a real state machine, planner and liveness record. The test decides which proposals are applied.
+ */
 class TestLoop {
   readonly clock = new VirtualClock();
   readonly state = new TestState();
-  /** Time in which this process did not run: no timer of it fired. */
+  /** Simulated time during which the process was paused, so that no timers fired. */
   pausedMs = 0;
-  /** How much time each look at the clock of a pass finds gone. */
+  /** How far the planner's clock advances each time it is read. */
   msPerRead = 0;
   private readMs = 0;
   readonly liveness = new WorkerLiveness({
@@ -44,7 +46,7 @@ class TestLoop {
     declarer: this.declarer,
     evictor: new WorkerEvictor({ view: this.state.machine, clock: this.clock, logger: quiet, propose: this.propose }),
     view: this.state.machine,
-    // A reader that takes time, where a test says so.
+    // Each read advances this clock by `msPerRead`, to simulate a slow pass.
     clock: { monotonicMs: () => (this.readMs += this.msPerRead) },
     timers: this.clock,
     propose: this.propose,
@@ -67,7 +69,7 @@ class TestLoop {
     await settled();
   }
 
-  /** Time during which the leader runs and hears of `heard`. */
+  /** Advances the time while the given workers send heartbeats. */
   async pass(durationMs: number, liveWorkerIds: readonly string[] = []): Promise<void> {
     for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
       this.clock.advance(100);

@@ -13,22 +13,28 @@ export interface PlannerLoopModules {
   readonly view: JobsView;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
-  /** Told of each pass: how many assignments it made, and how long it took. */
+  /** Called after each planner pass with the number of assignments and the duration. */
   readonly planned?: (assignments: number, durationMs: number) => void;
-  /** Proposes in the present leadership only: a plan is of no use to another leader. */
+  /** Proposes only under the current leadership, because a plan is of no use to another leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Assignments of one pass, at most: bounds the time of a pass and the size of its command. */
+/** The most assignments in one pass. This bounds the duration of the pass and the size of its command. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
-/** A pass ends after so long, or a collection of garbage later: the rest is for the next, behind what else the leader has to do. */
+/**
+ * The time budget of one pass, which a garbage collection may overrun. The next pass continues after the leader's other
+ * work.
+ */
 const MAX_PASS_MS = 2;
-/** Passes whose commands are not yet applied, at most. */
+/** The most passes whose commands have not been applied yet. */
 const MAX_PASSES_IN_FLIGHT = 4;
-/** How often the leader looks for lost workers, and plans even if nothing woke it. */
+/** How often the leader checks for lost workers and drain deadlines, and runs the planner even without a wake-up. */
 const CHECK_INTERVAL_MS = 200;
 
-/** What only the leader does: plans when something changed, and looks for what was unheard too long or drains for too long. */
+/**
+ * The leader task that assigns ready jobs to workers. It also checks periodically for lost workers and expired drain
+ * deadlines.
+ */
 export class PlannerLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly planning: LeaderLoop;
@@ -41,7 +47,7 @@ export class PlannerLoop implements LeaderTask {
     this.loops = [this.planning, this.monitoring];
   }
 
-  /** Passes whose command is neither applied nor refused. */
+  /** The number of passes whose command has been neither applied nor refused yet. */
   get passesInFlight(): number {
     return this.inFlight;
   }
@@ -56,7 +62,7 @@ export class PlannerLoop implements LeaderTask {
     this.modules.planner.reset();
   }
 
-  /** Something changed that may let a job start. Cheap; the pass itself comes once for many wakes. */
+  /** Call when a change may allow a job to start. This is cheap: many calls result in a single pass. */
   wake(): void {
     if (this.planning.leading && this.modules.view.readyCount() > 0) this.planning.wake();
   }

@@ -3,10 +3,10 @@ import { SeededRandom, VirtualClock } from '@synod/testkit';
 import { anEnd, aWorker, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { SpeedObserver } from './speed-observer.js';
 
-/** Of a second. */
+/** Simulation steps per second. */
 const STEPS = 40;
 
-/** Two equal workers whose attempts take as long as said, observed by the leader, and planned for by the real planner. */
+/** Simulates two workers of equal capacity with configurable attempt durations, using the real observer and planner. */
 class TwoWorkers {
   readonly clock = new VirtualClock();
   readonly state = new TestState();
@@ -18,7 +18,7 @@ class TwoWorkers {
   });
   readonly planner = new Planner({ speeds: this.observer });
   readonly takesMs: Record<string, number> = { w1: 100, w2: 100 };
-  /** By which an attempt takes longer than others on its worker. */
+  /** Returns a factor that is applied to the duration of each attempt. */
   noise: () => number = () => 1;
   private readonly running: {
     readonly jobId: string;
@@ -36,7 +36,10 @@ class TwoWorkers {
     this.observer.applied(this.state.apply({ type: 'openAgentSession', worker, held: [] }));
   }
 
-  /** So many jobs a second for so long, in steps of 25 ms; how many began on each worker in each second. */
+  /**
+   * Submits `perSecond` jobs each second, in steps of 25 ms. Returns how many jobs started on each worker in each
+   * second.
+   */
   run(seconds: number, perSecond = 40): { readonly w1: number; readonly w2: number }[] {
     return Array.from({ length: seconds }, () => {
       const counts = { w1: 0, w2: 0 };
@@ -87,14 +90,14 @@ describe('the leader that measures speed', () => {
     workers.takesMs['w2'] = 400;
     const slowed = workers.run(20);
     expect(shareOf2(slowed.slice(10))).toBeLessThan(0.3);
-    // Not none: it would never be seen to recover.
+    // The slow worker must still get some jobs, or its recovery would never be noticed.
     expect(shareOf2(slowed.slice(10))).toBeGreaterThan(0.02);
     workers.takesMs['w2'] = 100;
     const recovered = workers.run(60).slice(30);
     expect(shareOf2(recovered)).toBeCloseTo(0.5, 1);
-    // Told once as it began, and once as it ended.
+    // Logged once when the worker became slow, and once when it recovered.
     expect(workers.logged).toEqual(['w2', 'w2']);
-    // Without oscillation: in no second does it have far more or less than half.
+    // No oscillation: the worker's share stays close to half in every second.
     for (const second of recovered) expect(Math.abs(shareOf2([second]) - 0.5)).toBeLessThan(0.15);
   });
 

@@ -10,17 +10,17 @@ export interface SpeedObserverModules {
 }
 
 /**
- * Measures on the leader how fast workers are, from the attempts that it sees end; the planner's weights follow it. A new leader begins
- * without knowledge: for it all workers are equal until they show otherwise.
+ * Runs on the leader and measures the speed of workers from their successful attempts. The planner weights workers by
+ * these speeds. A new leader starts without measurements, and treats all workers as equally fast.
  */
 export class SpeedObserver implements SpeedView {
   private readonly speeds = new WorkerSpeeds();
-  /** As last told to the planner. */
+  /** The slow workers that were last returned to the planner. */
   private slow: readonly SlowWorker[] = [];
 
   constructor(private readonly modules: SpeedObserverModules) {}
 
-  /** This node no longer leads: what it knows grows old. */
+  /** Discards the measurements. Call when this node loses leadership, because they would go stale. */
   reset(): void {
     this.speeds.clear();
     this.slow = [];
@@ -31,7 +31,7 @@ export class SpeedObserver implements SpeedView {
     for (const event of events) {
       if (event.type === 'workerChanged' && event.state !== 'online') this.speeds.forget(event.workerId);
       if (event.type !== 'attemptFinished' || event.end.outcome !== 'succeeded') continue;
-      // A job that was finished long ago may have left the state with the same entry: one sample less.
+      // The same entry may already have removed the finished job from the state. In that case the sample is skipped.
       const job = view.job(event.jobId);
       const durationMs = job === undefined ? undefined : durationOf(job, event.attempt);
       if (job === undefined || durationMs === undefined) continue;
@@ -59,14 +59,17 @@ export class SpeedObserver implements SpeedView {
   }
 }
 
-/** Both times are of the worker's own clock. */
+/** Returns the duration of an attempt. Both timestamps come from the worker's clock, so clock skew doesn't matter. */
 function durationOf({ attempts }: JobRecord, number: number): number | undefined {
   const attempt = attempts.find((it) => it.attempt === number);
   if (attempt?.startedAtMs === undefined || attempt.finishedAtMs === undefined) return undefined;
   return attempt.finishedAtMs - attempt.startedAtMs;
 }
 
-/** What should take about equally long wherever it runs; arguments differ from job to job and are left out. */
+/**
+ * Returns a key for jobs that should take about equally long on any worker. Arguments vary between jobs and are left
+ * out.
+ */
 function taskKeyOf({ queue, task }: JobSpec): string {
   switch (task.kind) {
     case 'exec':

@@ -4,7 +4,7 @@ import type { Feature } from '../feature.js';
 import { addQueueMetrics } from './queue-metrics.js';
 import { queueRpcs } from './queue-rpcs.js';
 
-/** Limits, pauses and redrives of queues. */
+/** Lists queues, sets their limits, pauses them and redrives their failed jobs. */
 export function queuesFeature({ view, reads, clock }: Kernel, { propose }: { readonly propose: ProposeFor }) {
   return {
     rpcs: queueRpcs({ view, reads, propose, wallMs: () => clock.wallMs() }),

@@ -67,7 +67,7 @@ function* eachQueue(
   }
 }
 
-/** How long the job that is next waits: what says best whether there are too few workers. */
+/** Adds the wait time of the next job in each queue, which is the best indicator of a shortage of workers. */
 function addHeadMetric(
   metrics: ExposedMetrics,
   view: Pick<JobsView, 'readyClasses' | 'job'>,

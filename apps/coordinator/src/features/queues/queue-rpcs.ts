@@ -18,7 +18,7 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { headWaitsMs, readyForMs } from '../stats/index.js';
 
-/** QueueService as clients see it. */
+/** The RPCs of QueueService. */
 export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'> & { readonly wallMs: () => number }) {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
@@ -27,7 +27,8 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
   };
   const queuesToWire = (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
-    // Behind thousands of older jobs that aren't ready, the one that is next stands for the oldest.
+    // `oldestReady` searches only a queue's oldest jobs. If none of them is ready, use the wait of the next job in
+    // line.
     const heads = headWaitsMs(view, nowMs);
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));

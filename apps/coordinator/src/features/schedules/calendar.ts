@@ -17,7 +17,7 @@ interface CalendarModules extends Pick<RpcContext, 'view' | 'findJob'> {
 const PAGE_SCHEDULES = 100;
 const MAX_UPCOMING_TIMES = 200;
 
-/** What past times became, and which are to come. */
+/** Returns the outcomes of past nominal times and the upcoming times, for one schedule or a page of schedules. */
 export async function calendar(
   modules: CalendarModules,
   query: CalendarQuery,

@@ -7,7 +7,10 @@ import { ScheduleLoop } from './schedule-loop.js';
 
 const EVERY_SECOND = formatTiming({ kind: 'every', everyMs: 1_000, offsetMs: 0 });
 
-/** Leaders over one real state machine; what they propose is applied with the clock's stamp, or lost. */
+/**
+ * Sets up one real state machine for several leaders. Proposals are applied at the clock's time, or fail if `log.loses`
+ * is set.
+ */
 function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();

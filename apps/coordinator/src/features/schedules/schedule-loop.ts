@@ -8,31 +8,36 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 
 export interface ScheduleLoopModules {
   readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs'>;
-  /** Its wall time is what entries are stamped with, so that apply finds due what is found due here. */
+  /**
+   * Must be the clock that timestamps log entries, so that whatever is due here is also due when the entry is applied.
+   */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes in the present leadership only. */
+  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** A wall clock may be set, so no wait relies on it for longer. */
+/** The longest sleep before checking the time again, because the wall clock may be adjusted. */
 const MAX_SLEEP_MS = 1_000;
-/** After a command whose outcome is unknown. */
+/** The retry delay after a proposal that was refused or whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
-/** Schedules whose next time is computed in one go, each in some 60 us (120 us when its expression isn't at hand). */
+/**
+ * How many schedules get their next time computed in one batch. Each takes about 60 µs, or 120 µs if its expression
+ * isn't cached.
+ */
 const SETTLE_BATCH_SIZE = 20;
 
 /**
- * On the leader: computes when schedules are due and proposes to decide what is. Calendars and time zones are known here and not in
- * the state machine, which takes a proposal only if it was computed from the state that it finds. So whatever becomes of this leader,
- * the next one goes on exactly behind what was decided.
+ * A leader task that computes when schedules are due and proposes their firings. Calendars and time zones are handled
+ * here, not in the state machine, which accepts a proposal only if it was computed from the current state. So if this
+ * leader fails, the next one continues exactly after the last decided time.
  */
 export class ScheduleLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly due: DueSchedules;
   private readonly times = new KeptTimes();
-  /** Computes next times in portions: between two of them the event loop is free. */
+  /** Computes the next times of changed schedules in batches, yielding to the event loop between batches. */
   private readonly settling: LeaderLoop;
   private readonly deciding: LeaderLoop;
 
@@ -57,7 +62,7 @@ export class ScheduleLoop implements LeaderTask {
     this.times.clear();
   }
 
-  /** An entry was applied. */
+  /** Call after each applied entry, to recompute the next times of the schedules that it changed. */
   applied({ events }: Pick<AppliedEntry, 'events'>): void {
     if (!this.settling.leading) return;
     for (const event of events) {
@@ -69,7 +74,7 @@ export class ScheduleLoop implements LeaderTask {
 
   private decide(): number | Promise<number> {
     const { view, clock } = this.modules;
-    // Applied time may be ahead of this clock, when the leader before had one that was.
+    // The applied time may be ahead of this clock if the previous leader's clock was ahead.
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const waitMs = (this.due.nextFireMs ?? Infinity) - nowMs;
     if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
@@ -94,7 +99,10 @@ export class ScheduleLoop implements LeaderTask {
     return delayMs;
   }
 
-  /** Refused when it was set; so what can't be read came from a newer program, or from one with other time zone data. */
+  /**
+   * Parses a stored timing. Timings are validated when they are set, so an unreadable one was written by a newer
+   * version or by a coordinator with different time zone data.
+   */
   private timesOf(timing: string): NominalTimes | undefined {
     try {
       return this.times.of(timing);

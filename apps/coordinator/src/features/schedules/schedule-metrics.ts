@@ -3,7 +3,7 @@ import type { JobsView, ScheduleRecord } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import { ScheduleTimes } from './schedule-times.js';
 
-/** As many as one metric shows. */
+/** The most schedules that each metric reports. */
 const MAX_SCHEDULES = 1_000;
 
 export function addScheduleMetrics(

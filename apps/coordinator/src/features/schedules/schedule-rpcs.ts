@@ -41,7 +41,7 @@ export interface ScheduleRpcModules extends RpcContext {
 const MAX_PAGE_BYTES = 4 * 2 ** 20;
 const SCHEDULES_PER_TURN = 20;
 
-/** ScheduleService as clients see it. */
+/** The RPCs of ScheduleService. */
 export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
   const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes() };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
@@ -244,7 +244,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
   });
 }
 
-/** The first that one message has room for: one at least. */
+/** Returns as many of the leading records as fit in one message, but at least one. */
 function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] {
   let bytes = 0;
   const beyond = records.findIndex(({ spec }) => (bytes += specBytesBound(spec.job)) > MAX_PAGE_BYTES);
@@ -267,7 +267,7 @@ function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeo
   };
 }
 
-/** In portions: the next time of each is computed, and between them the event loop is free. */
+/** Converts schedules in batches and yields to the event loop in between, because computing each next time is slow. */
 async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
   const schedules: WireScheduleInput[] = [];
   for (const [at, record] of records.entries()) {
@@ -283,7 +283,9 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number
   return previewTimes(modules.times.of(requireSchedule(modules, of.scheduleId)), after, count);
 }
 
-/** In commands of bounded size, each of which fires all of its times or none. */
+/**
+ * Fires the schedule's nominal times in a period, using commands of bounded size. Each command is applied atomically.
+ */
 async function backfill(
   modules: Modules,
   { scheduleId, overlap, fromMs, toMs }: BackfillQuery,

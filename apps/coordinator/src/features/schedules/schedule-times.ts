@@ -5,17 +5,20 @@ import type { ScheduleRecord } from '@synod/jobs';
 
 const NO_TIMES: NominalTimes = { next: () => undefined };
 
-/** A nominal time that has had no success yet, and when that makes its schedule late. */
+/** A nominal time for which no job has succeeded yet, and the time at which the schedule therefore becomes late. */
 export interface OwedSuccess {
   readonly nominalMs: number;
   readonly lateAtMs: number;
 }
 
-/** The nominal times of the schedules in the state. */
+/** Computes the nominal times of stored schedules, and caches their parsed timings. */
 export class ScheduleTimes {
   private readonly kept = new KeptTimes();
 
-  /** Within the schedule's bounds. None of a timing that a newer program wrote. */
+  /**
+   * Returns the nominal times between the schedule's start and end. There are none if a newer version wrote a timing
+   * that can't be parsed.
+   */
   of({ spec: { timing, startAtMs = 0, endAtMs = Infinity } }: ScheduleRecord): NominalTimes {
     try {
       const times = this.kept.of(timing);
@@ -31,7 +34,10 @@ export class ScheduleTimes {
     }
   }
 
-  /** Undefined for a schedule that can't be late. A paused one can: a forgotten pause is one of the causes. */
+  /**
+   * Returns the next success that the schedule must have to avoid being late, or undefined if it can't be late. A
+   * paused schedule can be late, so that a forgotten pause is noticed.
+   */
   owed(record: ScheduleRecord): OwedSuccess | undefined {
     const { lateMs } = record.spec;
     if (lateMs === undefined) return undefined;
@@ -39,7 +45,7 @@ export class ScheduleTimes {
     return nominalMs === undefined ? undefined : { nominalMs, lateAtMs: nominalMs + lateMs };
   }
 
-  /** Undefined when it isn't late. */
+  /** Returns the time at which the schedule became late, or undefined if it isn't late. */
   lateSinceMs(record: ScheduleRecord, nowMs: number): number | undefined {
     const lateAtMs = this.owed(record)?.lateAtMs ?? Infinity;
     return lateAtMs <= nowMs ? lateAtMs : undefined;

@@ -4,7 +4,7 @@ import { CronError, nominalTimes, parseTiming } from '@synod/cron';
 import type { CronErrorFacts } from '@synod/cron';
 import type { NominalTimes } from '@synod/base';
 
-/** The times of a timing that a request names. Throws `invalidRequest` for the field that is wrong. */
+/** Returns the nominal times for the timing in a request. Throws `invalidRequest`, naming the invalid field. */
 export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
   try {
     return nominalTimes(timing);
@@ -15,7 +15,7 @@ export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
   }
 }
 
-/** The timing of a schedule's record; undefined when a newer program wrote it. */
+/** Parses a schedule's stored timing. Returns undefined if it can't be parsed because a newer version wrote it. */
 export function timingOfRecord(text: string): TimingFields | undefined {
   try {
     return parseTiming(text);

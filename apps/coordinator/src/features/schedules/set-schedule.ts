@@ -7,12 +7,12 @@ import { readableBy } from '../../api/rpc-context.js';
 
 export interface SetScheduleModules {
   readonly view: JobsView;
-  /** Resolves when all that was acknowledged before is in the view. */
+  /** Resolves once `view` includes every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Sets a schedule. Where its job has masks, it keeps the secrets that it has. */
+/** Creates or replaces a schedule. Masked values in its job keep the secrets of the existing schedule. */
 export async function setSchedule(
   { view, readPoint, propose }: SetScheduleModules,
   request: WireSetScheduleRequest,
@@ -22,7 +22,7 @@ export async function setSchedule(
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
-  // Only at the revision that the secrets are from: one that somebody replaces meanwhile must not come back.
+  // Require the revision that the secrets came from, so that a secret that was replaced concurrently is not restored.
   return propose({ ifRevision: kept?.revision ?? 0, ...commandOf(view, { ...request, spec: { ...spec, job } }) });
 }
 

@@ -15,7 +15,7 @@ export interface Stats {
   readonly onJobsEnded: (listener: JobsEndedListener) => void;
 }
 
-/** Outcomes, waits and durations of jobs over the last 24 hours. */
+/** Collects the outcomes, wait times and durations of jobs over the last 24 hours. */
 export function statsFeature(kernel: Kernel) {
   const { view, reads, history, clock, logger } = kernel;
   const stats = new JobStats({ view, history, clock, logger });

@@ -13,9 +13,12 @@ export interface JobStatsModules {
 }
 
 const MINUTE_MS = 60_000;
-/** A day, and an hour for the step that it begins in. */
+/** Keep 24 hours, plus one hour because a query's first step may start before the 24-hour window. */
 const KEPT_MINUTES = 25 * 60;
-/** Of one queue in one minute, about a kilobyte each. Beyond, the oldest minutes keep only the sum of all queues. */
+/**
+ * The most per-queue, per-minute tallies to keep, at about 1 KB each. Above this limit, the oldest minutes keep only
+ * the total over all queues.
+ */
 const MAX_QUEUE_TALLIES = 50_000;
 
 interface Minute {
@@ -24,13 +27,14 @@ interface Minute {
 }
 
 /**
- * The jobs that ended in each minute of the last day. They are counted as the log is applied. Those that had ended before this coordinator got
- * its state, from its image or a snapshot, are read from history when somebody first asks.
+ * Per-minute statistics of the jobs that ended in the last day. Jobs are counted as log entries are applied. Jobs that
+ * ended before this coordinator loaded its state from a checkpoint or snapshot are read from the history on the first
+ * request.
  */
 export class JobStats {
   private minutes = new Map<number, Minute>();
   private queueTallies = 0;
-  /** What is still to be read; undefined: nothing. */
+  /** Set until the jobs that ended before the state was loaded have been read from the history. */
   private earlier: { isStarted: boolean } | undefined;
   private earlierThroughMs = 0;
 
@@ -40,7 +44,7 @@ export class JobStats {
     for (const job of jobs) if (!this.isEarlier(job)) this.add(job);
   }
 
-  /** Another state has taken the place of the one before. */
+  /** Resets the statistics after the state was replaced by a checkpoint or snapshot. */
   replaced(): void {
     this.minutes = new Map();
     this.queueTallies = 0;
@@ -48,7 +52,10 @@ export class JobStats {
     this.earlier = { isStarted: false };
   }
 
-  /** Resolves when what ended earlier is read; at once when that was begun before. Never rejects. */
+  /**
+   * Counts the jobs that ended before the state was loaded. Resolves immediately if that has already started or the
+   * history has a gap. Never rejects.
+   */
   async readEarlier(): Promise<void> {
     const { earlier } = this;
     const { view, history, logger } = this.modules;
@@ -72,7 +79,7 @@ export class JobStats {
     }
   }
 
-  /** `queues`: none means all. */
+  /** Returns the statistics for the given queues, or for all queues if the list is empty. */
   read({ fromMs, stepMs }: Omit<StatsQuery, 'queue'>, queues: readonly string[]): WireGetStatsResponseInput {
     const total = new Tally();
     const points: WireStatsPointInput[] = [];
@@ -110,7 +117,7 @@ export class JobStats {
     tally.add(job);
   }
 
-  /** Undefined for one that is too long ago. */
+  /** Creates the record for a minute and drops expired minutes. Returns undefined if the minute is too old to keep. */
   private open(number: number): Minute | undefined {
     const oldest = this.modules.clock.wallMs() / MINUTE_MS - KEPT_MINUTES;
     if (number < oldest) return undefined;

@@ -1,9 +1,9 @@
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
-/** Classes of ready jobs that are looked at for one answer, at most. */
+/** The most classes of ready jobs that `headWaitsMs` examines. */
 const MAX_CLASSES = 10_000;
 
-/** The jobs that ended with this entry, which has just been applied. */
+/** Returns the jobs that ended in a log entry. Call this right after the entry is applied. */
 export function endedJobs({ events, retired }: AppliedEntry, view: Pick<JobsView, 'job'>): readonly JobRecord[] {
   const ended: JobRecord[] = [];
   let retiredById: ReadonlyMap<string, JobRecord> | undefined;
@@ -16,32 +16,32 @@ export function endedJobs({ events, retired }: AppliedEntry, view: Pick<JobsView
   return ended;
 }
 
-/** From when the job could run: its submission, its time, or its retry by hand. */
+/** The time from which the job was allowed to run: its submission, its delayed start time, or its manual retry. */
 function dueAtMs({ spec, submittedAtMs, retriedAtMs }: JobRecord): number {
   return retriedAtMs ?? Math.max(spec.runAtMs ?? 0, submittedAtMs + (spec.delayMs ?? 0));
 }
 
-/** Until it was given to a worker; undefined when it never was. */
+/** How long the job waited between becoming due and being assigned to a worker. Undefined if it was never assigned. */
 export function waitMs(job: JobRecord): number | undefined {
   const dueMs = dueAtMs(job);
   const first = job.attempts.find(({ assignedAtMs }) => assignedAtMs >= dueMs);
   return first && first.assignedAtMs - dueMs;
 }
 
-/** Of its last attempt; undefined when that never started. */
+/** The duration of the job's last attempt. Undefined if that attempt never started or hasn't finished. */
 export function durationMs({ attempts }: JobRecord): number | undefined {
   const last = attempts.at(-1);
   if (last?.startedAtMs === undefined || last.finishedAtMs === undefined) return undefined;
   return Math.max(0, last.finishedAtMs - last.startedAtMs);
 }
 
-/** For how long a ready job could have run already. */
+/** How long a ready job has been waiting since it became due or its last attempt ended. */
 export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   if (job === undefined) return 0;
   return Math.max(0, nowMs - Math.max(dueAtMs(job), job.attempts.at(-1)?.finishedAtMs ?? 0));
 }
 
-/** By queue: the longest wait of the jobs that are next. */
+/** Returns, for each queue, the longest wait among the jobs that are next in line. */
 export function headWaitsMs(view: Pick<JobsView, 'readyClasses' | 'job'>, nowMs: number): ReadonlyMap<string, number> {
   const waits = new Map<string, number>();
   let visited = 0;

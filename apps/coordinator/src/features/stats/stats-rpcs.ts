@@ -14,7 +14,10 @@ export interface StatsRpcModules extends Pick<RpcContext, 'reads'> {
   readonly wallMs: () => number;
 }
 
-/** A short history is waited for; a long one is read behind the answer. */
+/**
+ * How long a request waits for the history to be read. After that it gets a partial answer, and reading continues in
+ * the background.
+ */
 const HISTORY_WAIT_MS = 200;
 
 export function statsRpcs(modules: StatsRpcModules) {

@@ -2,11 +2,11 @@ import type { JobRecord } from '@synod/jobs';
 import type { WireDurationsInput, WireStatsPointInput } from '@synod/wire';
 import { durationMs, waitMs } from './job-times.js';
 
-/** From one bucket to the next: no value is further than a tenth from the middle of its own. */
+/** The ratio between adjacent buckets. With 1.2, every value is within 10 % of the middle of its bucket. */
 const GROWTH = 1.2;
 const LOG_GROWTH = Math.log(GROWTH);
 
-/** Durations in buckets that grow with them, so that minutes and queues can be added up. */
+/** A histogram of durations with exponential buckets. Histograms can be merged across minutes and queues. */
 class Durations {
   private readonly buckets = new Map<number, number>();
   private count = 0;
@@ -50,7 +50,7 @@ class Durations {
 
 export const OUTCOMES = ['succeeded', 'failed', 'cancelled', 'expired'] as const;
 
-/** The figures of some jobs that have ended. */
+/** Outcome counts, wait times and durations for a set of finished jobs. */
 export class Tally {
   lastFailure = { jobId: '', atMs: 0 };
   private readonly outcomes = { succeeded: 0, failed: 0, cancelled: 0, expired: 0 };

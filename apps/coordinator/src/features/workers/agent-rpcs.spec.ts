@@ -17,7 +17,7 @@ import { HeartbeatPace } from './heartbeat-pace.js';
 
 const SECURITY = { insecure: true } as never;
 
-/** Services over a real connection on this host; waits are for named events of the streams. */
+/** These tests use a real local connection, and wait for stream events instead of sleeping. */
 describe('services over gRPC', () => {
   let server: RpcServer;
   let state: TestState;

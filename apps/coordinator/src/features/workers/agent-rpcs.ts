@@ -20,15 +20,15 @@ export interface AgentRpcModules {
   readonly heartbeats: HeartbeatHub;
   readonly pace: HeartbeatPace;
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
-  /** For workers that show a token. */
+  /** Proposes on behalf of a worker that authenticates with a token. */
   readonly proposeFor: ProposeFor;
 }
 
-/** Session streams at a time, at most; a cluster of three serves 10,000 workers with one coordinator down. */
+/** The most concurrent session streams. A cluster of three can serve 10,000 workers with one coordinator down. */
 const MAX_SESSIONS = 10_000;
 const RETRY_AFTER_MS = 1_000;
 
-/** AgentService as workers see it. */
+/** The RPCs of AgentService, which workers call. */
 export function agentRpcs(modules: AgentRpcModules) {
   return defineRpcs({
     session: {
@@ -39,12 +39,13 @@ export function agentRpcs(modules: AgentRpcModules) {
     heartbeat: {
       permission: WORK,
       handler: bidi((stream, call) => {
-        // One that does not read its acknowledgements loses them, and with them its leases.
+        // If a worker doesn't read its acknowledgements, they are dropped and its leases expire.
         const acknowledge: Acknowledge = ({ sequence }, ballot) => {
           const wantedIntervalMs = modules.pace.intervalMs;
           tryWrite(stream, { sequence: String(sequence), leader: ballotToWire(ballot), wantedIntervalMs });
         };
-        // Events, and no loop: with thousands of workers an iterator's turns for each message cost as much as all the rest. Nothing waits here.
+        // Use events rather than an async iterator: with thousands of workers, the iterator's overhead per message
+        // would double the cost. The handler never has to wait.
         stream.on('data', (request: WireHeartbeatRequest) => {
           try {
             const isOwn = isOwnHeartbeat(request.workerId, call, modules.session.view);
@@ -76,7 +77,10 @@ export function agentRpcs(modules: AgentRpcModules) {
   });
 }
 
-/** An answer would prolong leases of which only the worker's own cluster decides. */
+/**
+ * Refuses a heartbeat meant for another cluster. Acknowledging it would extend leases that only that cluster may
+ * extend.
+ */
 function checkCluster({ clusterId }: WireHeartbeatRequest, own: string): void {
   if (clusterId !== '' && clusterId !== own) throw new RequestRefusedError({ code: 'wrongCluster', clusterId: own });
 }
@@ -111,7 +115,7 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
         await session.receive(request);
       }
     } catch (error) {
-      // Before the stream is ended in order: the worker must hear why.
+      // End with the error before `sessions.closed` ends the stream normally, so that the worker learns the reason.
       session.end(error);
     } finally {
       streams -= 1;

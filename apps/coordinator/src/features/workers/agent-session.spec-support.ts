@@ -4,7 +4,7 @@ import { codeOf, quiet, settled, TestState, watched } from '../../testing/basics
 import { AgentSession } from './agent-session.js';
 import { AgentSessions } from './agent-sessions.js';
 
-/** What a worker sees of one session. */
+/** A fake session stream that records what the worker would receive. */
 export class TestStream {
   readonly written: WireSessionResponseInput[] = [];
   unsent = 0;
@@ -45,7 +45,7 @@ export class TestStream {
   }
 }
 
-/** A coordinator's sessions over a real state. What sessions propose waits until the test applies it. */
+/** A coordinator's sessions over a real state machine. Proposals stay pending until the test applies them. */
 export class TestCoordinator {
   readonly state = new TestState('c1');
   readonly proposed: { command: Command; resolve: (reply: CommandReply) => void; reject: (error: Error) => void }[] =
@@ -57,7 +57,7 @@ export class TestCoordinator {
     disconnected: (workerId, incarnation) => this.disconnected.push(`${workerId}.${String(incarnation)}`),
   });
 
-  /** What this replica lacks when a session asks for all that was acknowledged. */
+  /** Runs when a session waits for a read point. Tests use it to apply entries that this replica was missing. */
   catchUp: () => void = () => undefined;
 
   session(stream: TestStream): AgentSession {
@@ -76,7 +76,7 @@ export class TestCoordinator {
     });
   }
 
-  /** Applies the oldest proposal as an entry by itself; sessions are told of it, as of every entry. */
+  /** Applies the oldest proposal as its own log entry and notifies the sessions. */
   async applyNext(): Promise<void> {
     this.applySoon();
     await settled();
@@ -86,7 +86,8 @@ export class TestCoordinator {
     const next = this.proposed.shift();
     if (next === undefined) throw new Error('nothing was proposed');
     const applied = this.state.apply(next.command);
-    // In this order: the reply is there before the entry's events are told, and its continuation runs after.
+    // The order matters: the reply is resolved before the sessions see the entry, but the code awaiting the reply runs
+    // afterwards.
     next.resolve(applied.replies[0] as CommandReply);
     this.sessions.applied(applied);
   }
@@ -125,7 +126,7 @@ export function reports(sequence: number, of: readonly object[]): WireSessionReq
   return { ...nothing, reports: { sequence: String(sequence), reports: of } as unknown as WireReports };
 }
 
-/** A report on the wire that the attempt ended well. */
+/** Builds a wire report saying that the job's current attempt succeeded. */
 export function endOf(state: TestState, jobId: JobId, changes: object = {}): object {
   const { attempt, fencingToken } = state.refOf(jobId);
   const token = (BigInt(fencingToken.generation) << 48n) + BigInt(fencingToken.counter);

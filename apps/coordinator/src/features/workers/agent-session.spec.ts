@@ -63,7 +63,7 @@ describe('agent session', () => {
     expect(coordinator.sessions.outdated).toBeUndefined();
     const refused = watched(coordinator.session(new TestStream()).receive(helloServing('k1', counter + 1)));
     await settled();
-    // It is closed without having been opened: else it would be given jobs meanwhile.
+    // The worker is closed without opening a session, because an open session could be assigned jobs.
     expect(coordinator.proposed.map(({ command }) => command.type)).toEqual(['closeWorker']);
     await coordinator.applyNext();
     expect(refused.state).toBe('CLUSTER_OUTDATED');
@@ -192,7 +192,7 @@ describe('agent session', () => {
       const coordinator = new TestCoordinator();
       const { session } = await coordinator.open();
       for (let sequence = 1; sequence < 64; sequence += 1) await session.receive(reports(sequence, []));
-      // An empty message proposes nothing; the session is not held up by it.
+      // Empty messages propose nothing, so they don't block the session.
       const [jobId = ''] = coordinator.state.submit(1);
       coordinator.assign(jobId);
       await settled();
@@ -313,7 +313,7 @@ describe('agent sessions', () => {
     const { fencingToken: last } = coordinator.state.refOf(before);
     const lost = { jobId, attempt: 1, fencingToken: { ...last, counter: last.counter + 1 } };
     const first = coordinator.state.assignment(jobId, 'w1');
-    // One of these has the revision that the job has by then; the others are refused.
+    // One of these assignments has the job's revision at that point; the others are refused.
     const again = [1, 2, 3, 4].map((later) => ({ ...first, jobRevision: first.jobRevision + later }));
     coordinator.apply(
       { type: 'assignJobs', assignments: [first] },
@@ -441,7 +441,7 @@ describe('a session of a worker that is drained', () => {
   it('acknowledges a message that follows a drain request only once the drain is applied and earlier assignments are sent', async () => {
     const coordinator = new TestCoordinator();
     const { session, stream } = await coordinator.open();
-    // As a stream is read: the next message when the one before has been dealt with.
+    // Like the real stream reader, pass the next message only after the previous one has been handled.
     const drained = session.receive({ ...nothing, draining: { reason: 'restart' } });
     watched(drained.then(() => session.receive(reports(7, []))));
     const [jobId = ''] = coordinator.state.submit(1);

@@ -15,53 +15,57 @@ import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
 
-/** The stream of one worker, as the session sees it. */
+/** The stream that connects a session to its worker. */
 export interface SessionStream {
-  /** Messages written and not yet taken by the transport. */
+  /** The number of messages that were written but not yet taken by the transport. */
   readonly unsent: number;
   write(response: WireSessionResponseInput): boolean;
   end(): void;
-  /** Ends the stream with a status. */
+  /** Ends the stream with an error status. */
   fail(error: unknown): void;
 }
 
-/** What all sessions of a coordinator share. */
+/** The dependencies that all sessions of a coordinator share. */
 export interface AgentSessionModules {
   readonly coordinatorId: string;
   readonly clusterId: string;
-  /** From where the cluster counts. */
+  /** The value from which this cluster's slots and fencing tokens count up. A restored cluster has a higher base. */
   readonly base: number;
   readonly view: JobsView;
   readonly logger: Logger;
-  /** Gives up waiting after `timeoutMs`, which bounds what sessions that are gone leave behind while there is no leader. */
+  /** Stops waiting after `timeoutMs`, so that proposals of closed sessions don't pile up while there is no leader. */
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
-  /** Resolves when all that was ever acknowledged is applied here. */
+  /** Resolves once this replica has applied every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<void>;
-  /** This worker has served a later state or life of the cluster. */
+  /** Called when a worker has served a newer state of this cluster, or a cluster that replaced it. */
   readonly foundOutdated: (workerId: string, found: OutdatedCluster) => void;
-  /** The session is open: it takes its worker's place, and an older session of that worker ends. */
+  /** Called when a session opens. It becomes the worker's current session, and any older one is ended. */
   readonly opened: (session: AgentSession) => void;
 }
 
-/** A little less than a worker waits for its Welcome, so that it still hears why there is none. */
+/** Slightly shorter than a worker's timeout for its Welcome, so that the worker still receives the error. */
 const OPEN_TIMEOUT_MS = 4_500;
 const CLOSE_TIMEOUT_MS = 5_000;
-/** A session whose reports are not applied for so long ends: the worker repeats them elsewhere. */
+/** If reports are not applied within this time, the session ends and the worker resends them in a new session. */
 const REPORT_TIMEOUT_MS = 30_000;
-/** Messages for a worker that does not read them, at most; then its session ends, and its next Welcome says what matters. */
+/**
+ * The most unread messages queued for a worker. At the limit its session ends, and the next Welcome brings it up to
+ * date.
+ */
 const MAX_UNSENT_MESSAGES = 1_024;
-/** Batches of reports under way to the log, at most; a worker that sends more waits (its stream is not read). */
+/** The most batches of reports in flight to the log. At the limit, the worker's stream is not read. */
 const MAX_REPORTS_IN_FLIGHT = 64;
 
-/** States: see AgentService in the proto. */
+/** These states are described at AgentService in the proto file. */
 type SessionState = 'opening' | 'open' | 'closing' | 'ended';
 
-/** An attempt to end; `terminated`: at once. */
+/** An attempt that the worker must stop. If `terminated` is set, it stops without a grace period. */
 export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'>;
 
 /**
- * One agent session at this coordinator. The hello goes through the log: when its reply is here, this replica has applied all
- * that any coordinator had acknowledged to this worker before, so what it then sends is never behind what the worker knows.
+ * One worker's session with this coordinator. The Hello goes through the log, so by the time its reply arrives, this
+ * replica has applied everything that any coordinator previously acknowledged to the worker. The session therefore
+ * never sends state that is older than what the worker knows.
  */
 export class AgentSession {
   private state: SessionState = 'opening';
@@ -82,7 +86,7 @@ export class AgentSession {
     return this.state === 'open' || this.state === 'closing';
   }
 
-  /** One message at a time; resolves when the next may be read. */
+  /** Handles one message from the worker. Wait for the result before passing the next message. */
   async receive(request: WireSessionRequest): Promise<void> {
     if (this.state === 'ended') return;
     if (isSet(request.hello)) return this.hello(request.hello);
@@ -98,14 +102,14 @@ export class AgentSession {
     for (const message of assignmentMessages(attempts, this.modules.view)) this.write(message);
   }
 
-  /** Those that are terminated end without grace. */
+  /** Asks the worker to cancel attempts. Attempts marked `terminated` get no grace period. */
   cancel(attempts: readonly CancelledAttempt[]): void {
     if (attempts.length === 0) return;
     const withoutGrace = attempts.filter(({ terminated }) => terminated === true).map(attemptRefToWire);
     this.write({ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace } });
   }
 
-  /** To be ended and to run elsewhere: the worker is drained. */
+  /** Asks a draining worker to stop attempts so that they can run elsewhere. */
   evict(attempts: readonly AttemptRef[]): void {
     if (attempts.length > 0) this.write({ evictions: { attempts: attempts.map(attemptRefToWire) } });
   }
@@ -114,13 +118,15 @@ export class AgentSession {
     this.write({ tailLogs: request });
   }
 
-  /** The log says that this worker is gone: unless it said goodbye, it opens a session anew. */
+  /**
+   * Called when the log has closed this worker. Unless the worker said goodbye, an error makes it open a new session.
+   */
   workerClosed(): void {
     if (this.state === 'closing') return;
     this.end(rpcError('ABORTED', 'WORKER_CLOSED', 'this worker sent no heartbeat for too long: open another session'));
   }
 
-  /** Another session of this worker took over, or the stream is gone. */
+  /** Ends the session and its stream, with an error status if `error` is given. Later calls do nothing. */
   end(error?: unknown): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
@@ -136,14 +142,14 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
-    // Before the session opens: an open one is given jobs, which this worker would not take.
+    // Check before the session opens: an open session is assigned jobs, which this worker would refuse.
     if (Number(hello.servedBase) > this.modules.base) {
       this.modules.foundOutdated(worker.workerId, 'leftBehind');
       throw clusterOutdated();
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
     const reply = await this.modules.propose({ type: 'openAgentSession', worker, held }, OPEN_TIMEOUT_MS);
-    // From here to the end nothing awaits: the state can't change between what is sent and what is listened to.
+    // No awaits from here on, so that no entry is applied between sending the Welcome and subscribing to changes.
     if (this.stateNow() === 'ended') return;
     if (reply.type === 'refused') throw new CommandRefusedError(reply.refusal);
     if (!this.isCurrent(worker)) {
@@ -153,7 +159,7 @@ export class AgentSession {
     this.welcome(worker, held);
   }
 
-  /** It was given a token by this very cluster that isn't known here. */
+  /** Whether the worker has a fencing token from this cluster that is newer than any token this replica knows. */
   private knowsLaterToken({ servedClusterId, servedToken }: WireHello): boolean {
     const { clusterId, view } = this.modules;
     if (servedClusterId !== clusterId) return false;
@@ -161,19 +167,20 @@ export class AgentSession {
   }
 
   /**
-   * Throws when the disks have forgotten the worker's token, and this replica isn't just behind. This comes before the session opens: an open one
-   * is given jobs, whose tokens soon pass the one by which the worker knows.
+   * Throws if the worker's fencing token is still unknown after this replica has caught up, which means that the
+   * cluster runs on old copies of its disks. This must happen before the session opens: an open session is assigned
+   * jobs, and their new tokens would soon overtake the worker's token and hide the problem.
    */
   private async refuseOldCopies(hello: WireHello, { workerId, incarnation }: WorkerDescription): Promise<void> {
     await this.modules.readPoint();
     if (!this.knowsLaterToken(hello)) return;
     this.modules.foundOutdated(workerId, 'oldCopies');
-    // The copies may still count it as theirs.
+    // The old state may still list this worker as online.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
     throw failedPrecondition('CLUSTER_OUTDATED', OLD_COPIES);
   }
 
-  /** More may have been applied since the hello was. */
+  /** Whether this is still the worker's current session. More entries may have been applied since its Hello. */
   private isCurrent({ workerId, incarnation }: WorkerDescription): boolean {
     const record = this.modules.view.worker(workerId);
     return (
@@ -224,7 +231,7 @@ export class AgentSession {
           if (refused === undefined) this.write({ reportsAcknowledged: { sequences: [message.sequence] } });
           else this.end(new CommandRefusedError(refused.refusal));
         },
-        // This coordinator stops, or finds no leader: the worker repeats the report elsewhere.
+        // This coordinator is stopping or has no leader. The worker resends the reports in a new session.
         (error: unknown) => {
           this.end(error);
         },
@@ -236,7 +243,7 @@ export class AgentSession {
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
   }
 
-  /** Resolves when reports were applied or the session ended. One handler waits at a time. */
+  /** Resolves when a batch of reports settles or the session ends. Only one caller may wait at a time. */
   private async reportSettled(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.resume = resolve;
@@ -250,7 +257,10 @@ export class AgentSession {
     else this.end(resourceExhausted('SESSION_STALLED', 'this worker does not read its session', STALLED_RETRY_MS));
   }
 
-  /** What the worker says of itself, for this incarnation; an operator's word stands above it. */
+  /**
+   * Handles the worker's own request to drain or resume. It applies to this incarnation only, and an operator's setting
+   * takes precedence.
+   */
   private async schedule(scheduling: 'active' | 'draining', reason: string): Promise<void> {
     const worker = this.description;
     if (worker === undefined) return;
@@ -265,12 +275,12 @@ export class AgentSession {
     this.state = 'closing';
     while (this.reportsInFlight > 0 && this.stateNow() === 'closing') await this.reportSettled();
     const { workerId, incarnation } = worker;
-    // Also for a session that broke meanwhile: the worker has gone.
+    // Close the worker even if the session broke in the meantime, because the worker has left.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
     this.end();
   }
 
-  /** The state may have changed while a handler awaited, which the compiler can't see. */
+  /** Reads the state without TypeScript's narrowing, because the state may have changed during an await. */
   private stateNow(): SessionState {
     return this.state;
   }
@@ -285,7 +295,7 @@ function keyOf(ref: AttemptRef): string {
   return `${ref.jobId}/${String(ref.attempt)}/${String(ref.fencingToken.generation)}.${String(ref.fencingToken.counter)}`;
 }
 
-/** proto-loader leaves the members of a oneof that were not sent undefined, or null. */
+/** proto-loader sets the unused fields of a oneof to undefined or null. */
 function isSet<T>(field: T | null | undefined): field is T {
   return field !== undefined && field !== null;
 }

@@ -7,11 +7,14 @@ import type { AgentSession, CancelledAttempt } from './agent-session.js';
 export interface AgentSessionsModules {
   readonly coordinatorId: string;
   readonly view: JobsView;
-  /** The worker's session here is gone and no other took its place here. */
+  /** Called when a worker's session ends and no other session on this coordinator has replaced it. */
   readonly disconnected: (workerId: string, incarnation: number) => void;
 }
 
-/** The agent sessions that this coordinator holds, and what the log says to their workers. */
+/**
+ * Tracks this coordinator's worker sessions, and sends each worker the assignments, cancellations and evictions from
+ * the log.
+ */
 export class AgentSessions {
   private readonly sessions = new Map<string, AgentSession>();
   private stopped: unknown;
@@ -19,29 +22,29 @@ export class AgentSessions {
 
   constructor(private readonly modules: AgentSessionsModules) {}
 
-  /** What a worker that has served a later cluster than this has shown; undefined: nothing. */
+  /** Why this cluster is outdated, if a worker has shown that it served a newer one. */
   get outdated(): OutdatedCluster | undefined {
     return this.outdatedCluster;
   }
 
-  /** Gives true for the first one. */
+  /** Records that this cluster is outdated. Returns true the first time. */
   noteOutdated(found: OutdatedCluster): boolean {
     const isFirst = this.outdatedCluster === undefined;
     this.outdatedCluster ??= found;
     return isFirst;
   }
 
-  /** Workers with a session here. */
+  /** The number of workers that have a session with this coordinator. */
   get count(): number {
     return this.sessions.size;
   }
 
-  /** The open session of this worker here. */
+  /** Returns the worker's open session with this coordinator, if it has one. */
   session(workerId: string): AgentSession | undefined {
     return this.sessions.get(workerId);
   }
 
-  /** This session takes its worker's place; an older one of the worker ends. */
+  /** Makes `session` its worker's current session, and ends the worker's previous one. */
   opened(session: AgentSession): void {
     const worker = session.worker;
     if (worker === undefined) return;
@@ -57,7 +60,7 @@ export class AgentSessions {
     );
   }
 
-  /** The stream of this session is over. */
+  /** Call when the session's stream has closed. */
   closed(session: AgentSession): void {
     session.end();
     const worker = session.worker;
@@ -66,7 +69,7 @@ export class AgentSessions {
     this.modules.disconnected(worker.workerId, worker.incarnation);
   }
 
-  /** Sends each worker connected here what this entry decided for it. */
+  /** Sends each connected worker the assignments, cancellations and evictions that a log entry has for it. */
   applied(entry: AppliedEntry): void {
     if (this.sessions.size === 0) return;
     const messages: Messages = { assigned: new Map(), cancelled: new Map(), evicted: new Map() };
@@ -77,15 +80,16 @@ export class AgentSessions {
   }
 
   /**
-   * The state was replaced by a later one: what it decided for these workers meanwhile was never sent to them. Each opens a session
-   * anew, here or elsewhere, and its Welcome tells it all; what it runs, and its leases, don't depend on the session.
+   * Ends all sessions after a snapshot replaced the state, because the skipped entries were never sent to the workers.
+   * Each worker opens a new session, on any coordinator, and its Welcome brings it up to date. Running attempts and
+   * leases don't depend on the session.
    */
   replaced(): void {
     const error = unavailable('STATE_REPLACED', 'this coordinator had fallen behind: open another session');
     for (const session of [...this.sessions.values()]) session.end(error);
   }
 
-  /** Ends all sessions, and every one that opens later. */
+  /** Ends all sessions, including any that open later. */
   stop(error: unknown): void {
     this.stopped = error;
     for (const session of [...this.sessions.values()]) session.end(error);
@@ -108,7 +112,7 @@ export class AgentSessions {
       }
       case 'attemptFinished': {
         const { jobId, attempt, fencingToken, workerId, end } = event;
-        // Declared lost while its worker is connected: it must not go on.
+        // If an attempt is declared lost while its worker is connected, the worker must stop it.
         if (end.outcome !== 'lost') return;
         return add(messages.cancelled, this.sessions.get(workerId), { jobId, attempt, fencingToken });
       }
@@ -119,7 +123,7 @@ export class AgentSessions {
     }
   }
 
-  /** An assignment that still stands at the end of its entry; events come by rising token. */
+  /** Collects an assignment only if it is still active after the whole entry. Events arrive in fencing token order. */
   private assigned(event: Extract<JobEvent, { type: 'attemptAssigned' }>, messages: Messages): void {
     const session = this.sessions.get(event.workerId);
     if (session?.worker?.incarnation !== event.workerIncarnation) return;
@@ -127,7 +131,7 @@ export class AgentSessions {
     if (attempt?.fencingToken.counter === event.fencingToken.counter) add(messages.assigned, session, attempt);
   }
 
-  /** The worker opened a session elsewhere, or was closed: a session that is left here is a ghost. */
+  /** Ends the local session if its worker restarted, was closed, or opened a session with another coordinator. */
   private workerChanged(workerId: string, incarnation: number): void {
     const session = this.sessions.get(workerId);
     const record = this.modules.view.worker(workerId);
@@ -144,7 +148,7 @@ export class AgentSessions {
   }
 }
 
-/** What one entry says to the workers connected here. */
+/** The messages that one log entry produces, grouped by session. */
 interface Messages {
   readonly assigned: Map<AgentSession, ActiveAttempt[]>;
   readonly cancelled: Map<AgentSession, CancelledAttempt[]>;

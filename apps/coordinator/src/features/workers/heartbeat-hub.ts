@@ -2,16 +2,16 @@ import type { CancelTimer, Timers } from '@synod/base';
 import type { Ballot } from '@synod/consensus';
 import type { WorkerLoad } from '@synod/contracts';
 
-/** A heartbeat as one worker sent it: its incarnation and a rising sequence. */
+/** One heartbeat of a worker, identified by the worker's incarnation and an increasing sequence number. */
 export interface HeartbeatMark {
   readonly workerId: string;
   readonly incarnation: number;
   readonly sequence: number;
-  /** For people to see; nothing depends on it. */
+  /** The load of the worker's host. For display only; no decision depends on it. */
   readonly load?: WorkerLoad;
 }
 
-/** The marks that a round covered, and the leader that a quorum confirmed in it. */
+/** The heartbeats that a confirmation round covered, and the ballot of the leader that a quorum confirmed. */
 export interface ConfirmedMarks {
   readonly covered: readonly HeartbeatMark[];
   readonly ballot: Ballot;
@@ -20,12 +20,15 @@ export interface ConfirmedMarks {
 export interface HeartbeatHubModules {
   readonly timers: Timers;
   readonly serving: () => boolean;
-  /** The leader's memory; called at once for each heartbeat that arrives while this node leads. */
+  /** Records a heartbeat in the leader's liveness data. On the leader, it is called as soon as a heartbeat arrives. */
   readonly recordHeartbeat: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
-  /** Resolves with the ballot of this leader after a quorum confirmed it in a round sent after the call. */
+  /** On the leader: resolves with its ballot once a quorum has confirmed it in a round that started after the call. */
   readonly confirmHere: () => Promise<Ballot>;
-  /** One message to the leader for all of these; resolves with those it covered and its ballot. */
+  /**
+   * On a follower: relays heartbeats and disconnections to the leader in one message. Resolves with the confirmed
+   * heartbeats and the leader's ballot.
+   */
   readonly confirmAtLeader: (
     marks: readonly HeartbeatMark[],
     gone: readonly HeartbeatMark[],
@@ -38,18 +41,21 @@ export type Acknowledge = (mark: HeartbeatMark, ballot: Ballot) => void;
 interface Arrived {
   readonly mark: HeartbeatMark;
   readonly acknowledge: Acknowledge;
-  /** This node led when it arrived, and knows of it. */
+  /** Whether the heartbeat was recorded on arrival, because this node was the leader then. */
   readonly recorded: boolean;
 }
 
-/** One confirmation round is shared by all heartbeats of so long. */
+/** Heartbeats are collected for this long and then share one confirmation round. */
 const ROUND_MS = 100;
-/** Rounds without an answer, at most: a leader that says nothing is asked no more; what arrives gathers, one mark a worker. */
+/**
+ * The most unanswered rounds. At the limit no new round starts, and only the latest heartbeat of each worker is kept.
+ */
 const MAX_ROUNDS_IN_FLIGHT = 10;
 
 /**
- * Heartbeats of the workers connected here. None is acknowledged before a quorum confirmed the leader in a round that began
- * after it arrived, so a deposed leader extends no worker lease (P8); one round serves all that came since the last.
+ * Acknowledges the heartbeats of the workers connected to this coordinator. A heartbeat is acknowledged only after a
+ * quorum has confirmed the leader in a round that started after the heartbeat arrived, so a deposed leader never
+ * extends a worker lease (P8). One round covers all heartbeats since the previous round.
  */
 export class HeartbeatHub {
   private arrived = new Map<string, Arrived>();
@@ -76,14 +82,14 @@ export class HeartbeatHub {
     const recorded = this.modules.serving();
     if (recorded) this.modules.recordHeartbeat(workerId, incarnation, load);
     const known = this.arrived.get(workerId);
-    // A process that was replaced and lives on must not take its successor's place.
+    // A replaced process that is still running must not displace the heartbeat of its successor.
     if (known === undefined || known.mark.incarnation <= incarnation) {
       this.arrived.set(workerId, { mark, acknowledge, recorded });
     }
     this.scheduleRound();
   }
 
-  /** The worker's session here ended: the leader should give it no new work until it is heard again. */
+  /** Reports that the worker's session ended, so that the leader assigns it no new work until its next heartbeat. */
   disconnected(workerId: string, incarnation: number): void {
     const known = this.arrived.get(workerId);
     if (known !== undefined && known.mark.incarnation <= incarnation) this.arrived.delete(workerId);
@@ -111,11 +117,12 @@ export class HeartbeatHub {
         ({ covered, ballot }) => {
           for (const mark of covered) {
             const known = batch.get(mark.workerId);
-            // What the leader covered is what was sent to it; anything else is acknowledged to nobody.
+            // Acknowledge only the exact heartbeats that this round sent to the leader.
             if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);
           }
         },
-        // Nobody leads just now: the worker's next heartbeat asks again, and its lease counts from the last acknowledged one.
+        // There is no leader right now. The next heartbeat tries again, and the lease runs from the last acknowledged
+        // one.
         () => undefined,
       )
       .finally(() => {
@@ -127,14 +134,15 @@ export class HeartbeatHub {
     const covered = [...batch.values()].map(({ mark }) => mark);
     if (!this.modules.serving()) return this.modules.confirmAtLeader(covered, gone);
     for (const { workerId, incarnation } of gone) this.modules.gone(workerId, incarnation);
-    // This node began to lead since they arrived: later than they came is on the safe side.
+    // This node may have become leader after some heartbeats arrived. Recording them late is safe: it only delays
+    // declaring a loss.
     for (const { mark, recorded } of batch.values())
       if (!recorded) this.modules.recordHeartbeat(mark.workerId, mark.incarnation, mark.load);
     return this.modules.confirmHere().then((ballot) => ({ covered, ballot }));
   }
 }
 
-/** The leader learns of the rest by their silence. */
+/** The most disconnections queued for the leader. The leader detects any others by their missing heartbeats. */
 const MAX_GONE = 10_000;
 
 function isSame(left: HeartbeatMark, right: HeartbeatMark): boolean {

@@ -1,12 +1,12 @@
 import type { JobsView } from '@synod/jobs';
 
-/** How often a worker sends heartbeats, unless there are very many of them. */
+/** How often a worker sends heartbeats, unless the cluster has more than `MANY_WORKERS` workers. */
 export const HEARTBEAT_INTERVAL_MS = 1_000;
 const SLOW_INTERVAL_MS = 2_000;
-/** A heartbeat costs the coordinators about 0.13 ms of a core together: this many workers would take a fifth of one. */
+/** A heartbeat costs about 0.13 ms of CPU time across all coordinators, so this many workers use a fifth of a core. */
 const MANY_WORKERS = 1_500;
 
-/** How often workers are wanted to send heartbeats: where there are many, half as often. */
+/** Chooses the heartbeat interval that workers are asked to use. The interval doubles in large clusters. */
 export class HeartbeatPace {
   constructor(
     private readonly view: Pick<JobsView, 'onlineWorkers'>,

@@ -30,24 +30,24 @@ export interface WorkersOptions {
   readonly manyWorkers?: number;
 }
 
-/** What other features may use of the workers. */
+/** What the workers feature exports to other features. */
 export interface Workers {
   readonly sessions: AgentSessions;
   readonly heartbeats: HeartbeatHub;
   readonly pace: HeartbeatPace;
   /** The leader's record of when each worker last sent a heartbeat. */
   readonly liveness: WorkerLiveness;
-  /** The same record, from any member. */
+  /** Reads the leader's liveness record from any member. */
   readonly livenessReader: LivenessReader;
   readonly declarer: LostDeclarer;
   readonly evictor: WorkerEvictor;
   /** On the leader: records a heartbeat, whether it arrived here or was relayed by a follower. */
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
-  /** Adds a listener for heartbeats after which a worker can take work again. */
+  /** Adds a listener that is called when a heartbeat makes a worker eligible for work. */
   readonly onAvailable: (listener: () => void) => void;
 }
 
-/** Sessions and heartbeats of workers, finding lost workers, and cordoning and draining. */
+/** Handles worker sessions and heartbeats, detects lost workers, and cordons and drains workers. */
 export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   const { view, reads, leadership, proposeAsLeader, clock, timers, logger } = kernel;
   const liveness = new WorkerLiveness(clock);
@@ -72,7 +72,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   });
 
   kernel.onApplied((applied) => {
-    // Opening a session is a sign of life, too.
+    // Opening a session counts as a heartbeat.
     for (const event of applied.events) {
       if (event.type === 'workerChanged' && event.state === 'online')
         liveness.recordHeartbeat(event.workerId, event.incarnation);

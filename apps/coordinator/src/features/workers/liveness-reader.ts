@@ -12,18 +12,18 @@ export interface LivenessReaderModules {
   readonly askLeader: (workerId: string | undefined) => Promise<readonly WorkerHeard[]>;
 }
 
-/** What people see is not worth a longer wait. */
+/** How long to wait for the leader. The data is only informational, so it isn't worth a longer wait. */
 const LEADER_TIMEOUT_MS = 1_000;
 const NOTHING: ReadonlyMap<string, WorkerHeard> = new Map();
 
 /**
- * What the leader knows of workers beside the log (when each was heard, and its load), for those who ask any coordinator. For people to
- * see: no quorum confirms it, and nothing may be decided by it.
+ * Gives any coordinator access to the leader's unreplicated data about workers: the time of each worker's last
+ * heartbeat, and its load. The data is for display only. No quorum confirms it, so no decision may depend on it.
  */
 export class LivenessReader {
   constructor(private readonly modules: LivenessReaderModules) {}
 
-  /** As this node knows it, which must lead: of one worker, or of all that are online. */
+  /** Returns the local data for one worker, or for all online workers. Only meaningful on the leader. */
   known(workerId?: string): WorkerHeard[] {
     const { view, liveness } = this.modules;
     const one = workerId === undefined ? undefined : view.worker(workerId);
@@ -38,7 +38,7 @@ export class LivenessReader {
       }));
   }
 
-  /** By worker; nothing of any when no leader answers soon. Never rejects. */
+  /** Returns the leader's data by worker id, or an empty map if no leader answers in time. Never rejects. */
   async ask(workerId?: string): Promise<ReadonlyMap<string, WorkerHeard>> {
     if (this.modules.serving()) return byId(this.known(workerId));
     const { timers, askLeader } = this.modules;

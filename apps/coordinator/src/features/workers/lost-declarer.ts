@@ -6,31 +6,38 @@ export interface LostDeclarerModules {
   readonly liveness: WorkerLiveness;
   readonly view: JobsView;
   readonly logger: Logger;
-  /** Resolves when a quorum confirmed this leader in a round sent after the call; rejects when it does not lead. */
+  /**
+   * Resolves once a quorum has confirmed this leader in a round that started after the call. Rejects if this node is
+   * not the leader.
+   */
   readonly confirm: () => Promise<unknown>;
-  /** Proposes in the present leadership only: never sent again, never to another leader. */
+  /** Proposes only under the current leadership. The command is never resent or forwarded to another leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Attempts of one command, at most: about 100 bytes each, and a log entry holds 4 MiB. */
+/** The most attempts in one command. Each takes about 100 bytes, and a log entry holds 4 MiB. */
 const MAX_ATTEMPTS_PER_COMMAND = 5_000;
-/** Commands of one declaration, at most; what is left is found again by the next look. */
+/** The most commands proposed in one check. The next check handles the rest. */
 const MAX_COMMANDS = 500;
 
 /**
- * Declares lost what was unheard too long. To run a lost attempt elsewhere is safe only if its worker lease has lapsed, so if
- * nobody acknowledged a later heartbeat. This leader heard none; but one that was deposed without knowing would not have, while
- * its successor acknowledged them (P8). So a quorum confirms the leader after the silence was found, and the silence must still
- * last then: no other leader can have acknowledged anything before, and what one acknowledges later comes behind the lease's
- * end, however late the declaration is applied. A worker that comes back meanwhile is another matter: what it was assigned since
- * must not fall to the old verdict, so a declaration is never proposed twice, nor by way of another leader.
+ * Declares attempts and workers lost when their heartbeats have been missing for too long.
+ *
+ * Running a lost attempt elsewhere is safe only if its worker's lease has expired, that is, if no leader acknowledged a
+ * later heartbeat. This leader received none, but it may have been deposed without knowing while its successor
+ * acknowledged heartbeats (P8). So after detecting the silence, it has a quorum confirm its leadership, and then checks
+ * that the worker is still silent. No other leader can have acknowledged a heartbeat before that confirmation, and any
+ * later acknowledgement comes after the lease has expired, however late the declaration is applied.
+ *
+ * A worker may also come back in the meantime and get new assignments, which the old declaration must not affect. A
+ * declaration is therefore never proposed twice or through another leader.
  */
 export class LostDeclarer {
   private busy = false;
 
   constructor(private readonly modules: LostDeclarerModules) {}
 
-  /** One declaration is under way at a time; what it leaves is found again. */
+  /** Declares any lost attempts and workers. Does nothing while a previous declaration is still in flight. */
   async check(stillLeading: () => boolean): Promise<void> {
     const { liveness, view, logger } = this.modules;
     if (this.busy || isEmpty(liveness.findLost(view))) return;
@@ -47,7 +54,7 @@ export class LostDeclarer {
       );
       await Promise.all(commandsFor(found).map((command) => this.modules.propose(command)));
     } catch (error) {
-      // This node no longer leads, or its log has no room: whoever leads finds the same.
+      // This node is no longer the leader, or its log is full. The leader's next check finds the same losses.
       logger.info({ error }, 'lost attempts were not declared');
     } finally {
       this.busy = false;

@@ -3,16 +3,16 @@ import type { AssignedAttempt } from '@synod/contracts';
 import type { ActiveAttempt, AttemptReport, JobSpec, JobsView, PartInput } from '@synod/jobs';
 import type { WireSessionResponseInput } from '@synod/wire';
 
-/** Assignments of one message, in bytes at most: a quarter of what the transport carries. */
+/** The most bytes of assignments in one message: a quarter of the transport's limit. */
 const MAX_ASSIGNMENT_BYTES = 2 * 1024 * 1024;
-/** Reports of one command, in bytes of the log at most: half of what an entry holds. */
+/** The most bytes of reports in one command: half of a log entry's limit. */
 const MAX_REPORT_BYTES = 2 * 1024 * 1024;
-/** Names and numbers of one report in the log. */
+/** The bytes allowed for the field names, ids and numbers of one report in the log. */
 const REPORT_FRAME_BYTES = 400;
-/** The most that JSON makes of one UTF-16 unit. */
+/** The most bytes that one UTF-16 code unit takes when it is escaped in JSON. */
 const ESCAPED_BYTES = 6;
 
-/** These assignments in as few messages as the transport allows, in order. */
+/** Packs assignments into as few messages as the size limit allows, keeping their order. */
 export function assignmentMessages(
   attempts: readonly ActiveAttempt[],
   view: Pick<JobsView, 'partInput'>,
@@ -21,7 +21,8 @@ export function assignmentMessages(
     const { jobId, attempt, fencingToken, spec, part, gpus } = active;
     return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
   });
-  // Items of one step share their results. A message that begins among them has those once more than is counted.
+  // The items of one step share their input results, which are counted once. A message that starts in the middle of a
+  // step repeats those results, so it is larger than counted by one copy.
   let last: { readonly spec: JobSpec; readonly input: PartInput | undefined; readonly bytes: number } | undefined;
   const bytesOf = ({ spec, input }: AssignedAttempt): number => {
     const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;
@@ -41,7 +42,7 @@ function unitsOf(results: PartInput['results']): number {
   return units;
 }
 
-/** These reports in parts of which each fits a command, in order. */
+/** Splits reports into chunks that each fit one command, keeping their order. */
 export function reportChunks(reports: readonly AttemptReport[]): (readonly AttemptReport[])[] {
   return inChunks(reports, MAX_REPORT_BYTES, reportBytesBound);
 }
@@ -52,7 +53,7 @@ function reportBytesBound({ end }: AttemptReport): number {
   return REPORT_FRAME_BYTES + base64 + ESCAPED_BYTES * end.message.length;
 }
 
-/** Parts of at most `maxBytes`, or of one item that is larger by itself. */
+/** Splits items into chunks of at most `maxBytes`. A larger item gets a chunk of its own. */
 function inChunks<T>(items: readonly T[], maxBytes: number, bytesOf: (item: T) => number): (readonly T[])[] {
   const chunks: (readonly T[])[] = [];
   let from = 0;

@@ -5,12 +5,19 @@ import { callerOf } from '../../api/access/caller.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { AgentSessionModules } from './agent-session.js';
 
-// An agent's certificate names it. A token names no worker: the first session binds the worker's id to it.
+// An agent's certificate contains its worker id. A token doesn't, so the first session binds the worker id to the
+// token.
 
-/** The highest incarnation keeps a worker's id: one from the far future would keep it long after its token. */
+/**
+ * How far in the future an incarnation (a start time) may be. The highest incarnation owns a worker id, so one from the
+ * far future would block the id long after its token has expired.
+ */
 const MAX_AHEAD_MS = 300_000;
 
-/** What the session of this caller works with: with a token, all that it proposes is checked against that. */
+/**
+ * Returns the session dependencies for one caller. If the caller uses a token, every proposal is checked against that
+ * token.
+ */
 export function sessionModulesFor(
   call: CallContext,
   shared: AgentSessionModules,
@@ -31,7 +38,8 @@ export function sessionModulesFor(
         ? shared.propose(command, timeoutMs)
         : propose(boundTo(token, command), { sheddable: false, timeoutMs }, call);
     },
-    // Only a process of the cluster is believed when it says that the cluster is an old copy.
+    // Ignore a token holder's claim that the cluster is outdated. Only the cluster's own processes are trusted with
+    // that.
     foundOutdated: (...found) => {
       if (callerOf(call)?.token === undefined) shared.foundOutdated(...found);
     },
@@ -60,12 +68,15 @@ function boundTo(token: TokenRecord, command: Command): Command {
   return { ...command, worker: { ...worker, token: { tokenId: token.tokenId, queues: token.queues } } };
 }
 
-/** Refuses a hello under a name that the caller's certificate denies. */
+/** Refuses a Hello whose worker id doesn't match the caller's certificate. */
 export function checkHello(workerId: string, call: CallContext): void {
   if (callerOf(call)?.token === undefined) checkCallerName(workerId, call);
 }
 
-/** Whether a heartbeat counts. One for a worker of another token is dropped, not refused: this replica may not have applied its hello yet. */
+/**
+ * Whether the caller may send heartbeats for this worker. A token's heartbeat for a worker that isn't bound to that
+ * token is dropped rather than refused, because this replica may not have applied the worker's Hello yet.
+ */
 export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<JobsView, 'worker'>): boolean {
   const { token, endedBy } = callerOf(call) ?? {};
   if (endedBy !== undefined) return false;

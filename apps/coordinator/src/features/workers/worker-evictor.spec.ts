@@ -4,7 +4,7 @@ import { WorkerEvictor } from './worker-evictor.js';
 
 const DEADLINE_MS = 1;
 
-/** A draining worker with one attempt of each of these modes, and the leader's look at it. */
+/** Creates an evictor and a draining worker that runs one attempt for each of the given modes. */
 function draining(modes: readonly ('oneLiveHolder' | 'atMostOnce')[], evictAtMs: number | undefined) {
   const state = new TestState();
   state.apply({ type: 'setFeatureLevel', level: 2 });
@@ -38,7 +38,7 @@ describe('the leader', () => {
     expect(reply).toEqual({ type: 'workerEvicted', evicting: 1 });
     proposed[0]?.resolve(reply as CommandReply);
     await settled();
-    // What is left may run at most once: it is left to finish.
+    // The remaining attempt is at-most-once, so it is allowed to finish.
     evictor.check();
     expect(proposed).toHaveLength(1);
   });

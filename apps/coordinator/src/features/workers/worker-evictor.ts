@@ -3,20 +3,26 @@ import type { Command, CommandReply, JobsView, WorkerRecord } from '@synod/jobs'
 
 export interface WorkerEvictorModules {
   readonly view: JobsView;
-  /** Its wall time is what entries are stamped with, so that apply finds passed what is found passed here. */
+  /**
+   * The wall clock for drain deadlines. It should match the timestamps of log entries, so that a deadline that has
+   * passed here has also passed when the entry is applied.
+   */
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly logger: Logger;
-  /** Proposes in the present leadership only. */
+  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** On the leader: finds draining workers whose deadline has passed, and has what still runs there evicted. */
+/** Runs on the leader. Finds draining workers whose deadline has passed, and evicts their remaining attempts. */
 export class WorkerEvictor {
   private readonly inFlight = new Set<string>();
 
   constructor(private readonly modules: WorkerEvictorModules) {}
 
-  /** One eviction of a worker is under way at a time; one that failed is found again by the next look, of whoever leads. */
+  /**
+   * Proposes the evictions that are due, with at most one in flight per worker. The leader's next check retries a
+   * failed one.
+   */
   check(): void {
     const nowMs = this.modules.clock.wallMs();
     for (const worker of this.modules.view.workers()) {

@@ -2,7 +2,10 @@ import type { Clock } from '@synod/base';
 import { LOST_AFTER_DEFAULT_MS, LOST_AFTER_MIN_MS, type WorkerLoad } from '@synod/contracts';
 import type { AttemptRef, JobsView } from '@synod/jobs';
 
-/** A worker that is unheard for so long gets no new work: longer, and it would be given again what it has just lost. */
+/**
+ * A worker gets no new work after this much silence. With a longer limit, it could be reassigned the jobs that it just
+ * lost.
+ */
 const INELIGIBLE_AFTER_MS = LOST_AFTER_MIN_MS;
 
 export interface LostFindings {
@@ -17,14 +20,17 @@ interface LivenessRecord {
   connected: boolean;
 }
 
-/** A gap between two looks above which the leader counts itself as having been away. */
+/** A gap of at least this length between two ticks means that the leader itself was paused. */
 const PAUSE_THRESHOLD_MS = 1_000;
-/** Remembered workers above which those that the state does not know online are forgotten. */
+/**
+ * Records of workers that aren't online are dropped once the records outnumber the online workers by more than this.
+ */
 const MAX_REMEMBERED_BEYOND_ONLINE = 1_000;
 
 /**
- * The leader's memory of when it last heard of each worker. It is not replicated: a new leader counts every worker as heard
- * when its phase 1 completed, and a leader that was itself away (paused) does not blame the workers for it.
+ * The leader's record of each worker's last heartbeat. It is not replicated: a new leader measures every worker's
+ * silence from the completion of its Paxos phase 1. Time during which the leader itself was paused doesn't count as
+ * silence.
  */
 export class WorkerLiveness {
   private readonly records = new Map<string, LivenessRecord>();
@@ -36,19 +42,19 @@ export class WorkerLiveness {
     this.leadingSinceMs = clock.monotonicMs();
   }
 
-  /** Workers remembered. */
+  /** The number of workers that have a record. */
   get size(): number {
     return this.records.size;
   }
 
-  /** This node began to lead. */
+  /** Call when this node becomes the leader. */
   reset(): void {
     this.records.clear();
     this.leadingSinceMs = this.clock.monotonicMs();
     this.lastTickMs = undefined;
   }
 
-  /** True when it may be given new work only since now. */
+  /** Records a heartbeat. Returns true if the worker has just become eligible for new work. */
   recordHeartbeat(workerId: string, incarnation: number, load?: WorkerLoad): boolean {
     const known = this.records.get(workerId);
     if (known === undefined) {
@@ -64,31 +70,40 @@ export class WorkerLiveness {
     return !wasEligible;
   }
 
-  /** What the worker last said of its host. */
+  /** Returns the host load that the worker last reported. */
   loadOf(workerId: string): WorkerLoad | undefined {
     return this.records.get(workerId)?.load;
   }
 
-  /** Its session ended: it gets no new work until it is heard again, but it is not lost. */
+  /**
+   * Records that the worker's session ended. The worker gets no new work until its next heartbeat, but is not
+   * considered lost.
+   */
   disconnected(workerId: string, incarnation: number): void {
     const known = this.records.get(workerId);
     if (known !== undefined && known.incarnation === incarnation) known.connected = false;
   }
 
-  /** May be given new work. `incarnation` is that of its last session: a later one opens its own first, and says what it holds. */
+  /**
+   * Whether the worker may be assigned new work. `incarnation` is that of its last session: a newer incarnation must
+   * first open a session and report the attempts that it holds.
+   */
   eligible(workerId: string, incarnation: number): boolean {
     const known = this.records.get(workerId);
     return known !== undefined && known.incarnation === incarnation && this.isEligible(known);
   }
 
-  /** Since it was last heard, or since this node leads; in a group that is held, since its start. */
+  /**
+   * The time since the worker's last heartbeat. Without a heartbeat, the time since this node became leader or, in a
+   * restored cluster that is still held, since this node started.
+   */
   silentForMs(workerId: string): number {
     return this.clock.monotonicMs() - (this.records.get(workerId)?.atMs ?? this.leadingSinceMs);
   }
 
   /**
-   * To be called at a steady pace while this node leads: a gap means that it did not run, and heartbeats may lie unread, so
-   * everyone gets that time back.
+   * The leader must call this at regular intervals. A long gap between calls means that this process was paused and
+   * heartbeats may be waiting unread, so the gap is deducted from every worker's silence.
    */
   tick(view: JobsView): void {
     const now = this.clock.monotonicMs();
@@ -101,7 +116,7 @@ export class WorkerLiveness {
     if (this.records.size > this.forgetAbove) this.forgetOffline(view);
   }
 
-  /** Attempts whose worker was unheard for their `lostAfterMs`, and workers to be closed. */
+  /** Returns the attempts whose worker has been silent for their `lostAfterMs`, and the workers to close as lost. */
   findLost(view: JobsView): LostFindings {
     const attempts: AttemptRef[] = [];
     const workers: { workerId: string; incarnation: number }[] = [];
@@ -125,10 +140,11 @@ export class WorkerLiveness {
     return connected && this.clock.monotonicMs() - atMs < INELIGIBLE_AFTER_MS;
   }
 
-  /** Workers that left, and ids that never were one. */
+  /** Drops the records of workers that are no longer online, and of ids that never registered. */
   private forgetOffline(view: JobsView): void {
     const online = new Set(view.workers().flatMap(({ workerId, state }) => (state === 'online' ? [workerId] : [])));
-    // Not before there are more again: with thousands online the comparison is no trifle, five times a second.
+    // Raise the threshold so that this doesn't run on every tick (five per second): it is expensive with thousands of
+    // workers.
     this.forgetAbove = online.size + MAX_REMEMBERED_BEYOND_ONLINE;
     if (this.records.size <= this.forgetAbove) return;
     for (const workerId of this.records.keys()) if (!online.has(workerId)) this.records.delete(workerId);

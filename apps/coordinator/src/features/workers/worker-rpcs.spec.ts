@@ -15,7 +15,7 @@ const NOW_MS = 1_700_000_000_000;
 const LOAD = { running: 3, loadPerProcessor: 0.5, freeMemoryBytes: 1_024 };
 const LIVENESS = { workerId: 'w1', heardAgoMs: 120, eligible: true, load: LOAD };
 
-/** Over a real connection on this host, in front of a real state machine. */
+/** These tests use a real local connection and a real state machine. */
 describe('scheduling of workers and fences over gRPC', () => {
   let server: RpcServer;
   let state: TestState;
@@ -23,7 +23,7 @@ describe('scheduling of workers and fences over gRPC', () => {
   let workers: ClientPool<InstanceType<(typeof services)['WorkerService']>>;
   let jobs: ClientPool<InstanceType<(typeof services)['JobService']>>;
   let reads: number;
-  /** What happens between a read's arrival and its confirmation. */
+  /** Runs between the arrival of a read and its confirmation. */
   let beforeRead: () => void;
 
   beforeEach(async () => {

@@ -4,15 +4,16 @@ import { failedPrecondition } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
-// The log knows a part by its own id, or by parent and index. These functions turn what people name into that; other commands stay as they are.
+// Commands in the log address a child job by its own id, or by its parent and index. These functions translate a user's
+// command on a child job, such as `ID.load`, into that form. Commands for other jobs are returned unchanged.
 
 export interface ChildChangeModules {
   readonly findJob: FindJob;
-  /** Resolves when all that was acknowledged before can be found. */
+  /** Resolves once `findJob` sees every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
 }
 
-/** Such as `ID.load`. */
+/** Whether the id is the name of a child job, such as `ID.load`. */
 export function isChildName(jobId: string): boolean {
   return jobId.includes('.');
 }
@@ -29,7 +30,10 @@ export async function changeOfChild(modules: ChildChangeModules, command: Change
   return job === undefined ? command : { ...command, jobId: ownId(job) };
 }
 
-/** A part that has ended runs again through its parent. A step runs again as a whole, so one of its items can't. */
+/**
+ * A finished child job is retried through its parent. A step is retried as a whole, so retrying one of its items is
+ * refused.
+ */
 export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
   const job = await findChild(modules, command);
   if (job?.part === undefined) return command;

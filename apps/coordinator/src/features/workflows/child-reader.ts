@@ -16,12 +16,12 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'liveChild'>;
-  /** This coordinator's own: it has an index. */
+  /** This coordinator's own history, because it is indexed by parent. */
   readonly history: ListJobsModules['history'];
   readonly findJob: FindJob;
 }
 
-/** What a part in each state may be as a job; the first, if it has no record. */
+/** The job states that correspond to each child state. The first is used for a child that has no job record. */
 export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobState[]]>> = {
   waiting: ['waiting'],
   ready: ['ready', 'waiting'],
@@ -33,10 +33,10 @@ export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobSt
 };
 
 const RECORDS_AT_ONCE = 1_000;
-/** Pages that are read for one group of indexes. */
+/** The most pages of finished jobs that are read for one group of child indexes. */
 const MAX_PAGES = 8;
 
-/** Finds jobs as `findJob` does, and also by names such as `ID.load`, `ID.17` and `ID.load.17`. */
+/** Extends `findJob` to also resolve the names of child jobs, such as `ID.load`, `ID.17` and `ID.load.17`. */
 export function findingChildren(modules: ChildReaderModules): FindJob {
   const find: FindJob = async (jobId) => {
     const dot = jobId.lastIndexOf('.');
@@ -47,7 +47,10 @@ export function findingChildren(modules: ChildReaderModules): FindJob {
   return find;
 }
 
-/** The parts of one parent as jobs. One that never became a job, or left no record, is shown as its parent knows it, with its name for an id. */
+/**
+ * Reads the children of one workflow or array as job records. A child that never became a job, or left no record, gets
+ * a placeholder built from its parent's data, with its name as the id.
+ */
 export class ChildReader {
   readonly states: ChildStates;
   private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
@@ -82,11 +85,11 @@ export class ChildReader {
     const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
     const newest = this.group.ended.find(({ part }) => part?.index === index);
-    // One that says otherwise than its parent is from before a retry.
+    // A record whose state differs from the state that the parent has for this child predates a retry.
     return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
   }
 
-  /** Newest first. */
+  /** Returns the finished children in one group of indexes, newest first. */
   private async endedOf(partGroup: number): Promise<readonly JobRecord[]> {
     const { jobId: parent, submittedAtMs: sinceMs } = this.parent;
     const filter = { states: [...FINAL_JOB_STATES], queue: '', parent, partGroup, sinceMs };

@@ -7,11 +7,11 @@ import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import { JOB_STATES, ChildReader } from './child-reader.js';
 import type { ChildReaderModules } from './child-reader.js';
 
-/** For one page; it may be short and not the last. */
+/** The most children that are scanned for one page. A page may therefore be short even if more pages follow. */
 const MAX_SCANNED = 2_000;
 const SCANNED_PER_TURN = 100;
 
-/** A page of a job's parts, by rising index. */
+/** Returns a page of a job's children, in index order. */
 export async function listChildren(
   modules: ChildReaderModules,
   parent: JobRecord,
