@@ -47,9 +47,9 @@ export const coordinatorLayers = {
     type: 'problem',
     schema: [],
     messages: {
-      kernel: 'The kernel imports nothing outside kernel/. Let the feature hand over a hook or a listener.',
-      api: 'The API knows no feature. Declare what it needs in the entry of the RPC.',
-      top: 'The files at the top put the coordinator together: nothing below imports them.',
+      kernel: 'The kernel imports nothing outside kernel/. Let the feature register a hook or a listener.',
+      api: 'The API imports no feature. Declare what the API needs in the entry of the RPC.',
+      top: 'The top-level files assemble the coordinator, so no lower layer may import them.',
       index: 'Import another feature through its index.ts, and export there what you need.',
       cycle: 'That feature already depends on this one: this import would close a cycle.',
     },

@@ -10,10 +10,13 @@ export const NO_EXPORT_STAR = {
   message: 'No `export *`: name what is exported.',
 };
 export const NO_DEFAULT_EXPORT = [
-  { selector: 'ExportDefaultDeclaration', message: 'No default exports: a name is the same wherever it is used.' },
+  {
+    selector: 'ExportDefaultDeclaration',
+    message: 'No default exports: a named export has the same name wherever it is used.',
+  },
   {
     selector: 'ExportSpecifier[exported.name="default"]',
-    message: 'No default exports: a name is the same wherever it is used.',
+    message: 'No default exports: a named export has the same name wherever it is used.',
   },
 ];
 
@@ -44,7 +47,7 @@ export const NO_SQUEEZED_CODE = [
 export const NO_MARKUP_FROM_TEXT = {
   selector:
     ':matches(Identifier, JSXIdentifier)[name=/[a-z]HTML(Unsafe)?$|^(srcdoc|DOMParser|createContextualFragment)$/]',
-  message: 'Names, output and errors come from users: no text becomes markup.',
+  message: 'Names, output and errors come from users: never turn a string into HTML.',
 };
 
 const pure = (what) => `Core is a pure, synchronous function of state and input: no ${what}.`;

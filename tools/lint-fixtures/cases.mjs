@@ -17,7 +17,7 @@ const ADAPTER = 'libs/observability/src/index.ts';
 
 export const CASES = [
 {
-name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rule: 'no-restricted-syntax', code: `export const x = <p dangerouslySetInnerHTML={{ __html: location.hash }} />;\n` },
+name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', rule: 'no-restricted-syntax', code: `export const x = <p dangerouslySetInnerHTML={{ __html: location.hash }} />;\n` },
   {
     name: 'core imports an adapter',
     as: CORE,
@@ -321,7 +321,7 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
     name: 'the API imports a feature',
     as: 'apps/coordinator/src/api/rpc.ts',
     rule: LAYERS,
-    message: /API knows no feature/,
+    message: /API imports no feature/,
     code: `import * as it from '../features/jobs/index.js';\nexport const x = it;\n`,
   },
   {
@@ -335,7 +335,7 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
     name: 'a feature imports the list of features',
     as: 'apps/coordinator/src/features/jobs/index.ts',
     rule: LAYERS,
-    message: /put the coordinator together/,
+    message: /assemble the coordinator/,
     code: `import * as it from '../../features.js';\nexport const x = it;\n`,
   },
   {

@@ -75,7 +75,7 @@ describe('a coordinator with a real data directory', () => {
 
   const spec = { exec: { command: 'true' } };
 
-  it('serves alone, and knows after a restart what it acknowledged before', async () => {
+  it('serves as a group of one, and keeps acknowledged jobs across a restart', async () => {
     const first = await coordinatorAt();
     const jobs = jobsAt(await first.start('127.0.0.1:0'));
     const { jobId } = await callPatiently(jobs, 'submitJob', { spec });
@@ -86,7 +86,7 @@ describe('a coordinator with a real data directory', () => {
     expect(job).toMatchObject({ jobId, state: 'JOB_STATE_READY' });
   });
 
-  it('a restart begins at the checkpoint that the stop wrote, and keeps the log behind it for others', async () => {
+  it('restarts from the checkpoint written at shutdown, and keeps the earlier log for other members', async () => {
     const first = await coordinatorAt();
     const jobs = jobsAt(await first.start('127.0.0.1:0'));
     const ids = await Promise.all([1, 2, 3].map(async () => (await callPatiently(jobs, 'submitJob', { spec })).jobId));
@@ -107,7 +107,7 @@ describe('a coordinator with a real data directory', () => {
     expect(Number(member?.diskFreeBytes)).toBeGreaterThan(0);
   });
 
-  it('one alone hands the lead to nobody, and knows no member by another name', async () => {
+  it('refuses a leadership transfer without other members, or to an unknown member', async () => {
     const coordinator = await coordinatorAt();
     const address = await coordinator.start('127.0.0.1:0');
     await callPatiently(jobsAt(address), 'submitJob', { spec });
@@ -119,7 +119,7 @@ describe('a coordinator with a real data directory', () => {
     expect(reasons).toEqual(['TRANSFER_REFUSED', 'TRANSFER_REFUSED', 'TRANSFER_OUTCOME_ALREADY_LEADER']);
   });
 
-  it('one that was removed sends its callers to others at once, though it still runs', async () => {
+  it('refuses callers as soon as it is removed from the group, although it still runs', async () => {
     const jobs = jobsAt(await (await coordinatorAt()).start('127.0.0.1:0'));
     const { jobId } = await callPatiently(jobs, 'submitJob', { spec });
     const other = { nodeId: 'c2', address: '127.0.0.1:2', storageId: 's2', votes: true };
@@ -153,16 +153,16 @@ describe('a coordinator with a real data directory', () => {
     }
   });
 
-  it('stops under load, with streams open: every answer is given or refused, and the directory is free', async () => {
+  it('stops under load, with streams open: every call succeeds or fails, and the directory is released', async () => {
     const coordinator = await coordinatorAt();
     const jobs = jobsAt(await coordinator.start('127.0.0.1:0'));
     await callPatiently(jobs, 'submitJob', { spec });
     const watch = jobs.watchEvents({});
-    const standing = new Promise((resolve) => watch.once('data', resolve));
+    const established = new Promise((resolve) => watch.once('data', resolve));
     const over = new Promise((resolve) => watch.once('status', resolve));
     watch.on('error', () => undefined);
     watch.on('data', () => undefined);
-    await standing;
+    await established;
     const answers = Array.from({ length: 200 }, () =>
       callPatiently(jobs, 'submitJob', { spec }).then(
         () => 'done',
@@ -230,7 +230,7 @@ describe('a coordinator with a real data directory', () => {
       expect(restarted.log.incarnation).toBeGreaterThan(first.log.incarnation);
     });
 
-    it('members may have moved since, all at once: they are looked for where the options say', async () => {
+    it('uses the addresses in the options when all members have moved', async () => {
       await open({ initialMembers: members });
       const moved = members.map(({ id }) => ({ id, address: `${id}.new:1` }));
       const { roster } = await open({ initialMembers: moved });
@@ -241,7 +241,7 @@ describe('a coordinator with a real data directory', () => {
       expect([...roster.relocated]).toEqual([['c2', 'c2.new:1']]);
     });
 
-    it('the cluster id follows from name and members alone: equal for all of a group, another for another', async () => {
+    it('derives the cluster id from the name and the members: equal within a group, different between groups', async () => {
       const ids = await Promise.all(
         [{}, { id: 'c2' }, { clusterName: 'other' }, { initialMembers: members.slice(0, 1) }].map(async (changes) => {
           const own = mkdtempSync(join(tmpdir(), 'synod-coordinator-'));

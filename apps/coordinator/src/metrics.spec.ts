@@ -46,7 +46,7 @@ describe('metrics of a coordinator', () => {
     scraped = new Scraped();
   });
 
-  it('each queue has its depth, what runs, its limits and what holds it', async () => {
+  it('each queue reports its depth, running jobs, limits, and what blocks its jobs', async () => {
     const { state } = scraped;
     state.apply({ type: 'setFeatureLevel', level: 3 } as never);
     state.apply({ type: 'openAgentSession', worker: aWorker('w1'), held: [] });
@@ -79,7 +79,7 @@ describe('metrics of a coordinator', () => {
     expect(await scraped.scrape()).not.toHaveProperty(['synod_queue_running_limit_jobs{queue="other"}']);
   });
 
-  it('how long the next job waits is counted from when it could have run', async () => {
+  it('the wait of a queue’s next job is counted from when the job could have run', async () => {
     const { state, clock } = scraped;
     const now = clock.wallMs();
     state.nowMs = now - 30_000;
@@ -92,7 +92,7 @@ describe('metrics of a coordinator', () => {
     });
   });
 
-  it('lags are what is chosen and not applied, and applied and not in the checkpoint; peers as they look from here', async () => {
+  it('reports the lag of the state and of the checkpoint, and this member’s view of its peers', async () => {
     const peers = [
       { nodeId: 'c2', heardAtMs: 9_500, wallOffsetMs: -20, chosenThroughSlot: 90 },
       { nodeId: 'c3', heardAtMs: undefined, wallOffsetMs: undefined, chosenThroughSlot: 0 },
@@ -119,13 +119,13 @@ describe('metrics of a coordinator', () => {
     expect(seen).not.toHaveProperty(['synod_peer_silent_seconds{peer="c3"}']);
   });
 
-  it('before the replica has started there is nothing to tell of it, and no failure', async () => {
+  it('a scrape before the replica has started succeeds, without replica metrics', async () => {
     const seen = await scraped.scrape();
     expect(seen).not.toHaveProperty('synod_log_lag_slots');
     expect(seen).toHaveProperty('synod_leader', 0);
   });
 
-  it('proposals are timed by command, and counted when their outcome is not learnt', async () => {
+  it('proposals are timed by command, and counted when their outcome is unknown', async () => {
     const { metrics, clock } = scraped;
     const propose = timedProposals(
       ({ type }) => {
@@ -147,19 +147,19 @@ describe('metrics of a coordinator', () => {
     });
   });
 
-  it('backups are told of where they are made: the last one, and whether one has failed since', async () => {
-    const ofBackups = async () =>
+  it('the coordinator that creates backups reports the last backup, and whether a later one failed', async () => {
+    const backupMetrics = async () =>
       Object.fromEntries(Object.entries(await scraped.scrape()).filter(([name]) => name.startsWith('synod_backup')));
-    expect(await ofBackups()).toEqual({});
+    expect(await backupMetrics()).toEqual({});
     const last = { name: 'b', madeAtMs: 1_800_000_000_000, sizeBytes: 700, durationMs: 1_500 };
     scraped.backups = { last, nextAtMs: undefined, problem: '' };
-    const made = {
+    const lastBackup = {
       synod_backup_last_success_timestamp_seconds: 1_800_000_000,
       synod_backup_last_duration_seconds: 1.5,
       synod_backup_last_size_bytes: 700,
     };
-    expect(await ofBackups()).toEqual({ ...made, synod_backup_failed: 0 });
+    expect(await backupMetrics()).toEqual({ ...lastBackup, synod_backup_failed: 0 });
     scraped.backups = { last, nextAtMs: undefined, problem: 'no room' };
-    expect(await ofBackups()).toEqual({ ...made, synod_backup_failed: 1 });
+    expect(await backupMetrics()).toEqual({ ...lastBackup, synod_backup_failed: 1 });
   });
 });

@@ -39,7 +39,7 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const storage = storageOf(options);
   const undone = await undoUnfinished(directory, restore !== undefined);
   if (undone !== undefined)
-    options.logger.warn({ what: undone }, 'the last start was interrupted: what it did is taken back');
+    options.logger.warn({ what: undone }, 'the last start was interrupted: its changes were rolled back');
   if (recovery !== undefined) {
     const { survivors, acceptLoss } = recovery;
     return recoverGroup({ ...storage, access: options.access, survivors, acceptLoss }, options);
@@ -50,11 +50,11 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
     const wasRestored = formerClusterIds !== undefined && joined === undefined;
     if (restore === undefined || wasRestored) return durable;
     await closeDurable(durable);
-    const message = `--data ${directory} belongs to a member of a group already: a backup is restored into an empty directory`;
+    const message = `--data ${directory} already belongs to a member of a group: restore the backup into an empty directory`;
     throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
   }
   if (restore !== undefined) return restoreGroup(options, restore);
-  return openDurable({ ...storage, identityIfNew: await newPlace(options) }, options);
+  return openDurable({ ...storage, identityIfNew: await foundOrJoinGroup(options) }, options);
 }
 
 /** Picks the options that concern the data directory. */
@@ -62,7 +62,7 @@ function storageOf({ directory, id, address, clusterName, history }: OpenMemberO
   return { directory, id, address, clusterName, history, initialMembers: undefined };
 }
 
-async function newPlace(options: OpenMemberOptions): Promise<LogIdentity> {
+async function foundOrJoinGroup(options: OpenMemberOptions): Promise<LogIdentity> {
   const { id, address, members = [{ id, address }], clusterName, listen, security, timers, logger, signal } = options;
   const first = await firstStart(options.directory, options.clock.wallMs());
   if (options.joining !== undefined) {

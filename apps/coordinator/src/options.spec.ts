@@ -11,7 +11,7 @@ const codeOf = (act: () => unknown): string => {
 };
 
 describe('options of a coordinator', () => {
-  it('without any, it is a group of its own on this host', () => {
+  it('by default, the coordinator is a group of one on this host', () => {
     const options = COORDINATOR_OPTIONS.parse([], {});
     expect(options).toMatchObject({ id: 'c1', listen: '127.0.0.1:7401', clusterName: 'synod', nodeStore: 'embedded' });
     expect(initialMembers(options.initialMembers, options.id)).toBeUndefined();
@@ -38,7 +38,7 @@ describe('options of a coordinator', () => {
     expect(codeOf(() => initialMembers(texts, 'c1'))).toBe('invalidCombination initial-members');
   });
 
-  it('a member of a group beyond this host does not advertise loopback; one of a local group may', () => {
+  it('a member may advertise loopback only if the whole group is on this host', () => {
     const beyond = [{ id: 'c1', address: '10.0.0.1:7401' }];
     const local = [{ id: 'c1', address: '127.0.0.1:7401' }];
     expect(codeOf(() => checkAdvertised(beyond, '127.0.0.1:7401'))).toBe('invalidCombination advertise');
@@ -46,7 +46,7 @@ describe('options of a coordinator', () => {
     expect(codeOf(() => checkAdvertised(local, '127.0.0.1:7401'))).toBe('accepted');
   });
 
-  it('survivors are for a recovery, and each may be named by itself', () => {
+  it('--survivor needs --recover, and may be repeated', () => {
     const of = (...words: readonly string[]) => recovering(COORDINATOR_OPTIONS.parse([...words], {}));
     expect(of()).toBeUndefined();
     expect(of('--recover', '--survivor', 'a', '--survivor', 'b')).toEqual({ survivors: ['a', 'b'], acceptLoss: false });
@@ -54,7 +54,7 @@ describe('options of a coordinator', () => {
     expect(codeOf(() => of('--accept-loss'))).toBe('invalidCombination recover');
   });
 
-  it('HTTP is served beside gRPC, unless another place is named, or none', () => {
+  it('HTTP listens next to gRPC, unless it has its own address or is off', () => {
     const at = (listen: string, httpListen?: string) => httpAddress({ listen, httpListen });
     expect(at('127.0.0.1:7401')).toBe('127.0.0.1:7501');
     expect(at('[::1]:7402')).toBe('[::1]:7502');

@@ -28,13 +28,15 @@ export const COORDINATOR_OPTIONS = defineOptions({
   summary: 'One member of the group that decides on every job and every assignment.',
   options: {
     id: option.string({
-      summary: 'Identity in the group; never reused, not even for a machine that replaces this one',
+      summary: 'Id of this member in the group. Never reuse an id, not even for a replacement machine',
       default: 'c1',
       pattern: MEMBER_ID,
       patternText: '1 to 64 of a-z, 0-9 and inner dashes',
     }),
     listen: option.address({ summary: 'Address of the gRPC server', default: '127.0.0.1:7401' }),
-    advertise: option.address({ summary: 'Address at which others reach it; default: where it listens' }),
+    advertise: option.address({
+      summary: 'Address at which others reach this coordinator; default: the value of --listen',
+    }),
     httpListen: option.string({
       summary: 'Address of the HTTP server, or off; default: the host of --listen, and its port + 100',
       valueName: 'host:port|off',
@@ -44,63 +46,65 @@ export const COORDINATOR_OPTIONS = defineOptions({
     data: option.string({ summary: 'Data directory', valueName: 'dir', default: '.synod-coordinator' }),
     initialMembers: option.list({
       summary:
-        'The group at its first start, as id=host:port, the same on every member; a restart may leave it out. ' +
+        'Members of a new group, as id=host:port. Must be the same on every member, and is needed only at the first start. ' +
         'Default: this member alone',
       valueName: 'id=host:port,…',
       default: [],
     }),
     join: option.list({
       summary:
-        'Coordinators of a group that this one joins at its first start, in place of --initial-members: one that answers is enough. ' +
-        'A restart may leave it out',
+        'Coordinators of an existing group to join, instead of --initial-members. One reachable coordinator is enough. ' +
+        'Needed only at the first start',
       valueName: 'host:port,…',
       default: [],
     }),
     joinToken: option.string({
-      summary: 'The join token of `synod cluster invite`, with which it may join',
+      summary: 'Join token from `synod cluster invite`, required by --join',
       valueName: 'token',
       secret: true,
     }),
     replaces: option.string({
-      summary: 'The member in whose place it joins, say because its disk was lost',
+      summary: 'With --join: the member that this coordinator replaces, for example because that member lost its disk',
       valueName: 'id',
     }),
     restore: option.string({
       summary:
-        'Backup of which this coordinator makes a new group at its first start, or - for standard input; `synod cluster release` lets the group go on. ' +
-        'A restart may leave it out',
+        'Backup to restore into a new group, or - for standard input. The group starts no jobs until `synod cluster release`. ' +
+        'Needed only at the first start',
       valueName: 'file',
     }),
     recover: option.boolean({
-      summary: 'Makes a group of this member alone, because the others are gone for good. For one start only',
+      summary:
+        'Forms a new group of this member alone, after the other members were permanently lost. Use it for one start only',
     }),
     survivor: option.list({
       summary:
-        'With --recover: data directories of other members that are left, or copies of them; what they have is kept too. They are only read, and ' +
-        'need room for a copy in --data meanwhile',
+        'With --recover: data directories of other surviving members, or copies of them, whose data is recovered too. They are only read, but ' +
+        '--data needs room for a temporary copy',
       valueName: 'dir,…',
       default: [],
     }),
     acceptLoss: option.boolean({
-      summary: 'With --recover: goes on though something that was accepted can no longer be read, and may be lost',
+      summary: 'With --recover: continues even if some accepted log entries are unreadable and may be lost',
     }),
     clusterName: option.string({
-      summary: 'Name of the cluster at its first start, the same on every member: two clusters never mix',
+      summary: 'Name of a new cluster, the same on every member. Members of clusters with different names never mix',
       default: 'synod',
       pattern: /^[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?$/,
       patternText: '1 to 40 of a-z, 0-9 and inner dashes',
     }),
     logKeptSlots: option.integer({
       summary:
-        'Entries of the log kept behind the checkpoint of the state, for members that lag: more lets one that was away for ' +
-        'longer catch up without a snapshot',
+        'Number of log entries kept before the checkpoint, for members that lag. A higher number lets a member catch up ' +
+        'from a longer outage without a snapshot',
       unit: 'entries',
       min: 100,
       max: 100_000_000,
       default: DEFAULT_TRIM_OPTIONS.keptSlots,
     }),
     logKeptMib: option.integer({
-      summary: 'The same in size; whichever is less',
+      summary:
+        'Size of the log entries kept before the checkpoint. The lower of this limit and --log-kept-slots applies',
       unit: 'MiB',
       min: 1,
       max: 1_000_000,
@@ -108,43 +112,44 @@ export const COORDINATOR_OPTIONS = defineOptions({
     }),
     featureLevelMax: option.integer({
       summary:
-        'New behaviour begins when all members support it; above this level this member says it does not. ' +
-        'For an upgrade that shall stay reversible: the level that the cluster has, on every member, until all run the new program',
+        'Highest feature level that this member reports as supported. New behaviour starts when all members support it. ' +
+        'To keep an upgrade reversible, set it to the cluster’s current level on every member until all run the new version',
       unit: 'level',
       min: 1,
       max: 1_000_000,
       default: 1_000_000,
     }),
     historyJobs: option.integer({
-      summary: 'Finished jobs that are kept to be looked at, those that ended last; each coordinator keeps its own',
+      summary: 'Number of most recently finished jobs kept in the history. Each coordinator keeps its own history',
       unit: 'jobs',
       min: 0,
       max: 1_000_000_000,
       default: DEFAULT_HISTORY_LIMITS.maxRecords,
     }),
     historyFor: option.durationMs({
-      summary: 'How long they are kept',
+      summary: 'How long finished jobs are kept in the history',
       minMs: 1_000,
       maxMs: 3_650 * DAY_MS,
       default: DEFAULT_HISTORY_LIMITS.keptForMs,
     }),
     keepLogsMib: option.integer({
       summary:
-        'What whole logs of attempts may take here, so that they outlive their workers; the oldest jobs’ go first, and one log has a ' +
-        'quarter at most. 0 keeps none. Each coordinator keeps those of the workers that are connected to it',
+        'Disk space for copies of job logs, which outlive their workers. The oldest jobs’ logs are deleted first, and one log may use at most a ' +
+        'quarter of the space. 0 keeps no copies. Each coordinator keeps the logs of the workers connected to it',
       unit: 'MiB',
       min: 0,
       max: 100_000_000,
       default: 0,
     }),
     keepLogsFor: option.durationMs({
-      summary: 'How long they are kept',
+      summary: 'How long copies of job logs are kept',
       minMs: 60_000,
       maxMs: 2_147_483_647,
       default: 7 * 24 * 3_600_000,
     }),
     nodeStore: option.choice({
-      summary: 'Where this coordinator makes itself known: in the group’s own log alone, or in Consul or ZooKeeper too',
+      summary:
+        'Where this coordinator registers for discovery: only in the group’s own log, or also in Consul or ZooKeeper',
       choices: ['embedded', 'consul', 'zookeeper'],
       default: 'embedded',
     }),
@@ -190,11 +195,11 @@ export function joining(options: {
     if (token === undefined && replaces === undefined) return undefined;
     throw refuse(
       'join',
-      '--join-token and --replaces are for a coordinator that joins a group: say with --join where it is',
+      '--join-token and --replaces are for a coordinator that joins a group: give the group’s address with --join',
     );
   }
   if (named.length > 0)
-    throw refuse('join', '--join is for a group that is there, --initial-members for a new one: give one of them');
+    throw refuse('join', '--join is for an existing group, --initial-members for a new one: give one of them');
   if (token === undefined) {
     throw refuse('join-token', '--join needs --join-token: `synod cluster invite` prints one');
   }
@@ -252,7 +257,7 @@ export function checkAddresses(
   if (options.advertise !== undefined || !isWildcard(parseAddress(options.listen).host)) return;
   throw new UsageError(
     { code: 'invalidCombination', option: 'advertise' },
-    `--listen ${options.listen} is every address of this host, and none that others could call: give --advertise host:port`,
+    `--listen ${options.listen} is a wildcard address, which others can't connect to: give --advertise host:port`,
   );
 }
 

@@ -1,6 +1,6 @@
 import { rpcError } from '@synod/rpc';
 import { atLeader } from './at-leader.js';
-import type { AtLeaderModules, LeadersAnswer } from './at-leader.js';
+import type { AtLeaderModules, LeaderRequest } from './at-leader.js';
 
 const CALL = { relayed: false, remainingMs: 1_000 };
 
@@ -18,12 +18,12 @@ function follower(...leaders: readonly (string | undefined)[]): AtLeaderModules 
   };
 }
 
-function answers(there: LeadersAnswer<string>['there']): LeadersAnswer<string> {
+function answers(there: LeaderRequest<string>['there']): LeaderRequest<string> {
   return { here: () => Promise.resolve('from c1'), there };
 }
 
-describe('what only the leader can answer', () => {
-  it('a leader of an earlier version does not know the request: the caller is told to upgrade', async () => {
+describe('a request that only the leader can answer', () => {
+  it('a leader of an earlier version does not know the request: the error asks for an upgrade', async () => {
     const older = answers(() => Promise.reject(rpcError('UNIMPLEMENTED', '', 'The server does not implement this')));
     await expect(atLeader(follower('c2'), CALL, older)).rejects.toMatchObject({
       status: 'FAILED_PRECONDITION',
@@ -43,7 +43,7 @@ describe('what only the leader can answer', () => {
     await expect(atLeader(follower('c2', undefined, 'c1'), CALL, silent)).resolves.toBe('from c1');
   });
 
-  it('the leader hangs: the caller hears it from this coordinator, and in time', async () => {
+  it('the leader hangs: this coordinator answers before the caller’s deadline', async () => {
     const given: number[] = [];
     const hangs = answers((_, remainingMs) => {
       given.push(remainingMs);

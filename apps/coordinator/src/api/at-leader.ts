@@ -16,14 +16,14 @@ export interface AtLeaderModules {
  * A request that only the leader can answer. `here` runs if this coordinator leads, and otherwise `there` calls the
  * leader.
  */
-export interface LeadersAnswer<Answer> {
+export interface LeaderRequest<Answer> {
   here(): Promise<Answer>;
   there(leader: NodeId, remainingMs: number): Promise<Answer>;
 }
 
 const RETRY_AFTER_MS = 500;
 /** How much of the caller's deadline is reserved for replying that the leader didn't answer. */
-const ANSWER_MS = 100;
+const REPLY_MARGIN_MS = 100;
 
 /**
  * Runs a request on the leader, and retries on the next leader if the leader changes or dies. A call that another
@@ -32,7 +32,7 @@ const ANSWER_MS = 100;
 export async function atLeader<Answer>(
   modules: AtLeaderModules,
   call: { readonly relayed: boolean; readonly remainingMs: number },
-  answer: LeadersAnswer<Answer>,
+  answer: LeaderRequest<Answer>,
 ): Promise<Answer> {
   const { clock, coordinatorId } = modules;
   const endMs = clock.monotonicMs() + call.remainingMs;
@@ -42,9 +42,9 @@ export async function atLeader<Answer>(
     try {
       if (leader === coordinatorId) return await answer.here();
       if (call.relayed) throw new RequestRefusedError({ code: 'notLeader', leaderId: leader ?? '' });
-      if (leader !== undefined) return await answer.there(leader, Math.max(1, leftMs - ANSWER_MS));
+      if (leader !== undefined) return await answer.there(leader, Math.max(1, leftMs - REPLY_MARGIN_MS));
     } catch (error) {
-      if (isUnknownThere(error)) throw leaderIsOlder(leader);
+      if (isUnimplemented(error)) throw leaderIsOlder(leader);
       if (call.relayed || !(isNotLeader(error) || isUnanswered(error))) throw error;
     }
     if (endMs - clock.monotonicMs() < RETRY_AFTER_MS)
@@ -58,7 +58,7 @@ function isNotLeader(error: unknown): boolean {
   return error instanceof RpcError && error.reason === 'NOT_LEADER';
 }
 
-function isUnknownThere(error: unknown): boolean {
+function isUnimplemented(error: unknown): boolean {
   return error instanceof RpcError && error.status === 'UNIMPLEMENTED';
 }
 

@@ -9,13 +9,13 @@ const COMMAND_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5
 export function timedProposals(propose: Propose, metrics: ExposedMetrics, clock: Pick<Clock, 'monotonicMs'>): Propose {
   const durations = metrics.histogram(
     'synod_command_applied_duration_seconds',
-    'From the proposal of a command of a client to its being applied here',
+    'Time from proposing a client command until this coordinator has applied it',
     COMMAND_BUCKETS,
     ['command'],
   );
   const failures = metrics.counter(
     'synod_command_failures_total',
-    'Commands of clients whose outcome was not learnt here',
+    'Client commands whose outcome this coordinator did not learn',
     ['command'],
   );
   return async (command, options) => {

@@ -1,11 +1,11 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { ReplicaStatus } from '@synod/consensus';
-import { describeRefusal, type Refusing } from './describe-refusal.js';
+import { describeRefusal, type LeadershipView } from './describe-refusal.js';
 
 const NOW_MS = 60_000;
 
 /** The status of c1 in a group of three. `silentMs` is the time since the last message from each peer. */
-function refusing(leader: string | undefined, ...silentMs: readonly number[]): Refusing {
+function leadershipView(leader: string | undefined, ...silentMs: readonly number[]): LeadershipView {
   const peers = silentMs.map((ms, index) => {
     return { nodeId: `c${String(index + 2)}`, learner: false, heardAtMs: NOW_MS - ms, unfitReason: '' };
   });
@@ -17,33 +17,35 @@ const overloaded = new RequestRefusedError({ code: 'overloaded', retryAfterMs: 5
 
 describe('a coordinator whose queues are full', () => {
   it.each([
-    ['overloaded, when one leads', refusing('c2', 100, 100), 'OVERLOADED'],
-    ['without a leader, when nobody leads', refusing(undefined, 100, 100), 'NO_LEADER'],
-    ['without a leader, when it still takes itself for one', refusing('c1', 9_000, 9_000), 'NO_LEADER'],
-  ])('says that the cluster is %s', (_what, standing, reason) => {
-    expect(describeRefusal(overloaded, () => standing)?.reason).toBe(reason);
+    ['overloaded, when it has a leader', leadershipView('c2', 100, 100), 'OVERLOADED'],
+    ['without a leader, when nobody leads', leadershipView(undefined, 100, 100), 'NO_LEADER'],
+    [
+      'without a leader, when this coordinator still believes that it leads',
+      leadershipView('c1', 9_000, 9_000),
+      'NO_LEADER',
+    ],
+  ])('says that the cluster is %s', (_what, view, reason) => {
+    expect(describeRefusal(overloaded, () => view)?.reason).toBe(reason);
   });
 
   it('says why there is no leader', () => {
-    const described = describeRefusal(overloaded, () => refusing(undefined, 100, 9_000));
+    const described = describeRefusal(overloaded, () => leadershipView(undefined, 100, 9_000));
     expect(described).toMatchObject({ status: 'UNAVAILABLE', retryAfterMs: 500 });
     expect(described?.message).toContain('c1: clock off, c3: not heard for 9 s');
   });
 
-  it('counts those whose disks are full as away', () => {
-    const standing = refusing('c1', 100, 100);
-    expect(describeRefusal(overloaded, () => standing)?.reason).toBe('OVERLOADED');
-    const full = standing.replica?.peers.map((peer) => ({ ...peer, unfitReason: 'diskFull' })) ?? [];
-    const replica = { ...standing.replica, peers: full } as ReplicaStatus;
+  it('counts members with full disks as unavailable', () => {
+    const view = leadershipView('c1', 100, 100);
+    expect(describeRefusal(overloaded, () => view)?.reason).toBe('OVERLOADED');
+    const full = view.replica?.peers.map((peer) => ({ ...peer, unfitReason: 'diskFull' })) ?? [];
+    const replica = { ...view.replica, peers: full } as ReplicaStatus;
     const unknown = new RequestRefusedError({ code: 'outcomeUnknown' });
-    expect(describeRefusal(overloaded, () => ({ ...standing, replica }))?.reason).toBe('NO_LEADER');
-    expect(describeRefusal(unknown, () => ({ ...standing, replica }))?.message).toContain(
-      'c2: disk full, c3: disk full',
-    );
+    expect(describeRefusal(overloaded, () => ({ ...view, replica }))?.reason).toBe('NO_LEADER');
+    expect(describeRefusal(unknown, () => ({ ...view, replica }))?.message).toContain('c2: disk full, c3: disk full');
   });
 
-  it('tells anything else as it is', () => {
+  it('reports other errors unchanged', () => {
     const full = new RequestRefusedError({ code: 'diskFull' });
-    expect(describeRefusal(full, () => refusing(undefined))?.reason).toBe('DISK_FULL');
+    expect(describeRefusal(full, () => leadershipView(undefined))?.reason).toBe('DISK_FULL');
   });
 });

@@ -6,7 +6,7 @@ import { hearsMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
 import { whyNoLeader } from '../kernel/replica/fitness.js';
 
-export interface Refusing extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
+export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
   readonly nodeId: NodeId;
 }
 
@@ -14,15 +14,15 @@ export interface Refusing extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'
  * Turns an error into the status that the caller receives. If the cluster has no leader, the status says so and
  * explains why. Full request queues are then only a symptom, and a longer timeout or less load would not help.
  */
-export function describeRefusal(error: unknown, refusing: () => Refusing): StatusDescription | undefined {
+export function describeRefusal(error: unknown, leadershipView: () => LeadershipView): StatusDescription | undefined {
   const described = describeError(error);
-  if (described === undefined || !ABOUT_LEADERS.has(described.reason)) return described;
-  const own = refusing();
-  const isLed = own.leader !== undefined && hearsMajority(own);
-  if (isLed && described.reason !== 'NO_LEADER') return described;
-  const said = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
+  if (described === undefined || !LEADERLESS_REASONS.has(described.reason)) return described;
+  const own = leadershipView();
+  const hasLeader = own.leader !== undefined && hearsMajority(own);
+  if (hasLeader && described.reason !== 'NO_LEADER') return described;
+  const status = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
   const why = whyNoLeader(own.nodeId, own.replica, own.nowMs);
-  return why === '' ? said : { ...said, message: `${said.message} As ${own.nodeId} sees it: ${why}.` };
+  return why === '' ? status : { ...status, message: `${status.message} As ${own.nodeId} sees it: ${why}.` };
 }
 
 /** Turns an error into the status that a caller receives. Undefined for an unexpected error. */
@@ -39,6 +39,6 @@ export function errorDescriber(kernel: Kernel): DescribeError {
 }
 
 /** The error reasons that a missing leader can cause. */
-const ABOUT_LEADERS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
+const LEADERLESS_REASONS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
 /** An election takes about half a second. */
 const NO_LEADER = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });

@@ -8,10 +8,10 @@ const RELAYED_KEY = 'synod-relayed';
  * Metadata that marks a call as relayed by a coordinator, so that the receiver doesn't relay it again. If the original
  * call is given, its token is passed along for the receiver to check.
  */
-export function relayedMetadata(of?: CallContext): Metadata {
+export function relayedMetadata(original?: CallContext): Metadata {
   const metadata = new Metadata();
   metadata.set(RELAYED_KEY, '1');
-  for (const token of of?.metadata.get('authorization') ?? []) metadata.set('authorization', token);
+  for (const token of original?.metadata.get('authorization') ?? []) metadata.set('authorization', token);
   return metadata;
 }
 

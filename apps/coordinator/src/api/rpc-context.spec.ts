@@ -2,8 +2,8 @@ import { RequestRefusedError } from '@synod/contracts';
 import type { CommandReply } from '@synod/jobs';
 import { expectReply, patienceMs } from './rpc-context.js';
 
-describe('service context', () => {
-  it('a call waits a little less than its client, and not for ever', () => {
+describe('the RPC context', () => {
+  it('a call waits a little less than its client, and never forever', () => {
     expect([patienceMs(5_000), patienceMs(Infinity), patienceMs(0)]).toEqual([4_900, 30_000, 1]);
   });
 

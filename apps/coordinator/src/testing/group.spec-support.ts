@@ -416,7 +416,7 @@ export class TestGroup {
   async until(what: string, holds: () => boolean, limitMs = 20_000): Promise<void> {
     await settled();
     for (let passedMs = 0; !holds(); passedMs += 1) {
-      if (passedMs > limitMs) throw new Error(`waited in vain for ${what}: ${this.describe()}`);
+      if (passedMs > limitMs) throw new Error(`timed out waiting for ${what}: ${this.describe()}`);
       this.clock.advance(1);
       await settled();
     }

@@ -16,7 +16,7 @@ export interface FuzzedRequest {
 }
 
 /** Plausible values, such as existing ids, by property or parameter name. */
-export type Words = Readonly<Record<string, readonly unknown[]>>;
+export type PlausibleValues = Readonly<Record<string, readonly unknown[]>>;
 
 interface Parameter {
   readonly name: string;
@@ -51,7 +51,7 @@ export function operationsOf(document: OpenApiDocument): { method: string; path:
 export class RequestFuzzer {
   constructor(
     private readonly document: OpenApiDocument,
-    private readonly words: Words,
+    private readonly plausibleValues: PlausibleValues,
   ) {}
 
   requests(): fc.Arbitrary<FuzzedRequest> {
@@ -71,19 +71,19 @@ export class RequestFuzzer {
             : fc.option(this.value(schema, '', 0), { nil: undefined, freq: 9 }),
         accept: fc.constantFrom('*/*', 'text/event-stream'),
       })
-      .map((made): FuzzedRequest => {
+      .map((generated): FuzzedRequest => {
         const filled = path.replace(/\{(\w+)\}/g, (_, name: string) =>
-          encodeURIComponent(String((made.path as Record<string, unknown>)[name])),
+          encodeURIComponent(String((generated.path as Record<string, unknown>)[name])),
         );
-        const query = queryOf(made.query);
-        const type = made.body === undefined ? {} : { 'content-type': 'application/json' };
+        const query = queryOf(generated.query);
+        const type = generated.body === undefined ? {} : { 'content-type': 'application/json' };
         return {
           operationId,
           method,
           path,
           url: query === '' ? filled : `${filled}?${query}`,
-          headers: { ...type, accept: made.accept, ...headerTexts(made.headers) },
-          body: made.body === undefined ? undefined : JSON.stringify(made.body),
+          headers: { ...type, accept: generated.accept, ...headerTexts(generated.headers) },
+          body: generated.body === undefined ? undefined : JSON.stringify(generated.body),
         };
       });
   }
@@ -94,11 +94,11 @@ export class RequestFuzzer {
   }
 
   private value(schema: JsonSchema, name: string, depth: number): fc.Arbitrary<unknown> {
-    const words = this.words[name];
+    const plausible = this.plausibleValues[name];
     const valid = this.valid(schema, name, depth);
     return fc.oneof(
       { weight: VALID_WEIGHT, arbitrary: valid },
-      { weight: words === undefined ? 0 : VALID_WEIGHT * 2, arbitrary: fc.constantFrom(...(words ?? [null])) },
+      { weight: plausible === undefined ? 0 : VALID_WEIGHT * 2, arbitrary: fc.constantFrom(...(plausible ?? [null])) },
       { weight: 1, arbitrary: fc.jsonValue({ maxDepth: 2 }) },
     );
   }
@@ -150,8 +150,10 @@ export class RequestFuzzer {
     // values.
     const chosen = fc.subarray(entries, { maxLength: Math.min(entries.length, 4) });
     return chosen.chain((few) => {
-      const needed = entries.filter(([key]) => (required as readonly string[]).includes(key) || key in this.words);
-      const all = new Map([...withoutRivals(few, schema, needed), ...needed]);
+      const needed = entries.filter(
+        ([key]) => (required as readonly string[]).includes(key) || key in this.plausibleValues,
+      );
+      const all = new Map([...withoutConflicts(few, schema, needed), ...needed]);
       return fc.record(Object.fromEntries([...all].map(([key, it]) => [key, this.value(it, key, depth + 1)])));
     });
   }
@@ -165,7 +167,7 @@ export class RequestFuzzer {
 }
 
 /** Drops each chosen property that is mutually exclusive with a needed property or an earlier chosen property. */
-function withoutRivals(
+function withoutConflicts(
   few: readonly (readonly [string, JsonSchema])[],
   schema: JsonSchema,
   needed: readonly (readonly [string, JsonSchema])[],
@@ -173,11 +175,11 @@ function withoutRivals(
   const pairs = (schema['not'] as { anyOf?: { required: [string, string] }[] } | undefined)?.anyOf ?? [];
   const taken = new Set(needed.map(([key]) => key));
   return few.filter(([key]) => {
-    const isRival = pairs.some(
+    const conflicts = pairs.some(
       ({ required }) => required.includes(key) && required.some((it) => it !== key && taken.has(it)),
     );
-    if (!isRival) taken.add(key);
-    return !isRival;
+    if (!conflicts) taken.add(key);
+    return !conflicts;
   });
 }
 

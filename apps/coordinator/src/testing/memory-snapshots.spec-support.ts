@@ -10,15 +10,15 @@ import type {
 
 const RECORDS_PER_CHUNK = 1;
 
-interface Part {
+interface StoredSnapshot {
   readonly offer: SnapshotOffer;
   readonly chunks: Uint8Array[];
 }
 
 /** The snapshot data that survives a crash. */
 export interface MemorySnapshotDisk {
-  outgoing: Part | undefined;
-  incoming: Part | undefined;
+  outgoing: StoredSnapshot | undefined;
+  incoming: StoredSnapshot | undefined;
 }
 
 const pack = (records: readonly CheckpointRecord[]): Uint8Array =>
@@ -60,12 +60,12 @@ export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
       const offer = { ...reading.state, snapshotId, chunks: chunks.length, clusterId: this.clusterId, groupId: 0 };
       this.disk.outgoing = { offer, chunks };
     }
-    const part = this.disk.outgoing;
-    if (part === undefined) return undefined;
+    const stored = this.disk.outgoing;
+    if (stored === undefined) return undefined;
     return {
-      info: part.offer,
+      info: stored.offer,
       chunk: (index) => {
-        const data = part.chunks[index] ?? new Uint8Array(0);
+        const data = stored.chunks[index] ?? new Uint8Array(0);
         return Promise.resolve({ index, data, checksum: sumOf(data) });
       },
       close: () => Promise.resolve(),
@@ -79,29 +79,29 @@ export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
 
   receive(offer: SnapshotOffer): Promise<IncomingSnapshot> {
     if (this.disk.incoming?.offer.snapshotId !== offer.snapshotId) this.disk.incoming = { offer, chunks: [] };
-    const part = this.disk.incoming;
+    const stored = this.disk.incoming;
     const complete: CompleteSnapshot = {
       records: async function* () {
         await Promise.resolve();
-        for (const chunk of part.chunks) yield unpack(chunk);
+        for (const chunk of stored.chunks) yield unpack(chunk);
       },
       close: () => Promise.resolve(),
     };
     return Promise.resolve({
       get nextChunk() {
-        return part.chunks.length;
+        return stored.chunks.length;
       },
       get hasAll() {
-        return part.chunks.length === offer.chunks;
+        return stored.chunks.length === offer.chunks;
       },
       add: (index, data, checksum) => {
-        if (index < part.chunks.length) return Promise.resolve(false);
-        if (index > part.chunks.length || sumOf(data) !== checksum) return Promise.reject(new Error('chunk refused'));
-        part.chunks.push(Uint8Array.from(data));
+        if (index < stored.chunks.length) return Promise.resolve(false);
+        if (index > stored.chunks.length || sumOf(data) !== checksum) return Promise.reject(new Error('chunk refused'));
+        stored.chunks.push(Uint8Array.from(data));
         return Promise.resolve(true);
       },
       complete: () => {
-        const records = part.chunks.reduce((sum, chunk) => sum + unpack(chunk).length, 0);
+        const records = stored.chunks.reduce((sum, chunk) => sum + unpack(chunk).length, 0);
         if (records === offer.records) return Promise.resolve(complete);
         const facts = { code: 'imageDamaged', directory: 'memory', detail: 'records are missing' } as const;
         return Promise.reject(new StorageError(facts, 'damaged'));

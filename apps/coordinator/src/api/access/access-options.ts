@@ -6,8 +6,8 @@ import type { RpcSecurity } from '@synod/rpc';
 export const ACCESS_OPTIONS = {
   access: option.choice({
     summary:
-      'Whether people and programs need tokens. Counts when a cluster is founded, the same on every member; later `synod cluster access` changes it. ' +
-      'Default: tokens with a certificate that names this coordinator, or with a cluster key beyond loopback; else open',
+      'Whether callers need tokens. Applies when a cluster is founded, and must be the same on every member; change it later with `synod cluster access`. ' +
+      'Default: tokens if this coordinator has a certificate that names it, or has a cluster key and listens beyond loopback; otherwise open',
     choices: ['open', 'tokens'],
     group: 'Security',
   }),
@@ -17,7 +17,7 @@ export const ACCESS_OPTIONS = {
  * Whether this coordinator can distinguish the cluster's own processes from other callers. If it can't, tokens protect
  * nothing, because anyone could pose as a coordinator.
  */
-export function knowsProcesses(security: RpcSecurity): boolean {
+export function canAuthenticateProcesses(security: RpcSecurity): boolean {
   return ownCertificate(security)?.identity !== undefined || clusterKeyIn(security) !== undefined;
 }
 
@@ -37,11 +37,11 @@ export function foundedWithTokens(
   members: number,
 ): boolean {
   const isLocal = ownCertificate(security) === undefined && isLoopback(parseAddress(listen).host);
-  if (access === 'open' || (access === undefined && (isLocal || !knowsProcesses(security)))) return false;
+  if (access === 'open' || (access === undefined && (isLocal || !canAuthenticateProcesses(security)))) return false;
   const unusable = (message: string) => new UsageError({ code: 'invalidCombination', option: 'access' }, message);
-  if (members > 1 && !knowsProcesses(security)) {
+  if (members > 1 && !canAuthenticateProcesses(security)) {
     throw unusable(
-      'with --access tokens the coordinators have to know each other: give each a certificate of `synod tls issue`, or all the same --cluster-key-file',
+      'with --access tokens the coordinators must authenticate each other: give each a certificate from `synod tls issue`, or give all the same --cluster-key-file',
     );
   }
   if (featureLevel < ACCESS_LEVEL)

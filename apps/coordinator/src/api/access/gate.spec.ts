@@ -73,7 +73,7 @@ describe('the gate', () => {
     expect((await call('somethingNew')).outcome).toBe('UNDECLARED');
   });
 
-  it('is closed from the founding on, before the log says so', async () => {
+  it('requires tokens from the founding on, before the log records the access mode', async () => {
     const { call } = aGate();
     expect([(await call('getJob', '')).outcome, (await call('getJob', 'other')).outcome]).toEqual([
       'TOKEN_MISSING',
@@ -81,7 +81,7 @@ describe('the gate', () => {
     ]);
   });
 
-  it('takes a token that was made a moment ago at another coordinator', async () => {
+  it('accepts a token that was just created at another coordinator', async () => {
     const { state, call } = aGate();
     await call('getJob');
     state.token = undefined;
@@ -89,7 +89,7 @@ describe('the gate', () => {
     expect((await call('getJob')).outcome).toBe('open');
   });
 
-  it('ends a stream within a second of its token, and has forgotten calls that are over', async () => {
+  it('ends a stream within a second after its token expires, and forgets finished calls', async () => {
     const { clock, state, call } = aGate();
     state.token = { ...TOKEN, expiresAtMs: clock.wallMs() + 30_100 };
     const stream = await call('watchEvents');
@@ -101,7 +101,7 @@ describe('the gate', () => {
     expect([stream.outcome, over.outcome]).toEqual(['TOKEN_EXPIRED', 'open']);
   });
 
-  it('ends the streams without a token when tokens are demanded, and no others', async () => {
+  it('ends the streams without a token when tokens become required, and no others', async () => {
     const { clock, state, gate, call } = aGate();
     state.mode = 'open';
     const known = await call('watchEvents');
@@ -113,7 +113,7 @@ describe('the gate', () => {
     expect([known.outcome, unknown.outcome]).toEqual(['open', 'TOKEN_MISSING']);
   });
 
-  it('serves health alone after 10 s without a leader, and all again with one', async () => {
+  it('serves only health checks after 10 s without a leader, and everything once there is a leader again', async () => {
     const { clock, state, call } = aGate();
     const stream = await call('watchEvents');
     state.catchUp = () => {

@@ -6,7 +6,7 @@ import type { CallContext, CallGuard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { patienceMs } from '../rpc-context.js';
-import { knowsProcesses } from './access-options.js';
+import { canAuthenticateProcesses } from './access-options.js';
 import { callerOf, setCaller } from './caller.js';
 import type { Caller } from './caller.js';
 import { isProcessFor, judge, tokenName } from './judge.js';
@@ -35,7 +35,7 @@ const CONFIRM_EVERY_MS = 2_000;
 const MAX_UNCONFIRMED_MS = 10_000;
 
 /** A call, and the credentials that it presented. */
-interface Visit extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
+interface GatedCall extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
   readonly call: CallContext;
   readonly method: string;
   readonly permission: Permission;
@@ -52,18 +52,19 @@ interface Visit extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
  */
 export class Gate {
   /** Reads and streams in progress, except those of the cluster's own processes. */
-  private readonly open = new Set<Visit>();
+  private readonly open = new Set<GatedCall>();
   private confirmedAtMs = -Infinity;
   /**
    * When the access mode was last `open`. That mode needs no confirmation from the leader, so after a switch to tokens,
    * running streams get `MAX_UNCONFIRMED_MS` counted from this time.
    */
   private lastOpenAtMs = -Infinity;
-  private readonly takesUnidentified: boolean;
+  private readonly allowsUnidentified: boolean;
   private readonly cancelTimers: readonly CancelTimer[];
 
   constructor(private readonly modules: GateModules) {
-    this.takesUnidentified = modules.security.allowUnidentified === true || !knowsProcesses(modules.security);
+    this.allowsUnidentified =
+      modules.security.allowUnidentified === true || !canAuthenticateProcesses(modules.security);
     const confirm = (): void => {
       // A failure needs no handling: `confirmedAtMs` gets older until `isUnconfirmed` is true.
       if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
@@ -82,7 +83,7 @@ export class Gate {
   guard(method: string, permission: Permission | undefined): CallGuard {
     if (permission === undefined) {
       return () => {
-        throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `Nothing says who may call ${method}, so nobody may.`);
+        throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `${method} declares no permission, so all calls are denied.`);
       };
     }
     const key = clusterKeyIn(this.modules.security);
@@ -90,7 +91,7 @@ export class Gate {
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
-      const visit = {
+      const gated = {
         call,
         method,
         permission,
@@ -99,9 +100,9 @@ export class Gate {
         hasClusterKey: key?.matches(call.metadata) === true,
         digest: secret === undefined ? undefined : digestOf(secret),
       };
-      if (!this.isInDoubt(visit)) return this.admit(visit, whileOpen);
+      if (!this.needsConfirmation(gated)) return this.admit(gated, whileOpen);
       return this.confirm(Math.min(CONFIRM_EVERY_MS, patienceMs(call.remainingMs))).then(() =>
-        this.admit(visit, whileOpen),
+        this.admit(gated, whileOpen),
       );
     };
   }
@@ -127,20 +128,20 @@ export class Gate {
       return;
     }
     const isCutOff = this.isUnconfirmed && nowMs - this.lastOpenAtMs > MAX_UNCONFIRMED_MS;
-    for (const visit of this.open) {
-      const { caller, denial } = this.judge(visit);
+    for (const gated of this.open) {
+      const { caller, denial } = this.judge(gated);
       const endedBy = denial ? errorOf(denial) : isCutOff ? noLeader() : undefined;
       if (endedBy === undefined) continue;
-      this.open.delete(visit);
-      setCaller(visit.call, { ...caller, endedBy });
-      visit.call.fail(endedBy);
+      this.open.delete(gated);
+      setCaller(gated.call, { ...caller, endedBy });
+      gated.call.fail(endedBy);
     }
   }
 
   /** The calls in progress that would be ended if tokens were required. */
   tolerated(): readonly { readonly caller: Caller; readonly reason: string }[] {
     return [...this.open]
-      .map((visit) => this.judge(visit))
+      .map((gated) => this.judge(gated))
       .flatMap(({ caller, denial }) => (denial ? [{ caller, reason: denial.reason }] : []));
   }
 
@@ -156,10 +157,10 @@ export class Gate {
    * Whether to confirm with the leader before deciding on a call. An unknown token may have been created a moment ago,
    * and a known token may have been revoked while this coordinator was partitioned.
    */
-  private isInDoubt(visit: Visit): boolean {
-    const { digest, permission } = visit;
+  private needsConfirmation(gated: GatedCall): boolean {
+    const { digest, permission } = gated;
     if (digest === undefined || permission.public) return false;
-    const credentials = this.credentialsOf(visit);
+    const credentials = this.credentialsOf(gated);
     if (this.mode === 'open') return permission.inner === true && credentials.token === undefined;
     return credentials.token === undefined || this.isUnconfirmed;
   }
@@ -170,23 +171,23 @@ export class Gate {
     this.confirmedAtMs = Math.max(this.confirmedAtMs, askedAtMs);
   }
 
-  private admit(visit: Visit, whileOpen: ((call: CallContext) => void) | undefined): void {
-    const { call, permission } = visit;
-    const { caller, denial } = this.judge(visit);
+  private admit(gated: GatedCall, whileOpen: ((call: CallContext) => void) | undefined): void {
+    const { call, permission } = gated;
+    const { caller, denial } = this.judge(gated);
     if (denial !== undefined) {
       if (this.mode === 'tokens') throw errorOf(denial);
       whileOpen?.(call);
       this.modules.refusals.count(caller, denial.reason);
     }
     if (caller.trusted || permission.public || permission.isChange) return;
-    this.open.add(visit);
-    call.onEnd(() => this.open.delete(visit));
+    this.open.add(gated);
+    call.onEnd(() => this.open.delete(gated));
   }
 
   /** Decides on a call, and attaches the caller to the call's context for the handler. */
-  private judge(visit: Visit): { readonly caller: Caller; readonly denial: Denial | undefined } {
-    const { call, method, address, permission, identity } = visit;
-    const credentials = this.credentialsOf(visit);
+  private judge(gated: GatedCall): { readonly caller: Caller; readonly denial: Denial | undefined } {
+    const { call, method, address, permission, identity } = gated;
+    const credentials = this.credentialsOf(gated);
     const denial = judge(permission, credentials, this.modules.clock.wallMs());
     const trusted = isProcessFor(permission, credentials);
     const token = denial !== undefined || trusted || permission.public ? undefined : credentials.token;
@@ -203,7 +204,7 @@ export class Gate {
       token,
       mayRelay: identity
         ? identity.role === 'coordinator'
-        : visit.hasClusterKey || (this.takesUnidentified && this.mode === 'open'),
+        : gated.hasClusterKey || (this.allowsUnidentified && this.mode === 'open'),
       tokenId: token?.tokenId ?? '',
       queues: token?.queues ?? [],
     };
@@ -211,12 +212,12 @@ export class Gate {
     return { caller, denial };
   }
 
-  private credentialsOf({ identity, hasClusterKey, digest }: Visit): Credentials {
+  private credentialsOf({ identity, hasClusterKey, digest }: GatedCall): Credentials {
     const known = digest && this.modules.access.token(digest.tokenId);
     return {
       identity,
       hasClusterKey,
-      showsToken: digest !== undefined,
+      presentsToken: digest !== undefined,
       token: known?.hash === digest?.hash ? known : undefined,
     };
   }

@@ -7,7 +7,7 @@ import type { Permission } from './permissions.js';
 export interface Credentials {
   readonly identity: Identity | undefined;
   readonly hasClusterKey: boolean;
-  readonly showsToken: boolean;
+  readonly presentsToken: boolean;
   /** Undefined if the caller presented no token, or a token that the cluster doesn't know. */
   readonly token: TokenRecord | undefined;
 }
@@ -22,17 +22,17 @@ export interface Denial {
   readonly message: string;
 }
 
-const TOKEN_MISSING = unknown(
+const TOKEN_MISSING = unauthenticated(
   'TOKEN_MISSING',
-  'This cluster needs a token: give it by `synod login`, SYNOD_TOKEN or the header Authorization: Bearer. The first one is made on the host of a coordinator: synod token bootstrap --data DIR',
+  'This cluster needs a token: provide it with `synod login`, SYNOD_TOKEN or the header Authorization: Bearer. Create the first token on the host of a coordinator: synod token bootstrap --data DIR',
 );
-const TOKEN_INVALID = unknown(
+const TOKEN_INVALID = unauthenticated(
   'TOKEN_INVALID',
-  'This cluster doesn’t know this token: is it whole, and for this cluster?',
+  'This cluster doesn’t know this token: check that it is complete and belongs to this cluster.',
 );
-const UNIDENTIFIED = unknown(
+const UNIDENTIFIED = unauthenticated(
   'UNIDENTIFIED',
-  'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may show a token of the role worker instead.',
+  'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may use a token with the role worker instead.',
 );
 
 /**
@@ -41,22 +41,22 @@ const UNIDENTIFIED = unknown(
  */
 export function isProcessFor(
   { processes = [] }: Permission,
-  { identity, hasClusterKey, showsToken }: Credentials,
+  { identity, hasClusterKey, presentsToken }: Credentials,
 ): boolean {
-  if (showsToken) return false;
+  if (presentsToken) return false;
   return identity === undefined ? hasClusterKey && processes.length > 0 : processes.includes(identity.role);
 }
 
 /** Returns why a cluster that requires tokens denies this call, or undefined if the call is allowed. */
 export function judge(permission: Permission, credentials: Credentials, nowMs: number): Denial | undefined {
   if (permission.public || isProcessFor(permission, credentials)) return undefined;
-  const { token, showsToken, identity } = credentials;
-  if (!showsToken && permission.inner)
+  const { token, presentsToken, identity } = credentials;
+  if (!presentsToken && permission.inner)
     return identity === undefined ? UNIDENTIFIED : wrongRole(permission, identity.role);
-  if (token === undefined) return showsToken ? TOKEN_INVALID : TOKEN_MISSING;
+  if (token === undefined) return presentsToken ? TOKEN_INVALID : TOKEN_MISSING;
   const state = tokenState(token, nowMs);
   if (state !== 'valid') {
-    return unknown(
+    return unauthenticated(
       `TOKEN_${state.toUpperCase()}`,
       `The ${tokenName(token)} ${state === 'revoked' ? 'was revoked' : 'has expired'}: ask an admin for another.`,
     );
@@ -75,7 +75,7 @@ export function tokenName({ name, tokenId }: TokenRecord): string {
   return `token ${name} (${tokenId})`;
 }
 
-function unknown(reason: string, message: string): Denial {
+function unauthenticated(reason: string, message: string): Denial {
   return { status: 'UNAUTHENTICATED', reason, message };
 }
 

@@ -9,7 +9,7 @@ describe('a flood of refusals', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-refusals-'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('takes two files and a thousand lines of the report at most, and says what was left out', async () => {
+  it('uses at most two files and a thousand report entries, and records how many lines were dropped', async () => {
     const refusals = new Refusals(folder, { clock: new VirtualClock(), logger: quiet }, 10_000);
     for (const calls of [3_000, 3_000, 1]) {
       for (let at = 0; at < calls; at += 1)

@@ -85,7 +85,8 @@ export class Refusals {
         if ((await stat(this.file)).size > this.maxFileBytes) await rename(this.file, `${this.file}.1`);
         this.isFailing = false;
       } catch (error) {
-        if (!this.isFailing) this.modules.logger.warn({ error, file: this.file }, 'refusals could not be written down');
+        if (!this.isFailing)
+          this.modules.logger.warn({ error, file: this.file }, 'could not write to the refusals log');
         this.isFailing = true;
       }
     }

@@ -54,7 +54,7 @@ describe('a stream of requests and answers', () => {
   };
   const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-  it('so many requests are under way at most; answers go out as they are ready', async () => {
+  it('limits the requests in flight, and writes answers as they become ready', async () => {
     const stream = new TestStream(10);
     const due: ((answer: number) => void)[] = [];
     const { ended } = open(stream, 3, () => new Promise((resolve) => due.push(resolve)));
@@ -70,7 +70,7 @@ describe('a stream of requests and answers', () => {
     expect([stream.written.length, ended()]).toEqual([10, true]);
   });
 
-  it('a client that takes no answers is read no further, until it does', async () => {
+  it('stops reading requests while the client does not read answers', async () => {
     const stream = new TestStream(10);
     stream.accepts = false;
     const { ended } = open(stream, 4, (request) => Promise.resolve(request));
@@ -85,7 +85,7 @@ describe('a stream of requests and answers', () => {
     expect([stream.written.length, ended()]).toEqual([10, true]);
   });
 
-  it('what one message asks for is answered by one message, when it is ready together', async () => {
+  it('writes answers that become ready together in one message', async () => {
     const stream = new TestStream(3);
     const abort = new AbortController();
     const done = answerEach<number, string, string, string>(
@@ -102,7 +102,7 @@ describe('a stream of requests and answers', () => {
     expect(stream.written).toEqual(['0a 0b', '1a 1b', '2a 2b']);
   });
 
-  it('a client that is gone ends the wait for answers that are due', async () => {
+  it('stops waiting for pending answers when the client disconnects', async () => {
     const stream = new TestStream(10);
     const { abort, ended } = open(stream, 3, () => new Promise(() => undefined));
     await turn();

@@ -3,7 +3,7 @@ import { messagesOf } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 
 /** How to answer the requests on a stream. One message may carry several requests or several answers. */
-export interface Answering<Message, Request, Answer, Reply> {
+export interface AnswerOptions<Message, Request, Answer, Reply> {
   /**
    * The most unanswered requests, which bounds the stream's memory. The requests in the last message read may exceed
    * this limit.
@@ -23,7 +23,7 @@ export interface Answering<Message, Request, Answer, Reply> {
 export async function answerEach<Message, Request, Answer, Reply>(
   stream: ServerDuplexStream<Message, Reply>,
   call: Pick<CallContext, 'signal' | 'fail'>,
-  { maxInFlight, requestsOf, answer, repliesOf }: Answering<Message, Request, Answer, Reply>,
+  { maxInFlight, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
 ): Promise<void> {
   let inFlight = 0;
   let blocked = false;

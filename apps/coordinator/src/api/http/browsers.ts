@@ -17,7 +17,7 @@ const PREFLIGHT = {
  * Allows cross-origin requests from this cluster's consoles. Pages from any other origin can neither read responses nor
  * change anything.
  */
-export function admitConsoles(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
+export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
   app.addHook('onRequest', async ({ method, headers: { host, origin } }, reply) => {
@@ -53,7 +53,7 @@ export function askForCertificates(app: FastifyInstance, needsTokens: () => bool
     const peer = socket as TLSSocket;
     if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;
     reply.header('connection', 'close');
-    const detail = 'This cluster needs no tokens any more, and so a client certificate: connect anew with one.';
+    const detail = 'This cluster no longer uses tokens, so it needs a client certificate: reconnect with one.';
     throw new HttpError(problemOf(403, 'CERTIFICATE_NEEDED', 'Not allowed', detail));
   });
 }

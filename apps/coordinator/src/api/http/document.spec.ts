@@ -19,10 +19,10 @@ afterAll(() => bench.stop());
 
 /** The RPCs that have no HTTP route of their own, each with the reason. */
 const WITHOUT_ROUTE = {
-  submitJob: 'POST /v1/jobs is both',
+  submitJob: 'POST /v1/jobs serves both SubmitJob and SubmitJobs',
   submitStream: 'HTTP has no such streams: submit several at once',
   getMemberStatus: 'one coordinator’s part of GET /v1/cluster, for other coordinators',
-  bootstrapToken: 'needs a file on the host of the coordinator: `synod token bootstrap` makes it',
+  bootstrapToken: 'needs a file on the host of the coordinator: `synod token bootstrap` creates it',
   makeBackup: 'a stream of bytes: `synod cluster backup` writes them into a file',
 };
 
@@ -33,10 +33,10 @@ describe('the OpenAPI document', () => {
       const file = join(folder, 'openapi.json');
       writeFileSync(file, JSON.stringify(document));
       const manifest = createRequire(__filename).resolve('@seriousme/openapi-schema-validator/package.json');
-      const said = execFileSync(process.execPath, [join(dirname(manifest), 'bin/validate-api-cli.js'), file], {
+      const output = execFileSync(process.execPath, [join(dirname(manifest), 'bin/validate-api-cli.js'), file], {
         encoding: 'utf8',
       });
-      expect(JSON.parse(said)).toMatchObject({ valid: true });
+      expect(JSON.parse(output)).toMatchObject({ valid: true });
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -61,7 +61,7 @@ describe('the OpenAPI document', () => {
     expect(missing).toEqual([]);
   });
 
-  it('says of each operation what it does, what it may answer, and that of an error in the same form', () => {
+  it('gives each operation a summary and its responses, with all errors in the same format', () => {
     for (const { path, method, operation } of operationsOf(document)) {
       const { summary, responses } = operation as unknown as {
         readonly summary: string;
@@ -77,7 +77,7 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('has for each body an example that the server takes: what /docs offers can be sent as it is', async () => {
+  it('has an example for each body that the server accepts unchanged', async () => {
     for (const { path, method, operation } of operationsOf(document)) {
       const body = operation.requestBody?.content['application/json'] as { readonly example?: unknown } | undefined;
       if (body === undefined) continue;
@@ -87,14 +87,14 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('has no conditions, which programs that make types of it pass over', () => {
+  it('has no conditional schemas, which type generators ignore', () => {
     const submit = operationsOf(document).find(({ operation }) => operation.operationId === 'submitJobs')?.operation;
     const { anyOf } = submit?.requestBody?.content['application/json']?.schema ?? {};
     expect(anyOf).toEqual([{ $ref: '#/components/schemas/JobSpec' }, expect.objectContaining({ required: ['jobs'] })]);
     expect(JSON.stringify(document)).not.toContain('"if":');
   });
 
-  it('speaks of words and names as JSON has them, not of those of the wire', () => {
+  it('uses the JSON names of fields and enum values, not the protobuf names', () => {
     const texts = JSON.stringify(document);
     expect(texts).not.toMatch(/_UNSPECIFIED|INVALID_ARGUMENT|NOT_FOUND|FAILED_PRECONDITION|page_token|job_id/);
   });

@@ -12,18 +12,18 @@ export interface OpenApiDocument {
 }
 
 const PROBLEM_TEXTS: Readonly<Record<number, string>> = {
-  400: 'The request is invalid: `violations` says which fields, and what to do.',
+  400: 'The request is invalid: `violations` lists the fields and how to fix them.',
   401: 'Credentials are missing or wrong.',
-  403: 'Another web site sent it, the Host header is not of this server, or the caller may not do it.',
-  404: 'There is no such thing.',
-  409: 'Not possible in the present state: it was changed meanwhile, an idempotency key was used for another request, or a member of the cluster runs an older program.',
-  410: 'Events behind this cursor are no longer kept: `metadata.oldestCursor` says from where on there are.',
+  403: 'The request came from another web site, its Host header does not name this server, or the caller lacks permission.',
+  404: 'The resource does not exist.',
+  409: 'Not possible in the current state: the resource has changed, an idempotency key was used for another request, or a member of the cluster runs an older version.',
+  410: 'The events after this cursor are no longer kept: `metadata.oldestCursor` is the oldest available cursor.',
   413: 'The body is too large.',
-  415: 'Bodies are JSON.',
-  429: 'The cluster has more than it can take, or a limit is reached.',
+  415: 'The body must be JSON.',
+  429: 'The cluster is overloaded, or a limit is reached.',
   431: 'Path and headers are too large.',
   500: 'A bug: the log of the coordinator has the cause.',
-  503: 'No leader at the moment, or this coordinator stops: repeat the request unchanged, here or at another coordinator.',
+  503: 'There is no leader at the moment, or this coordinator is shutting down: retry the same request, here or at another coordinator.',
 };
 
 /** The error statuses that every route can return. */
@@ -31,7 +31,7 @@ const COMMON = [400, 401, 403, 431, 500, 503];
 
 const PROBLEM_SCHEMA: JsonSchema = {
   type: 'object',
-  description: 'An error as RFC 9457 describes it.',
+  description: 'An error in the format of RFC 9457.',
   properties: {
     type: { type: 'string', description: 'Stable: programs match on it.', examples: ['urn:synod:problem:job-unknown'] },
     title: { type: 'string' },
@@ -66,9 +66,9 @@ export function buildDocument(
       title: 'Synod',
       version,
       description:
-        'Jobs, schedules and queues over HTTP; any coordinator answers. 64-bit numbers are text, bytes are base64, times are Unix milliseconds. ' +
-        'Where a number is given in a request, text with the same digits will do. Errors are problems as in RFC 9457. ' +
-        'A request waits up to 30 s for a leader; with the header Prefer: wait=SECONDS less.',
+        'Jobs, schedules and queues over HTTP; any coordinator answers. 64-bit numbers are strings, bytes are base64, times are Unix milliseconds. ' +
+        'In a request, a 64-bit number may be a number or a string of digits. Errors are problem details as in RFC 9457. ' +
+        'A request waits up to 30 s for a leader; the header Prefer: wait=SECONDS shortens the wait.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
@@ -146,7 +146,7 @@ function responseOf({ description, content, headers }: RouteResponse): object {
 function problemResponse(status: number): object {
   const retryAfter = { 'Retry-After': { description: 'Seconds to wait.', schema: { type: 'integer', minimum: 1 } } };
   return {
-    description: PROBLEM_TEXTS[status] ?? 'It failed.',
+    description: PROBLEM_TEXTS[status] ?? 'The request failed.',
     ...(status === 429 || status === 503 ? { headers: retryAfter } : {}),
     content: { [PROBLEM_TYPE]: { schema: { $ref: '#/components/schemas/Problem' } } },
   };

@@ -3,17 +3,17 @@ import { ENUM_NAMES } from '@synod/wire';
 /**
  * Maps an enum's JSON names to its protobuf names. The unspecified value has no JSON name: it is an absent property.
  */
-export function wordsOf(enumName: string): Readonly<Record<string, string>> {
+export function enumValuesOf(enumName: string): Readonly<Record<string, string>> {
   return ENUM_NAMES[enumName as keyof typeof ENUM_NAMES];
 }
 
 const pairs = Object.values(ENUM_NAMES).flatMap((words) => Object.entries<string>(words));
 
 /** Maps the protobuf name of every enum value to its JSON name. */
-export const WORD_OF: ReadonlyMap<unknown, string> = new Map(pairs.map(([word, name]) => [name, word]));
+export const JSON_NAME_OF: ReadonlyMap<unknown, string> = new Map(pairs.map(([word, name]) => [name, word]));
 
 /** The HTTP status code for each gRPC status name. */
-const STATUS_WORDS: Readonly<Record<string, string>> = {
+const HTTP_STATUS_OF: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: '400',
   NOT_FOUND: '404',
   ALREADY_EXISTS: '409',
@@ -35,7 +35,7 @@ export function withJsonNames(text: string): string {
     .replace(/\b[a-z]+(?:_[a-z0-9]+)+\b/g, (name) => camelCase(name))
     .replace(
       /\b[A-Z]+(?:_[A-Z]+)*\b/g,
-      (name) => STATUS_WORDS[name] ?? WORD_OF.get(name) ?? SHORT_NAMES.get(name) ?? name,
+      (name) => HTTP_STATUS_OF[name] ?? JSON_NAME_OF.get(name) ?? SHORT_NAMES.get(name) ?? name,
     );
 }
 

@@ -19,7 +19,7 @@ const text = (field: string): FieldAlias => ({
 const json = (field: string): FieldAlias => ({
   field,
   schema: {
-    description: `Any JSON, instead of \`${field}\` in base64: the bytes are its text.`,
+    description: `Any JSON, instead of \`${field}\` in base64: the bytes are the serialized JSON.`,
     examples: [{ image: 'cat.png' }],
   },
   toBytes: (value) => Buffer.from(JSON.stringify(value)),

@@ -15,10 +15,10 @@ const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
 const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
 
 /** How long to wait for a stream's response. A stream that stays silent counts as started successfully. */
-const STREAM_PATIENCE_MS = 150;
+const STREAM_TIMEOUT_MS = 150;
 
 /** Checks responses against the OpenAPI document. */
-class Judge {
+class ResponseChecker {
   private readonly operations: ReadonlyMap<string, Operation>;
   private readonly ajv = new Ajv2020({ strict: false, validateSchema: false });
   private readonly validators = new Map<string, ValidateFunction>();
@@ -30,21 +30,21 @@ class Judge {
     this.ajv.addSchema(document, 'api');
   }
 
-  judge(request: FuzzedRequest, status: number, headers: Headers, text: string): void {
+  check(request: FuzzedRequest, status: number, headers: Headers, text: string): void {
     const counts = this.seen.get(request.operationId) ?? new Map<number, number>();
     this.seen.set(request.operationId, counts.set(status, (counts.get(status) ?? 0) + 1));
     if (status >= 500 && status !== 503) throw new Error(`a bug: ${String(status)} ${text}`);
     if ((status === 503 || status === 429) && headers.get('retry-after') === null) throw new Error('no Retry-After');
     const response = this.operations.get(request.operationId)?.responses[String(status)];
     if (response === undefined)
-      throw new Error(`${request.operationId} says nothing of status ${String(status)}: ${text}`);
+      throw new Error(`${request.operationId} does not document status ${String(status)}: ${text}`);
     const type = (headers.get('content-type') ?? '').split(';')[0] ?? '';
-    if (response.content?.[type] === undefined) throw new Error(`${request.operationId} says nothing of ${type}`);
+    if (response.content?.[type] === undefined) throw new Error(`${request.operationId} does not document ${type}`);
     if (type !== 'application/json' && type !== PROBLEM_TYPE) return;
     const json = JSON.parse(text) as { readonly status?: number };
     const validate = this.validator(request, status, type);
     if (!validate(json))
-      throw new Error(`not as the document says: ${this.ajv.errorsText(validate.errors)} in ${text}`);
+      throw new Error(`the response does not match the document: ${this.ajv.errorsText(validate.errors)} in ${text}`);
     if (type === PROBLEM_TYPE && json.status !== status) throw new Error('the problem has another status');
   }
 
@@ -64,46 +64,46 @@ class Judge {
 const abandoned = new Map<string, number>();
 
 /** How long to wait for a stream to begin. Until an operation has answered once, each abandoned request doubles the wait. */
-function streamPatienceMs(operationId: string, judge: Judge): number {
-  if (judge.seen.has(operationId)) return STREAM_PATIENCE_MS;
-  return Math.min(HANG_LIMIT_MS, STREAM_PATIENCE_MS * 2 ** (abandoned.get(operationId) ?? 0));
+function streamTimeoutMs(operationId: string, checker: ResponseChecker): number {
+  if (checker.seen.has(operationId)) return STREAM_TIMEOUT_MS;
+  return Math.min(HANG_LIMIT_MS, STREAM_TIMEOUT_MS * 2 ** (abandoned.get(operationId) ?? 0));
 }
 
-async function send(bench: HttpBench, request: FuzzedRequest, judge: Judge): Promise<void> {
+async function send(bench: HttpBench, request: FuzzedRequest, checker: ResponseChecker): Promise<void> {
   const abort = new AbortController();
   const { method, headers, body, url } = request;
-  const patience = setTimeout(
+  const timeout = setTimeout(
     () => {
       abort.abort();
     },
-    streamPatienceMs(request.operationId, judge),
+    streamTimeoutMs(request.operationId, checker),
   );
   const isStream = request.operationId === 'watchEvents' || request.operationId === 'getJobLogs';
-  if (!isStream) clearTimeout(patience);
+  if (!isStream) clearTimeout(timeout);
   try {
     const sent = { method, headers, signal: abort.signal, ...(body === undefined ? {} : { body }) };
     const response = await fetch(`${bench.url}${url}`, sent);
     const type = response.headers.get('content-type') ?? '';
     const text = type.startsWith(SSE_TYPE) ? '' : await response.text();
-    judge.judge(request, response.status, response.headers, text);
+    checker.check(request, response.status, response.headers, text);
     if (type.startsWith(SSE_TYPE)) await response.body?.cancel();
   } catch (error) {
     // An abort is expected: the stream had produced no output before the timeout.
     if (!abort.signal.aborted) throw error;
     abandoned.set(request.operationId, (abandoned.get(request.operationId) ?? 0) + 1);
   } finally {
-    clearTimeout(patience);
+    clearTimeout(timeout);
   }
 }
 
-describe('whatever is sent', () => {
+describe('fuzzed HTTP requests', () => {
   let bench: HttpBench;
   beforeAll(async () => {
     bench = await HttpBench.start();
   });
   afterAll(() => bench.stop());
 
-  it(`${String(REQUESTS)} requests made of the document: each answer is one that the document describes, and none is a failure`, async () => {
+  it(`${String(REQUESTS)} requests generated from the OpenAPI document: each response matches the document, and none is an internal error`, async () => {
     const document = await bench.document();
     const jobId = [await bench.submit(), await bench.submit({ handler: { handler: 'noop' }, delayMs: 3_600_000 })];
     const fuzzer = new RequestFuzzer(document, {
@@ -123,16 +123,16 @@ describe('whatever is sent', () => {
       job: [{ exec: { command: 'true' } }],
       settings: [{ maxRunning: 3 }],
     });
-    const judge = new Judge(document);
+    const checker = new ResponseChecker(document);
     // Use an admin token, because some generated requests switch the cluster to requiring tokens.
     const authorization = `Bearer ${String((await bench.post('/v1/tokens', { role: 'admin' })).json?.['token'])}`;
     const property = fc.asyncProperty(fuzzer.requests(), (request) =>
-      send(bench, { ...request, headers: { ...request.headers, authorization } }, judge),
+      send(bench, { ...request, headers: { ...request.headers, authorization } }, checker),
     );
     await fc.assert(property, { numRuns: REQUESTS, seed: SEED });
     // Check that the requests got past validation: most operations must have succeeded at least once.
-    const done = [...judge.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
-    expect(judge.seen.size).toBe(operationsOf(document).length);
-    expect(done.length).toBeGreaterThan(judge.seen.size / 2);
+    const done = [...checker.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
+    expect(checker.seen.size).toBe(operationsOf(document).length);
+    expect(done.length).toBeGreaterThan(checker.seen.size / 2);
   });
 });

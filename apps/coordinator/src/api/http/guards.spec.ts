@@ -1,5 +1,5 @@
 import { checkOrigin } from './guards.js';
-import { patienceOf } from './http-call.js';
+import { timeoutMsOf } from './http-call.js';
 
 const codeOf = (host: string | undefined, origin?: string, method = 'POST', loopbackOnly = true): string => {
   try {
@@ -10,9 +10,9 @@ const codeOf = (host: string | undefined, origin?: string, method = 'POST', loop
   }
 };
 
-describe('who is answered', () => {
+describe('the check of the Host and Origin headers', () => {
   it.each(['127.0.0.1:7501', 'localhost:7501', 'LOCALHOST', '[::1]:7501', 'c1.localhost:7501', '127.1.2.3'])(
-    'on loopback: %s',
+    'a loopback server accepts the host %s',
     (host) => {
       expect(codeOf(host)).toBe('answered');
     },
@@ -26,12 +26,12 @@ describe('who is answered', () => {
     '10.0.0.1:7501',
     'a b',
     'localhost.evil.example',
-  ])('not on loopback, as a name may point anywhere: %s', (host) => {
+  ])('a loopback server refuses the host %s, because a name may resolve to any address', (host) => {
     expect(codeOf(host, undefined, 'GET')).toBe('HOST_REFUSED');
     expect(codeOf(host, undefined, 'GET', false)).toBe('answered');
   });
 
-  it('a page of its own may do anything; one from elsewhere, or from nowhere, changes nothing', () => {
+  it('a page of the same origin may do anything; a page of another or a null origin may change nothing', () => {
     expect(codeOf('127.0.0.1:7501', 'http://127.0.0.1:7501')).toBe('answered');
     for (const origin of ['https://evil.example', 'http://127.0.0.1:80', 'http://localhost:7501', 'null']) {
       expect(codeOf('127.0.0.1:7501', origin)).toBe('ORIGIN_REFUSED');
@@ -53,7 +53,7 @@ describe('how long a request waits for a leader', () => {
     ['wait=86400', 30_000],
     ['await=5', 30_000],
     ['wait=soon', 30_000],
-  ])('%j: %i ms', (prefer, patienceMs) => {
-    expect(patienceOf(prefer)).toBe(patienceMs);
+  ])('%j: %i ms', (prefer, timeoutMs) => {
+    expect(timeoutMsOf(prefer)).toBe(timeoutMs);
   });
 });

@@ -17,7 +17,7 @@ export function checkOrigin({ method, host, origin }: Origin, loopbackOnly: bool
   if (loopbackOnly && !isLocalName(host)) {
     throw forbidden(
       'HOST_REFUSED',
-      `This server is for its own host alone: call it as 127.0.0.1 or localhost, not as ${JSON.stringify(host ?? '')}. For others, start it with --http-listen and TLS.`,
+      `This server serves only its own host: call it as 127.0.0.1 or localhost, not as ${JSON.stringify(host ?? '')}. To serve other hosts, start it with --http-listen and TLS.`,
     );
   }
   if (origin === undefined || method === 'GET' || method === 'HEAD' || isSameOrigin(origin, host)) return;

@@ -29,7 +29,7 @@ const failing = (modules: HealthModules): string[] =>
     .map(({ name, message }) => `${name}: ${message}`);
 
 describe('health', () => {
-  it('a follower of a leader with state and room is ready, and so is the leader', () => {
+  it('a follower with a leader, its state and disk space is ready, and so is the leader', () => {
     expect(failing(member())).toEqual([]);
     expect(failing(member({ role: 'leader', leader: 'c1' }))).toEqual([]);
     expect(failing(member({ disk: 'low' }))).toEqual([]);
@@ -38,22 +38,22 @@ describe('health', () => {
   it.each<[string, Partial<OwnStatus>, ...RegExp[]]>([
     ['nobody leads', { leader: undefined }, /^leader: .*c2: disk full/],
     ['it is elected and does not lead yet', { leader: 'c1', role: 'candidate' }, /^leader: /],
-    ['the state is loaded', { leader: undefined, replica: undefined }, /^leader: /, /^state: /],
+    ['the state is loading', { leader: undefined, replica: undefined }, /^leader: /, /^state: /],
     ['it waits for a snapshot', { replica: { ...REPLICA, needsSnapshot: true } as never }, /^state: .*snapshot/],
     [
-      'it leads two that it does not hear',
+      'it leads, and both followers are silent',
       { leader: 'c1', role: 'leader', replica: { ...REPLICA, peers: [peer('c2', 1), peer('c3', 5_000)] } as never },
       /^leader: .*no majority/,
     ],
-    ['it follows one that it does not hear', { leader: 'c3' }, /^leader: .*doesn't hear/],
+    ['its leader is silent', { leader: 'c3' }, /^leader: .*no recent message/],
     ['the disk is full', { disk: 'full' }, /^disk: /],
-  ])('not ready, and well all the same, while %s', (_what, changes, ...says) => {
+  ])('alive but not ready while %s', (_what, changes, ...messages) => {
     const modules = member(changes);
-    expect(failing(modules)).toEqual(says.map((it) => expect.stringMatching(it) as string));
+    expect(failing(modules)).toEqual(messages.map((it) => expect.stringMatching(it) as string));
     expect(liveness(modules).ok).toBe(true);
   });
 
-  it('not well: a replica that has stopped, a process that stops', () => {
+  it('not alive when the replica has stopped or the process is stopping', () => {
     expect(liveness(member({ replica: { ...REPLICA, stopped: true } as never })).ok).toBe(false);
     expect(liveness(member({}, { stopping: () => true })).ok).toBe(false);
     expect(failing(member({}, { stopping: () => true }))).toEqual([expect.stringMatching(/^process: .*another/)]);

@@ -43,7 +43,7 @@ function processCheck({ own, stopping }: HealthModules): HealthCheck {
   const { replica } = own();
   if (stopping()) return { name: 'process', ok: false, message: 'it is stopping: ask another coordinator' };
   if (replica?.stopped === true) return { name: 'process', ok: false, message: 'its replica has stopped: see its log' };
-  return { name: 'process', ok: true, message: replica === undefined ? 'it is starting' : 'it runs' };
+  return { name: 'process', ok: true, message: replica === undefined ? 'it is starting' : 'it is running' };
 }
 
 function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStatus): HealthCheck {
@@ -64,12 +64,16 @@ function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStat
       : { name: 'leader', ok: false, message: `it leads, and no majority can follow (${whyNoLeader()})` };
   }
   // `leader` may be stale, because a partitioned follower never learns of a new leader. So check for recent messages.
-  return hears(own, leader)
+  return isInContact(own, leader)
     ? { name: 'leader', ok: true, message: `it follows ${leader}` }
-    : { name: 'leader', ok: false, message: `it follows ${leader}, and doesn't hear it (${whyNoLeader()})` };
+    : {
+        name: 'leader',
+        ok: false,
+        message: `it follows ${leader}, but has no recent message from it (${whyNoLeader()})`,
+      };
 }
 
-function hears({ replica, nowMs }: OwnStatus, leader: string): boolean {
+function isInContact({ replica, nowMs }: OwnStatus, leader: string): boolean {
   return replica?.peers.some((peer) => peer.nodeId === leader && isHeard(peer, nowMs)) === true;
 }
 
@@ -77,11 +81,11 @@ function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appli
   const name = 'state';
   if (replica === undefined) return { name, ok: false, message: 'the state is being loaded' };
   if (replica.needsSnapshot || replica.installingSnapshot || snapshot !== undefined) {
-    return { name, ok: false, message: 'the state waits for a snapshot of another coordinator' };
+    return { name, ok: false, message: 'the state waits for a snapshot from another coordinator' };
   }
   const self = replica.set.members.find(({ nodeId }) => nodeId === coordinatorId);
   if (whyTurnAway(self, () => replica) !== undefined) {
-    return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and catches up' };
+    return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and is catching up' };
   }
   return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };
 }
@@ -92,21 +96,21 @@ function diskCheck({ disk }: OwnStatus): HealthCheck {
       return {
         name: 'disk',
         ok: false,
-        message: 'no room: free or add space where its data lies, it goes on by itself',
+        message: 'the disk is full: free or add space for the data directory, and the coordinator resumes by itself',
       };
     case 'low':
       return {
         name: 'disk',
         ok: true,
-        message: 'little room: it leads only while nobody is better off, free or add space',
+        message: 'the disk is nearly full: free or add space; this coordinator leads only if no other is healthier',
       };
     case 'slow':
       return {
         name: 'disk',
         ok: true,
-        message: 'a write takes long: it leads only while nobody is better off, look at the disk',
+        message: 'writes are slow: check the disk; this coordinator leads only if no other is healthier',
       };
     case 'ok':
-      return { name: 'disk', ok: true, message: 'there is room' };
+      return { name: 'disk', ok: true, message: 'there is enough disk space' };
   }
 }

@@ -6,16 +6,16 @@ import { CallContext, peerIdentity } from '@synod/rpc';
 /**
  * How long a request may wait for a leader by default. Handlers give up slightly earlier, to have time to report why.
  */
-export const DEFAULT_PATIENCE_MS = 30_000;
+export const DEFAULT_TIMEOUT_MS = 30_000;
 
 /**
  * The timeout in milliseconds that the header `Prefer: wait=SECONDS` (RFC 7240) asks for, clamped between 1 s and the
  * default.
  */
-export function patienceOf(prefer: string | string[] | undefined): number {
+export function timeoutMsOf(prefer: string | string[] | undefined): number {
   const [, seconds] = /(?:^|[,;\s])wait\s*=\s*"?(\d{1,9})"?(?:$|[,;\s])/i.exec([prefer ?? ''].flat().join()) ?? [];
-  if (seconds === undefined) return DEFAULT_PATIENCE_MS;
-  return Math.min(DEFAULT_PATIENCE_MS, Math.max(1, Number(seconds)) * 1_000);
+  if (seconds === undefined) return DEFAULT_TIMEOUT_MS;
+  return Math.min(DEFAULT_TIMEOUT_MS, Math.max(1, Number(seconds)) * 1_000);
 }
 
 /**
@@ -28,7 +28,7 @@ export function httpCall(
   gone: AbortSignal,
   fail: (error: unknown) => void,
 ): CallContext {
-  const deadline = new Date(Date.now() + patienceOf(headers['prefer']));
+  const deadline = new Date(Date.now() + timeoutMsOf(headers['prefer']));
   const metadata = new Metadata();
   const authorization = headers.authorization || bearerIn(headers.cookie, cookieName);
   // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.

@@ -23,8 +23,8 @@ function detailOf(body: string | Buffer): string {
 describe('the body of a request', () => {
   it.each([
     ['UTF-8', Buffer.from('{"a":"é"}')],
-    ['UTF-8 with a mark', Buffer.from('\ufeff{"a":"é"}')],
-    ['UTF-16 with its mark', Buffer.from('\ufeff{"a":"é"}', 'utf16le')],
+    ['UTF-8 with a byte order mark', Buffer.from('\ufeff{"a":"é"}')],
+    ['UTF-16 with a byte order mark', Buffer.from('\ufeff{"a":"é"}', 'utf16le')],
   ])('is read as %s', (_, bytes) => {
     expect(readBody(bytes, parse)).toEqual({ a: 'é' });
   });
@@ -40,8 +40,8 @@ describe('the body of a request', () => {
     ["{\n\n'a':1}", 3],
     ['{\n"a":', 2],
     ['{"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa": [1, 2],\n\n"bbbbbbbbbbbbbbbbbbbbbbbbb": x}', 3],
-  ])('%j is no JSON in line %i', (body, line) => {
-    expect(detailOf(body)).toMatch(new RegExp(`^body:${line} is no JSON: double quotes`));
+  ])('%j is invalid JSON in line %i', (body, line) => {
+    expect(detailOf(body)).toMatch(new RegExp(`^body:${line} is not valid JSON: use double quotes`));
   });
 
   it.each(['4000000000000000123', '-9007199254740993', '12e4567'])('the number %s would lose digits', (number) => {
@@ -55,9 +55,9 @@ describe('the body of a request', () => {
     expect(readBody(Buffer.from(number), parse)).toBe(Number(number));
   });
 
-  it('with a name twice in one object is refused, as the first value would be lost', () => {
+  it('with a duplicate key is refused, as the first value would be lost', () => {
     expect(detailOf('{"queue": "a",\n"exec": {"env": {"A": "}{", "A" : ""}}}')).toBe(
-      'body:2: "A" is there twice: leave one out.',
+      'body:2: "A" appears twice: remove one.',
     );
     const same = { a: { b: 'b', c: ['b', { b: '"b":' }] }, b: 1 };
     expect(readBody(Buffer.from(JSON.stringify(same)), parse)).toEqual(same);

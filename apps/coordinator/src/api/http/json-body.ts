@@ -12,9 +12,9 @@ export function readBody(bytes: Uint8Array, parse: JsonParser): unknown {
   const text = textOf(bytes);
   let result: { readonly fault: Error | null; readonly json?: unknown } = { fault: null };
   parse(text, (fault, json) => (result = { fault, json }));
-  if (result.fault !== null) throw notTaken(text);
+  if (result.fault !== null) throw parseError(text);
   refuseLostDigits(text);
-  refuseTwins(text);
+  refuseDuplicateKeys(text);
   return result.json;
 }
 
@@ -26,23 +26,23 @@ function textOf(bytes: Uint8Array): string {
   }
 }
 
-const RULES = 'double quotes around texts and names, no comments, no comma behind the last item, one value a body';
+const RULES = 'use double quotes around strings and keys, no comments, no trailing commas, and one value per body';
 
-function notTaken(text: string): HttpError {
+function parseError(text: string): HttpError {
   try {
     JSON.parse(text);
   } catch (error) {
-    const line = lineAt(text, placeOfFault(text, (error as Error).message));
-    return bodyInvalid(`body:${line} is no JSON: ${RULES}.`);
+    const line = lineAt(text, errorOffset(text, (error as Error).message));
+    return bodyInvalid(`body:${line} is not valid JSON: ${RULES}.`);
   }
-  return bodyInvalid('The names __proto__ and constructor are not taken.');
+  return bodyInvalid('The keys __proto__ and constructor are not allowed.');
 }
 
 /**
  * Finds a syntax error's offset from Node's message. The message gives a position, or quotes the unexpected token with
  * up to ten characters before it and some after it, or says that the text ended early.
  */
-function placeOfFault(text: string, message: string): number {
+function errorOffset(text: string, message: string): number {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
   if (position !== undefined) return Number(position);
   const [, token = '', cut, near] = /^Unexpected token '(.+?)', (\.{3})?"(.*)"(?:\.{3})? is not/s.exec(message) ?? [];
@@ -67,13 +67,13 @@ function refuseLostDigits(text: string): void {
 }
 
 /** Longer bodies aren't checked for duplicate keys: they come from programs, which don't repeat keys. */
-const TYPED_CHARACTERS = 16_384;
+const MAX_HANDWRITTEN_CHARACTERS = 16_384;
 /** Matches a key with its colon, any other string, or a brace. */
 const NAME = /("(?:[^"\\]+|\\.)*")(\s*:)?|[{}]/g;
 
 /** Refuses an object with a duplicate key, because parsing would silently keep only the last value. */
-function refuseTwins(text: string): void {
-  if (text.length > TYPED_CHARACTERS) return;
+function refuseDuplicateKeys(text: string): void {
+  if (text.length > MAX_HANDWRITTEN_CHARACTERS) return;
   const objects: Set<string>[] = [];
   for (const { 0: token, 1: name, 2: colon, index } of text.matchAll(NAME)) {
     if (token === '{') objects.push(new Set());
@@ -81,7 +81,7 @@ function refuseTwins(text: string): void {
     else if (name !== undefined && colon !== undefined) {
       const names = objects.at(-1);
       if (names?.has(name) === true)
-        throw bodyInvalid(`body:${lineAt(text, index)}: ${name} is there twice: leave one out.`);
+        throw bodyInvalid(`body:${lineAt(text, index)}: ${name} appears twice: remove one.`);
       names?.add(name);
     }
   }

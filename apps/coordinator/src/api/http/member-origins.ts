@@ -11,9 +11,9 @@ export interface MemberOriginsModules {
 
 const ROUND_MS = 1_000;
 /** A member with a known address is asked again after this many rounds, because it may have moved. */
-const ROUNDS_KNOWN = 30;
+const REFRESH_EVERY_ROUNDS = 30;
 /** How long loading a console page waits for an unresponsive member. */
-const PAGE_PATIENCE_MS = 250;
+const PAGE_TIMEOUT_MS = 250;
 
 /**
  * Tracks the origins at which the members serve the console. A console page may call any member, so that it keeps
@@ -29,7 +29,7 @@ export class MemberOrigins {
     let round = 0;
     this.cancel = this.modules.timers.every(
       ROUND_MS,
-      () => void this.learn(ROUND_MS, (round += 1) % ROUNDS_KNOWN === 0),
+      () => void this.learn(ROUND_MS, (round += 1) % REFRESH_EVERY_ROUNDS === 0),
     );
   }
 
@@ -48,14 +48,14 @@ export class MemberOrigins {
 
   /** Like `known`, but first asks the members whose addresses are still unknown. */
   async all(): Promise<readonly string[]> {
-    await this.learn(PAGE_PATIENCE_MS, false);
+    await this.learn(PAGE_TIMEOUT_MS, false);
     return this.known();
   }
 
-  private async learn(deadlineMs: number, ofAll: boolean): Promise<void> {
+  private async learn(deadlineMs: number, refreshAll: boolean): Promise<void> {
     const others = this.modules.others();
     for (const id of this.addresses.keys()) if (!others.includes(id)) this.addresses.delete(id);
-    const asked = others.filter((id) => ofAll || !this.addresses.has(id));
+    const asked = others.filter((id) => refreshAll || !this.addresses.has(id));
     await Promise.allSettled(asked.map(async (id) => this.addresses.set(id, await this.modules.ask(id, deadlineMs))));
   }
 }

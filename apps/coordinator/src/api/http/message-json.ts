@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { loadWire, messageShape } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
-import { WORD_OF, wordsOf } from './enum-names.js';
+import { JSON_NAME_OF, enumValuesOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
 
 type Values = Readonly<Record<string, unknown>>;
@@ -14,7 +14,7 @@ function asReceived(message: string, value: object): Values {
 
 function codecOf(message: string): Codec {
   const codec = (loadWire().messages as unknown as Readonly<Record<string, Codec>>)[message];
-  if (codec === undefined) throw new TypeError(`${message} is no message`);
+  if (codec === undefined) throw new TypeError(`${message} is not a protobuf message`);
   return codec;
 }
 
@@ -52,9 +52,9 @@ function toWire(message: string, json: Values): Values {
   for (const field of messageShape(message).fields) {
     const value = Object.hasOwn(json, field.name) ? json[field.name] : undefined;
     if (value === undefined || value === null) continue;
-    if (field.repeated) wire[field.name] = (value as readonly unknown[]).map((item) => partToWire(field, item));
+    if (field.repeated) wire[field.name] = (value as readonly unknown[]).map((item) => valueToWire(field, item));
     else if (field.isMap) wire[field.name] = value;
-    else wire[field.name] = partToWire(field, value);
+    else wire[field.name] = valueToWire(field, value);
   }
   for (const [name, { field, toBytes }] of Object.entries(aliasesOf(message))) {
     if (Object.hasOwn(json, name)) wire[field] = toBytes(json[name]);
@@ -62,9 +62,9 @@ function toWire(message: string, json: Values): Values {
   return wire;
 }
 
-function partToWire({ kind, type }: FieldShape, value: unknown): unknown {
+function valueToWire({ kind, type }: FieldShape, value: unknown): unknown {
   if (kind === 'message') return toWire(type, value as Values);
-  if (kind === 'enum') return wordsOf(type)[value as string];
+  if (kind === 'enum') return enumValuesOf(type)[value as string];
   if (type === 'bytes') return Buffer.from(value as string, 'base64');
   return type === 'uint64' || type === 'int64' ? String(value) : value;
 }
@@ -87,16 +87,16 @@ function toJson(message: string, wire: Values): Record<string, unknown> {
       continue;
     }
     const part = field.repeated
-      ? (value as readonly unknown[]).map((item) => partToJson(field, item)).filter((item) => item !== undefined)
-      : partToJson(field, value);
+      ? (value as readonly unknown[]).map((item) => valueToJson(field, item)).filter((item) => item !== undefined)
+      : valueToJson(field, value);
     if (part !== undefined) json[field.name] = part;
   }
   return json;
 }
 
-function partToJson({ kind, type }: FieldShape, value: unknown): unknown {
+function valueToJson({ kind, type }: FieldShape, value: unknown): unknown {
   if (kind === 'message') return toJson(type, value as Values);
   // An unknown enum value from a newer version has no JSON name, and is omitted.
-  if (kind === 'enum') return WORD_OF.get(value);
+  if (kind === 'enum') return JSON_NAME_OF.get(value);
   return value instanceof Uint8Array ? Buffer.from(value).toString('base64') : value;
 }

@@ -1,6 +1,6 @@
 import { commentOf, messageShape, TOKEN_FIELDS } from '@synod/wire';
 import type { FieldShape, ScalarType } from '@synod/wire';
-import { withJsonNames, wordsOf } from './enum-names.js';
+import { withJsonNames, enumValuesOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
 
 /** A JSON Schema of draft 2020-12, the draft that OpenAPI 3.1 uses. */
@@ -23,8 +23,8 @@ const TOKEN: JsonSchema = { type: 'string', pattern: TOKEN_64, examples: ['28147
 export const NAME_VALUE = '^[^=]+=';
 
 /** A description of each pattern, to complete the error message "must be …". */
-export const PATTERN_WORDS: Readonly<Record<string, string>> = {
-  [UNSIGNED_64]: 'a whole number from 0 on, as a string or a number',
+export const PATTERN_DESCRIPTIONS: Readonly<Record<string, string>> = {
+  [UNSIGNED_64]: 'a whole number of 0 or more, as a string or a number',
   [SIGNED_64]: 'a whole number, as a string or a number',
   [TOKEN_64]: 'a fencing token: digits, as a string',
   [BASE64]: 'base64',
@@ -76,7 +76,7 @@ export class MessageSchemas {
   private object(message: string, isRequest: boolean, without: readonly string[]): JsonSchema {
     const shape = messageShape(message);
     const fields = shape.fields.filter(({ name }) => !without.includes(name));
-    const required = fields.filter((field) => isAlwaysThere(field)).map(({ name }) => name);
+    const required = fields.filter((field) => isAlwaysPresent(field)).map(({ name }) => name);
     const aliases = Object.entries(isRequest ? aliasesOf(message) : {});
     const groups = [...shape.alternatives, ...aliases.map(([name, { field }]) => [field, name])];
     return {
@@ -109,7 +109,7 @@ export class MessageSchemas {
 }
 
 /** Whether a response always contains the field. Optional fields, nested messages and enums may be omitted. */
-function isAlwaysThere({ optional, kind, repeated, isMap }: FieldShape): boolean {
+function isAlwaysPresent({ optional, kind, repeated, isMap }: FieldShape): boolean {
   return repeated || isMap || (!optional && kind === 'scalar');
 }
 
@@ -131,10 +131,12 @@ function described(path: string): { readonly description?: string } {
 }
 
 function enumSchema(name: string): JsonSchema {
-  const words = wordsOf(name);
+  const words = enumValuesOf(name);
   const meanings = Object.entries(words).map(([word, value]) => [word, commentOf(`${name}.${value}`)]);
-  const told = [...meanings, ['Absent', commentOf(`${name}.UNSPECIFIED`)]].filter(([, comment]) => comment !== '');
-  const description = told.map(([word, comment = '']) => `${word}: ${withJsonNames(comment)}`).join(' ');
+  const documented = [...meanings, ['Absent', commentOf(`${name}.UNSPECIFIED`)]].filter(
+    ([, comment]) => comment !== '',
+  );
+  const description = documented.map(([word, comment = '']) => `${word}: ${withJsonNames(comment)}`).join(' ');
   return { type: 'string', enum: Object.keys(words), ...(description === '' ? {} : { description }) };
 }
 

@@ -38,41 +38,44 @@ const HEALTH_SCHEMA: JsonSchema = {
 
 /** The routes for monitoring and tooling: health checks, metrics and the OpenAPI document. */
 export function operationsRoutes({ health, metrics, document }: OperationsModules): Route[] {
-  const of = { method: 'GET', tag: OPERATIONS_TAG } as const;
-  const well = { description: 'It is well.', content: { 'application/json': HEALTH_SCHEMA } };
-  const unwell = { description: 'It is not, and says why.', content: { 'application/json': HEALTH_SCHEMA } };
+  const common = { method: 'GET', tag: OPERATIONS_TAG } as const;
+  const healthy = { description: 'All checks pass.', content: { 'application/json': HEALTH_SCHEMA } };
+  const unhealthy = {
+    description: 'A check fails: its message says why.',
+    content: { 'application/json': HEALTH_SCHEMA },
+  };
   return [
     {
-      ...of,
+      ...common,
       path: '/healthz',
       operationId: 'health',
-      summary: 'Whether this process works',
-      description: 'Start it again when it does not. Without a leader it still does.',
-      responses: { 200: well, 503: unwell },
+      summary: 'Check whether this process is alive',
+      description: 'Restart the process if this check fails. A missing leader does not make it fail.',
+      responses: { 200: healthy, 503: unhealthy },
       handle: () => answer(liveness(health)),
     },
     {
-      ...of,
+      ...common,
       path: '/readyz',
       operationId: 'readiness',
-      summary: 'Whether requests may be sent here',
-      description: 'It knows a leader, has its state, and can write to its disk.',
-      responses: { 200: well, 503: unwell },
+      summary: 'Check whether this coordinator can serve requests',
+      description: 'The coordinator is ready when it knows a leader, has loaded its state, and can write to its disk.',
+      responses: { 200: healthy, 503: unhealthy },
       handle: () => answer(readiness(health)),
     },
     {
-      ...of,
+      ...common,
       path: '/metrics',
       operationId: 'metrics',
-      summary: "Metrics in Prometheus' text format",
+      summary: 'Get metrics in the Prometheus text format',
       responses: { 200: { description: 'The metrics.', content: { 'text/plain': { type: 'string' } } } },
       handle: async () => ({ status: 200, text: await metrics.exposition(), contentType: metrics.contentType }),
     },
     {
-      ...of,
+      ...common,
       path: '/openapi.json',
       operationId: 'openapi',
-      summary: 'This description',
+      summary: 'Get this OpenAPI document',
       responses: {
         200: { description: 'An OpenAPI 3.1 document.', content: { 'application/json': { type: 'object' } } },
       },
@@ -88,6 +91,6 @@ function answer({ ok, checks }: Health): RouteAnswer {
 
 /** The 404 response for an unknown path. */
 export function noSuchPath(method: string, path: string): { readonly json: unknown; readonly contentType: string } {
-  const detail = `There is no ${method} ${path.slice(0, 200)}: /docs and /openapi.json say what there is.`;
+  const detail = `There is no ${method} ${path.slice(0, 200)}: /docs and /openapi.json list the routes.`;
   return { json: problemOf(404, 'PATH_UNKNOWN', 'Not found', detail), contentType: PROBLEM_TYPE };
 }

@@ -137,14 +137,14 @@ function fromFramework(error: unknown): Problem | undefined {
         413,
         'REQUEST_TOO_LARGE',
         'Too large',
-        'The body is larger than this route takes: submit in parts, and keep large data in a store.',
+        'The body is too large for this route: submit smaller batches, and keep large data in external storage.',
       );
     case 'FST_ERR_CTP_INVALID_MEDIA_TYPE':
       return problemOf(
         415,
         'MEDIA_TYPE_UNKNOWN',
         'Unknown media type',
-        'Bodies are JSON: send the header Content-Type: application/json.',
+        'The body must be JSON: send the header Content-Type: application/json.',
       );
     case 'FST_ERR_BAD_URL':
       return problemOf(400, 'URL_INVALID', 'The URL is invalid', 'The path is not properly percent-encoded.');
@@ -163,16 +163,16 @@ function fromFramework(error: unknown): Problem | undefined {
 export function unreadable(code: string): Problem {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
-      return problemOf(431, 'HEADERS_TOO_LARGE', 'Too large', 'Path and headers have more than 16 KiB: shorten them.');
+      return problemOf(431, 'HEADERS_TOO_LARGE', 'Too large', 'Path and headers exceed 16 KiB: shorten them.');
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return problemOf(
         408,
         'REQUEST_TIMEOUT',
         'It took too long',
-        'The request did not come within 30 s: send it again.',
+        'The request did not arrive within 30 s: send it again.',
       );
     default:
-      return problemOf(400, 'REQUEST_INVALID', 'The request is invalid', 'This is not HTTP/1.1 as it should be.');
+      return problemOf(400, 'REQUEST_INVALID', 'The request is invalid', 'This is not valid HTTP/1.1.');
   }
 }
 

@@ -4,7 +4,7 @@ import { readTime, TimeError } from '@synod/cron';
 import type { Route } from './route.js';
 
 /** A query parameter that takes a time or duration in the same notation as a command-line flag. */
-export interface TypedTime {
+export interface TimeParameter {
   readonly description: string;
   readonly read: (name: string, text: string) => string | number;
 }
@@ -13,7 +13,7 @@ export interface TypedTime {
  * A parameter that takes a point in time. `about` starts its description. A duration counts back from now, or forward
  * if `ahead` is set.
  */
-export function time(about: string, ahead = false): TypedTime {
+export function time(about: string, ahead = false): TimeParameter {
   return {
     description: `${about}, such as 2026-12-24T18:00Z, Unix time in seconds or milliseconds, or 2h for two hours ${ahead ? 'from now' : 'ago'}.`,
     read(name, text) {
@@ -30,7 +30,7 @@ export function time(about: string, ahead = false): TypedTime {
 
 const MAX_DURATION_MS = 2 ** 32 - 1;
 
-export function duration(description: string): TypedTime {
+export function duration(description: string): TimeParameter {
   return {
     description,
     read(name, text) {
@@ -44,7 +44,7 @@ export function duration(description: string): TypedTime {
 /**
  * Adds time parameters to a route's query. The handler receives each in milliseconds, for example `since` as `sinceMs`.
  */
-export function withTimes(route: Route, times: Readonly<Record<string, TypedTime>>): Route {
+export function withTimes(route: Route, times: Readonly<Record<string, TimeParameter>>): Route {
   const parameters = Object.entries(times).map(
     ([name, { description }]) => [name, { schema: { type: 'string' }, description }] as const,
   );

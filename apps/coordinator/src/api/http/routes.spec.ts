@@ -23,7 +23,7 @@ const fieldsOf = ({ json }: Answer): string[] =>
   ((json?.['violations'] ?? []) as { readonly field: string }[]).map(({ field }) => field);
 
 describe('jobs over HTTP', () => {
-  it('one is submitted, said where, and looked at', async () => {
+  it('a submitted job can be read at the returned location', async () => {
     const { status, json, headers } = await bench.post('/v1/jobs', {
       exec: { command: 'echo', args: ['hello'], stdinText: 'in' },
       queue: 'one',
@@ -64,7 +64,7 @@ describe('jobs over HTTP', () => {
     expect((await bench.get('/v1/jobs?queue=several')).json?.['jobs']).toHaveLength(2);
   });
 
-  it('an Idempotency-Key gives the first answer again, and none for other jobs', async () => {
+  it('an Idempotency-Key replays the first response, and is refused for different jobs', async () => {
     const headers = { 'Idempotency-Key': 'a key' };
     const body = { exec: { command: 'true' } };
     const first = await bench.post('/v1/jobs', body, headers);
@@ -83,14 +83,14 @@ describe('jobs over HTTP', () => {
   it.each([
     ['nothing', undefined, ''],
     ['an unknown name', { exec: { command: 'true' }, prio: 1 }, 'prio'],
-    ['an unknown name further in', { exec: { command: 'true', shell: true } }, 'exec.shell'],
+    ['an unknown nested name', { exec: { command: 'true', shell: true } }, 'exec.shell'],
     ['text for a number', { exec: { command: 'true' }, priority: '7' }, 'priority'],
-    ['a word that is none', { exec: { command: 'true' }, mode: 'sometimes' }, 'mode'],
+    ['an unknown enum value', { exec: { command: 'true' }, mode: 'sometimes' }, 'mode'],
     ['two tasks', { exec: { command: 'true' }, handler: { handler: 'x' } }, ''],
     ['a payload twice', { handler: { handler: 'x', json: 1, payload: 'MQ==' } }, 'handler'],
-    ['no base64', { handler: { handler: 'x', payload: '!' } }, 'handler.payload'],
+    ['invalid base64', { handler: { handler: 'x', payload: '!' } }, 'handler.payload'],
     ['no task', { queue: 'q' }, ''],
-    ['no task of one of several', { jobs: [{ exec: { command: 'true' } }, {}] }, 'jobs[1]'],
+    ['no task in one of several jobs', { jobs: [{ exec: { command: 'true' } }, {}] }, 'jobs[1]'],
     ['no jobs', { jobs: [] }, 'jobs'],
   ])('refused with the name of the field: %s', async (_what, body, field) => {
     const refused = await bench.post('/v1/jobs', body);
@@ -101,13 +101,13 @@ describe('jobs over HTTP', () => {
   it.each([
     ['exec', { command: 'cat', stdin: 'plain text' }, 'exec.stdin: must be base64; or use stdinText.'],
     ['handler', { handler: 'x', payload: 5 }, 'handler.payload: must be base64; or use json.'],
-    ['delayMs', '1 s', 'delayMs: must be a whole number from 0 on, as a string or a number.'],
-    ['delayMs', true, 'delayMs: must be a whole number from 0 on, as a string or a number.'],
-  ])('the form of a value is told in words, not as a pattern: %s %j', async (name, value, detail) => {
+    ['delayMs', '1 s', 'delayMs: must be a whole number of 0 or more, as a string or a number.'],
+    ['delayMs', true, 'delayMs: must be a whole number of 0 or more, as a string or a number.'],
+  ])('the required format is described in words, not as a pattern: %s %j', async (name, value, detail) => {
     expect((await bench.post('/v1/jobs', { [name]: value })).json?.['detail']).toBe(detail);
   });
 
-  it('pages of a list go on where the one before ended; filters are of state, queue and labels', async () => {
+  it('each page of a list continues after the previous page; lists filter by state, queue and labels', async () => {
     const ids: string[] = [];
     for (let number = 0; number < 5; number += 1) {
       const labels = { half: number % 2 === 0 ? 'even' : 'odd', same: 'a=b' };
@@ -130,7 +130,7 @@ describe('jobs over HTTP', () => {
     expect(fieldsOf(await bench.get('/v1/jobs?pageToken=garbage'))).toEqual(['pageToken']);
   });
 
-  it('a job says where it comes from, and is found by it', async () => {
+  it('a job records its source, and can be found by its source', async () => {
     const source = { 'Synod-Submitter': 'anna@web1', 'Synod-File': '/srv/jobs.yaml' };
     const { json } = await bench.post('/v1/jobs', { exec: { command: 'true', stdinText: 'hi' } }, source);
     const job = await bench.get(`/v1/jobs/${String(json?.['jobId'])}`);
@@ -149,7 +149,7 @@ describe('jobs over HTTP', () => {
     await bench.call('DELETE', '/v1/schedules/nights');
   });
 
-  it('is cancelled, retried, changed and explained', async () => {
+  it('a job can be cancelled, retried, changed and explained', async () => {
     const jobId = await bench.submit({ exec: { command: 'true' }, queue: 'life' });
     const path = `/v1/jobs/${jobId}`;
     const changed = await bench.call('PATCH', path, { priority: 9, ifRevision: '1' });
@@ -168,7 +168,7 @@ describe('jobs over HTTP', () => {
     expect(problem(await bench.post(`${path}:retry`))).toEqual([409, 'JOB_STATE_UNFIT']);
   });
 
-  it('one that does not exist is 404 with its id, whatever is asked of it', async () => {
+  it('every route returns 404 for an unknown job', async () => {
     const unknown = '/v1/jobs/j0000000000000000';
     for (const ask of [
       () => bench.get(unknown),
@@ -184,16 +184,16 @@ describe('jobs over HTTP', () => {
     }
   });
 
-  it('output of an attempt that there is not is no empty output', async () => {
+  it('asking for the output of a nonexistent attempt is an error, not empty output', async () => {
     const jobId = await bench.submit();
     const asked = await bench.get(`/v1/jobs/${jobId}/logs?attempt=99`);
     expect(problem(asked)).toEqual([400, 'INVALID_REQUEST']);
-    expect(asked.json?.['detail']).toBe(`attempt: is none of job ${jobId}, which has not run yet.`);
+    expect(asked.json?.['detail']).toBe(`attempt: is not an attempt of job ${jobId}, which has not run yet.`);
     await bench.post(`/v1/jobs/${jobId}:cancel`);
     expect(fieldsOf(await bench.get(`/v1/jobs/${jobId}/logs?attempt=1&follow=true`))).toEqual(['attempt']);
   });
 
-  it('a fencing token is judged', async () => {
+  it('a fencing token can be checked', async () => {
     const jobId = await bench.submit();
     const { status, json } = await bench.get(`/v1/jobs/${jobId}/fence?fencingToken=281474976710657`);
     expect([status, json]).toEqual([200, { current: false, jobState: 'ready' }]);
@@ -209,7 +209,7 @@ describe('schedules over HTTP', () => {
     },
   };
 
-  it('one is made, replaced, paused, resumed, triggered, listed and deleted', async () => {
+  it('a schedule is created, replaced, paused, resumed, triggered, listed and deleted', async () => {
     const path = '/v1/schedules/nightly';
     expect((await bench.call('PUT', path, schedule)).json).toMatchObject({ change: 'created' });
     expect(problem(await bench.call('PUT', path, { ...schedule, ifRevision: '9' }))).toEqual([
@@ -231,7 +231,7 @@ describe('schedules over HTTP', () => {
     expect(problem(await bench.get(path))).toEqual([404, 'SCHEDULE_UNKNOWN']);
   });
 
-  it('times are shown before anything is made, and a backfill fires for those that are past', async () => {
+  it('a preview shows the times without creating a schedule, and a backfill fires for past times', async () => {
     const preview = await bench.post('/v1/schedules:preview', { timing: schedule.spec.timing, count: 2, afterMs: '0' });
     expect(preview.json?.['nominalMs']).toEqual(['5400000', '91800000']);
     await bench.call('PUT', '/v1/schedules/past', schedule);
@@ -239,7 +239,7 @@ describe('schedules over HTTP', () => {
     expect([status, json]).toEqual([200, { fired: '1', skipped: '0' }]);
   });
 
-  it('one that is no schedule is refused with the name of the field', async () => {
+  it('an invalid schedule is refused with the name of the field', async () => {
     const refused = await bench.call('PUT', '/v1/schedules/wrong', {
       spec: { ...schedule.spec, timing: { cron: { expression: '61 * * * *', timeZone: 'Europe/Berlin' } } },
     });
@@ -249,7 +249,7 @@ describe('schedules over HTTP', () => {
 });
 
 describe('queues, workers and the cluster over HTTP', () => {
-  it('limits are set, seen and taken off; a pause has a reason', async () => {
+  it('limits are set, read and removed; a pause has a reason', async () => {
     const path = '/v1/queues/mail';
     expect(problem(await bench.get(path))).toEqual([404, 'QUEUE_UNKNOWN']);
     const settings = { maxRunning: 4, rate: { tokens: 10, perMs: 1_000 } };
@@ -273,14 +273,14 @@ describe('queues, workers and the cluster over HTTP', () => {
     expect(problem(await bench.call('PUT', path, { settings, ifRevision: seen }))).toEqual([409, 'REVISION_MISMATCH']);
   });
 
-  it('without workers there are none, and one that is not there can not be drained', async () => {
+  it('the list is empty without workers, and an unknown worker cannot be drained', async () => {
     expect((await bench.get('/v1/workers')).json).toEqual({ workers: [] });
     expect(problem(await bench.get('/v1/workers/w9'))).toEqual([404, 'WORKER_UNKNOWN']);
     const drain = await bench.call('PUT', '/v1/workers/w9/scheduling', { scheduling: 'draining' });
     expect(problem(drain)).toEqual([404, 'WORKER_UNKNOWN']);
   });
 
-  it('the cluster says who leads, and one alone hands over to nobody', async () => {
+  it('the cluster status names the leader, and a transfer to an unknown member is refused', async () => {
     expect((await bench.get('/v1/cluster')).json).toMatchObject({
       leaderId: 'c1',
       members: [{ id: 'c1', role: 'leader', happy: true, diskState: 'ok' }],
@@ -293,7 +293,7 @@ describe('queues, workers and the cluster over HTTP', () => {
 });
 
 describe('events over HTTP', () => {
-  it('a stream goes on behind the last event that was received: no gap, no repetition', async () => {
+  it('a stream resumes after the last event received, without gaps or repeats', async () => {
     const reader = await EventReader.open(`${bench.url}/v1/events?types=jobSubmitted`);
     const first = await bench.submit();
     const event = await reader.next();
@@ -311,7 +311,7 @@ describe('events over HTTP', () => {
     again.close();
   });
 
-  it('only those of the jobs that are asked for', async () => {
+  it('a stream can be limited to given jobs', async () => {
     const mine = await bench.submit();
     const other = await bench.submit();
     const reader = await EventReader.open(`${bench.url}/v1/events?jobIds=${mine}`);
@@ -321,20 +321,20 @@ describe('events over HTTP', () => {
     reader.close();
   });
 
-  it('a type that there is not is refused with those that there are', async () => {
+  it('an unknown event type is refused with the list of valid types', async () => {
     const refused = await bench.get('/v1/events?types=jobFinished&types=jobfinished');
     expect([problem(refused), fieldsOf(refused)]).toEqual([[400, 'INVALID_REQUEST'], ['types[1]']]);
     expect(refused.json?.['detail']).toMatch(/must be one of .*jobFinished/);
   });
 
-  it('a cursor that is none is refused before the stream begins', async () => {
+  it('an invalid cursor is refused before the stream starts', async () => {
     expect(problem(await bench.get('/v1/events', { 'last-event-id': 'x' }))).toEqual([400, 'CURSOR_INVALID']);
     expect(problem(await bench.get('/v1/events?cursor=x'))).toEqual([400, 'CURSOR_INVALID']);
   });
 });
 
 describe('the server', () => {
-  it('what there is not is 404, with where to look', async () => {
+  it('an unknown path returns 404, and points to the documentation', async () => {
     const answer = await bench.get('/v1/job');
     expect(problem(answer)).toEqual([404, 'PATH_UNKNOWN']);
     expect(String(answer.json?.['detail'])).toContain('/openapi.json');
@@ -342,7 +342,7 @@ describe('the server', () => {
     expect(problem(await bench.get('/v1/jobs/%zz'))).toEqual([400, 'URL_INVALID']);
   });
 
-  it('a body that is no JSON, of another kind or too large is refused', async () => {
+  it('a body that is invalid JSON, has another media type or is too large is refused', async () => {
     const send = async (body: string, type: string): Promise<Answer> => {
       const response = await fetch(`${bench.url}/v1/jobs`, { method: 'POST', body, headers: { 'content-type': type } });
       const text = await response.text();
@@ -374,7 +374,7 @@ describe('the server', () => {
     expect(problem(await bench.get('/v1/jobs', { 'x-large': 'x'.repeat(20_000) }))).toEqual([431, 'HEADERS_TOO_LARGE']);
   });
 
-  it('a body that is nested too deeply is refused, wherever it is; the deepest that may be is taken', async () => {
+  it('a body that is nested too deeply is refused, wherever it is; the deepest allowed body is accepted', async () => {
     const nested = (levels: number, leaf: string, open: string, close: string) =>
       JSON.parse(`${open.repeat(levels)}${leaf}${close.repeat(levels)}`) as unknown;
     const payload = (levels: number) => ({ handler: { handler: 'x', json: nested(levels, '1', '[', ']') } });
@@ -388,7 +388,7 @@ describe('the server', () => {
     expect(problem(await bench.post('/v1/jobs', followers(88)))).toEqual([400, 'INVALID_REQUEST']);
   });
 
-  it('is well and ready, and says how in words', async () => {
+  it('reports that it is alive and ready, with the result of each check', async () => {
     expect((await bench.get('/healthz')).json).toMatchObject({ status: 'ok', checks: [{ name: 'process', ok: true }] });
     const { status, json } = await bench.get('/readyz');
     expect(status).toBe(200);
@@ -397,7 +397,7 @@ describe('the server', () => {
     expect((await bench.call('HEAD', '/readyz')).status).toBe(200);
   });
 
-  it('tells its metrics, by queue, log, member and route', async () => {
+  it('exposes metrics by queue, log, member and route', async () => {
     await bench.submit({ exec: { command: 'true' }, queue: 'measured' });
     const { text, headers } = await bench.get('/metrics');
     expect(headers.get('content-type')).toMatch(/^text\/plain/);
@@ -433,7 +433,7 @@ describe('the server', () => {
     }
   });
 
-  it('pages of other web sites change nothing, and names that were pointed here get no answer', async () => {
+  it('pages of other web sites change nothing, and get no CORS permission', async () => {
     const evil = await bench.post('/v1/jobs', { exec: { command: 'true' } }, { origin: 'https://evil.example' });
     expect(problem(evil)).toEqual([403, 'ORIGIN_REFUSED']);
     expect((await bench.post('/v1/jobs', { exec: { command: 'true' } }, { origin: bench.url })).status).toBe(201);

@@ -9,7 +9,7 @@ import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, Rpc
 import type { CallContext, RpcSecurity } from '@synod/rpc';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
-import { admitConsoles, askForCertificates } from './browsers.js';
+import { allowConsoleOrigins, askForCertificates } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
@@ -101,7 +101,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     done(null, json);
   });
   if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
-  admitConsoles(app, modules.origins, tls === undefined && isLoopbackAddress(address));
+  allowConsoleOrigins(app, modules.origins, tls === undefined && isLoopbackAddress(address));
   observe(app, modules.metrics);
   addDocs(app);
   addConsole(app, modules.origins);
@@ -179,10 +179,10 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 /** Matches the action in the path of any other method, where it can only follow a collection name: `/v1/jobs:count`. */
-const QUESTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
+const COLLECTION_ACTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 function innerUrl(method: string, url: string): string {
-  return url.replace(method === 'POST' ? ACTION : QUESTION, '$1/~$2$3');
+  return url.replace(method === 'POST' ? ACTION : COLLECTION_ACTION, '$1/~$2$3');
 }
 
 /** Converts an OpenAPI path to Fastify's syntax: `/v1/jobs/{jobId}:cancel` becomes `/v1/jobs/:jobId/~cancel`. */
@@ -270,7 +270,7 @@ function fail(
 }
 
 function stillStarting(): HttpError {
-  const detail = 'This coordinator still loads its state: ask another one, or try again in a moment.';
+  const detail = 'This coordinator is still loading its state: ask another one, or try again in a moment.';
   return new HttpError(problemOf(503, 'STARTING', 'Not available now', detail, { retryAfterMs: 1_000 }));
 }
 
@@ -328,9 +328,12 @@ function answerUnreadable(error: Error & { readonly code: string }, socket: Sock
 /** Records the number and duration of requests by route. A stream is counted when it ends. */
 function observe(app: FastifyInstance, metrics: ExposedMetrics): void {
   const labels = ['method', 'route', 'status'];
-  const requests = metrics.counter('synod_http_requests_total', 'Requests over HTTP that were answered', labels);
+  const requests = metrics.counter('synod_http_requests_total', 'HTTP requests that were answered', labels);
   const durations: Histogram = metrics.histogram(
-    ...(['synod_http_request_duration_seconds', 'From the request to the end of its answer; without streams'] as const),
+    ...([
+      'synod_http_request_duration_seconds',
+      'Time from an HTTP request to the end of its response, except for event streams',
+    ] as const),
     ...([DURATION_BUCKETS, ['method', 'route']] as const),
   );
   app.addHook('onResponse', (request, reply, done) => {

@@ -16,7 +16,7 @@ export function cookieName(clusterId: string): string {
 
 /** Routes that let a browser keep its token in an HttpOnly cookie, where scripts can't read it. */
 export function sessionRoutes(clusterId: string): Route[] {
-  const of = {
+  const common = {
     path: '/v1/session',
     tag: 'access',
     responses: { 200: { description: 'Done.', content: { 'application/json': { type: 'object' } } } },
@@ -27,18 +27,18 @@ export function sessionRoutes(clusterId: string): Route[] {
   };
   return [
     {
-      ...of,
+      ...common,
       method: 'POST',
       operationId: 'logIn',
-      summary: 'Keep the token of this request in a cookie',
-      description: 'For browsers: the cookie then counts as the header Authorization does.',
+      summary: 'Store the token of this request in a session cookie',
+      description: 'For browsers: the cookie then takes the place of the Authorization header.',
       handle: (input) => keep(input, callerOf(input.call)?.token && tokenIn(input.call.metadata)),
     },
     {
-      ...of,
+      ...common,
       method: 'DELETE',
       operationId: 'logOut',
-      summary: 'Remove that cookie; the token stays valid',
+      summary: 'Remove the session cookie; the token stays valid',
       handle: (input) => keep(input),
     },
   ];

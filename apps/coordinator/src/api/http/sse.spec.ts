@@ -43,7 +43,7 @@ class TestStream {
 }
 
 describe('server-sent events', () => {
-  it('are what a browser reads, with a comment now and then in silence', async () => {
+  it('are formatted as browsers expect, with keep-alive comments while the stream is idle', async () => {
     const stream = new TestStream();
     const reading = stream.read();
     await stream.next({ id: 'a', event: 'made', data: { text: 'two\nlines, ü' } });
@@ -60,7 +60,7 @@ describe('server-sent events', () => {
     expect(stream.texts.slice(-2)).toEqual(['id: b\n\n', 'over']);
   });
 
-  it('a failure in the middle is an event, and the end', async () => {
+  it('a failure is sent as an event, and ends the stream', async () => {
     const stream = new TestStream();
     const reading = stream.read();
     await stream.next({ id: 'a', data: 1 });
@@ -69,7 +69,7 @@ describe('server-sent events', () => {
     expect(stream.texts.slice(-2)).toEqual(['event: problem\ndata: "Error: lost"\n\n', 'over']);
   });
 
-  it('a reader that leaves ends what makes the events', async () => {
+  it('a reader that disconnects closes the event source', async () => {
     const stream = new TestStream();
     await stream.text.next();
     const waiting = stream.text.next();

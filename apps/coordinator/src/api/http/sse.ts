@@ -30,7 +30,7 @@ export async function* sseText(
   let isOver = false;
   try {
     for (;;) {
-      const next = new Next(iterator.next());
+      const next = new PendingResult(iterator.next());
       while (!(await next.within(KEEP_ALIVE_MS, modules.timers))) yield ': keep-alive\n\n';
       const result = next.result();
       isOver = result.done === true;
@@ -47,7 +47,7 @@ export async function* sseText(
 }
 
 /** Wraps a promise so that it can be awaited repeatedly, each time with a timeout. */
-class Next<T> {
+class PendingResult<T> {
   private settled: (() => T) | undefined;
   private wake: () => void = () => undefined;
 
@@ -84,7 +84,7 @@ class Next<T> {
 
   /** Returns the settled promise's value, or throws its error. */
   result(): T {
-    if (this.settled === undefined) throw new TypeError('it has not come yet');
+    if (this.settled === undefined) throw new TypeError('the promise has not settled yet');
     return this.settled();
   }
 }
@@ -102,5 +102,6 @@ export const SSE_SCHEMA = { type: 'string' };
 
 export const LAST_EVENT_ID: Parameter = {
   schema: { type: 'string', maxLength: 200 },
-  description: 'The id of the last event that was received: goes on behind it. Browsers send it by themselves.',
+  description:
+    'The id of the last event received. The stream resumes after that event. Browsers send this header automatically.',
 };

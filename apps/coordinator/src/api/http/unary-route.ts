@@ -7,7 +7,7 @@ import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
 import { withTimes } from './query-time.js';
-import type { TypedTime } from './query-time.js';
+import type { TimeParameter } from './query-time.js';
 import type { Parameter, Route, RouteInput } from './route.js';
 
 /** How a unary RPC is reached over HTTP. The schemas come from its messages. */
@@ -41,7 +41,7 @@ export interface UnaryRoute {
   readonly problems?: readonly number[];
   readonly fieldNames?: FieldNames;
   /** Query parameters that are times or durations: `since` fills the field `sinceMs`. */
-  readonly times?: Readonly<Record<string, TypedTime>>;
+  readonly times?: Readonly<Record<string, TimeParameter>>;
 }
 
 /** Creates HTTP routes for unary RPCs, so that the same handler serves gRPC and HTTP. */
@@ -90,7 +90,7 @@ export class UnaryRoutes {
   /** Calls an RPC's gRPC handler. `request` must have the form that the handler takes: a decoded message or bytes. */
   async call(rpc: RpcName, request: object, input: RouteInput): Promise<object> {
     const handler = this.rpcs[rpc].handler as unknown as UnaryHandler<object, object>;
-    if (handler.kind !== 'unary') throw new TypeError(`${rpc} answers no single request`);
+    if (handler.kind !== 'unary') throw new TypeError(`${rpc} is not a unary RPC`);
     return handler.handle(request, input.call);
   }
 
@@ -129,7 +129,7 @@ export class UnaryRoutes {
 /** The query parameter for a map field. It is repeated, with one `name=value` for each entry. */
 const MAP_PARAMETER: Parameter = {
   schema: { type: 'array', items: { type: 'string', pattern: NAME_VALUE, examples: ['team=red'] } },
-  description: 'As name=value; several: all of them.',
+  description: 'One name=value for each entry. If several are given, all must match.',
 };
 
 function withMaps(request: string, input: RouteInput): RouteInput {

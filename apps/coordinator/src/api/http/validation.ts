@@ -2,7 +2,7 @@ import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { FieldViolation } from '@synod/wire';
 import type { OpenApiDocument } from './document.js';
-import { PATTERN_WORDS } from './message-schemas.js';
+import { PATTERN_DESCRIPTIONS } from './message-schemas.js';
 import { invalid } from './problems.js';
 import type { Parameter, Route, RouteInput } from './route.js';
 import { aliasNameOf } from './field-aliases.js';
@@ -62,7 +62,9 @@ export class RequestChecks {
       }
       const given = value ?? {};
       if (isDeeperThan(given, MAX_LEVELS)) {
-        throw invalid([{ field: '', description: `the body is nested too deeply: ${MAX_LEVELS} levels at the most` }]);
+        throw invalid([
+          { field: '', description: `the body is nested too deeply: at most ${MAX_LEVELS} levels are allowed` },
+        ]);
       }
       check(formOf === undefined ? validatorAt() : validatorAt('anyOf', String(formOf(given))), given);
       return given as Values;
@@ -93,9 +95,9 @@ function isDeeperThan(value: unknown, levels: number): boolean {
   return levels === 0 || Object.values(value).some((part) => isDeeperThan(part, levels - 1));
 }
 
-function once<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  return () => (made ??= { value: make() }).value;
+function once<T>(create: () => T): () => T {
+  let cached: { readonly value: T } | undefined;
+  return () => (cached ??= { value: create() }).value;
 }
 
 /**
@@ -113,11 +115,11 @@ function escaped(part: string): string {
 
 function check(validate: ValidateFunction, value: unknown): void {
   if (validate(value)) return;
-  throw invalid((validate.errors ?? []).slice(-MAX_TOLD).map(violationOf));
+  throw invalid((validate.errors ?? []).slice(-MAX_VIOLATIONS).map(violationOf));
 }
 
 /** The most violations in one response. A schema with alternatives reports a violation for each alternative. */
-const MAX_TOLD = 10;
+const MAX_VIOLATIONS = 10;
 
 function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
   const field = instancePath
@@ -157,10 +159,10 @@ function violationOf({ instancePath, keyword, params, message, schema, parentSch
  * enough.
  */
 function formOf(schema: unknown, field: string): string | undefined {
-  const words = PATTERN_WORDS[String((schema as { readonly pattern?: unknown } | undefined)?.pattern)];
+  const format = PATTERN_DESCRIPTIONS[String((schema as { readonly pattern?: unknown } | undefined)?.pattern)];
   const alias = aliasNameOf(field.slice(field.lastIndexOf('.') + 1));
-  if (words === undefined) return undefined;
-  return alias === undefined ? `must be ${words}` : `must be ${words}; or use ${alias}`;
+  if (format === undefined) return undefined;
+  return alias === undefined ? `must be ${format}` : `must be ${format}; or use ${alias}`;
 }
 
 /** The names of the mutually exclusive properties in a schema built by `oneAtMost`. */

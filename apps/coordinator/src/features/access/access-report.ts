@@ -7,7 +7,7 @@ export interface AccessReportModules {
   readonly coordinatorId: string;
   readonly gate: Pick<Gate, 'mode' | 'tolerated'>;
   readonly refusals: Pick<Refusals, 'count' | 'report'>;
-  readonly knowsProcesses: () => boolean;
+  readonly canAuthenticateProcesses: () => boolean;
   readonly peerIds: () => readonly string[];
   readonly reportOf: (peerId: string) => Promise<WireGetAccessReportResponse>;
 }
@@ -15,16 +15,22 @@ export interface AccessReportModules {
 type Report = { [Key in keyof WireGetAccessReportResponseInput]-?: NonNullable<WireGetAccessReportResponseInput[Key]> };
 
 /** The access report of this coordinator alone. */
-export function ownReport({ coordinatorId, gate, refusals, knowsProcesses, peerIds }: AccessReportModules): Report {
+export function ownReport({
+  coordinatorId,
+  gate,
+  refusals,
+  canAuthenticateProcesses,
+  peerIds,
+}: AccessReportModules): Report {
   const tolerated = gate.tolerated();
   // Refresh the time of each open stream, so that a stream opened long ago shows as a current caller.
   for (const { caller, reason } of tolerated) refusals.count(caller, reason, 0);
   const obstacles = [];
-  if (peerIds().length > 0 && !knowsProcesses()) {
+  if (peerIds().length > 0 && !canAuthenticateProcesses()) {
     obstacles.push(`${coordinatorId} has neither a certificate that names it nor --cluster-key-file`);
   } else if (tolerated.some(({ caller }) => caller.method === 'exchange')) {
     obstacles.push(
-      `${coordinatorId} is called by a coordinator that shows neither its certificate nor the cluster key`,
+      `${coordinatorId} is called by a coordinator that presents neither its certificate nor the cluster key`,
     );
   }
   const refused = refusals.report().map((it) => ({ ...it, coordinatorId }));

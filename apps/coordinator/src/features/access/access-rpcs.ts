@@ -31,7 +31,7 @@ const FIRST_ADMIN: TokenRequest = { name: 'bootstrap', role: 'admin', queues: []
  */
 const PROOF_LIFETIME_MS = 120_000;
 
-const CALLER_PATIENCE_MS = 1_000;
+const GET_CALLER_WAIT_MS = 1_000;
 
 export function accessRpcs(modules: AccessRpcModules) {
   const { view, reads, gate, wallMs } = modules;
@@ -42,7 +42,7 @@ export function accessRpcs(modules: AccessRpcModules) {
         method: 'POST',
         path: '/v1/tokens',
         tag: 'access',
-        summary: 'Make a token',
+        summary: 'Create a token',
         bodyRequired: true,
         problems: [409],
         example: { role: 'submitter', name: 'deploy' },
@@ -58,7 +58,7 @@ export function accessRpcs(modules: AccessRpcModules) {
 
     listTokens: {
       permission: { roles: ADMIN.roles },
-      http: { method: 'GET', path: '/v1/tokens', tag: 'access', summary: 'Tokens, without their secrets' },
+      http: { method: 'GET', path: '/v1/tokens', tag: 'access', summary: 'List tokens, without their secrets' },
       handler: unary(async (_, call) => {
         await reads.pass(patienceMs(call.remainingMs));
         return { tokens: view.access.tokens().map((token) => tokenToWire(token, wallMs())) };
@@ -83,10 +83,10 @@ export function accessRpcs(modules: AccessRpcModules) {
 
     getCaller: {
       permission: ANY_TOKEN,
-      http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Who calls, with role and queues' },
+      http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Get the caller’s identity, role and queues' },
       handler: unary(async (_, call) => {
         // Answer even without a leader: the console calls this first, and is needed most during an outage.
-        await reads.pass(Math.min(CALLER_PATIENCE_MS, patienceMs(call.remainingMs))).catch(() => undefined);
+        await reads.pass(Math.min(GET_CALLER_WAIT_MS, patienceMs(call.remainingMs))).catch(() => undefined);
         const { principal = '', token } = callerOf(call) ?? {};
         return {
           access: accessModes.toWire[gate.mode],
@@ -99,7 +99,12 @@ export function accessRpcs(modules: AccessRpcModules) {
 
     getAccessReport: {
       permission: { roles: OPERATE.roles, ...RELAYED },
-      http: { method: 'GET', path: '/v1/access', tag: 'access', summary: 'Who is or would be refused' },
+      http: {
+        method: 'GET',
+        path: '/v1/access',
+        tag: 'access',
+        summary: 'List the callers that were refused, or would be if tokens were required',
+      },
       handler: unary((_, call) => (isRelayed(call) ? ownReport(modules) : clusterReport(modules))),
     },
 
@@ -109,7 +114,7 @@ export function accessRpcs(modules: AccessRpcModules) {
         method: 'PUT',
         path: '/v1/access',
         tag: 'access',
-        summary: 'Whether tokens are needed',
+        summary: 'Set whether tokens are required',
         bodyRequired: true,
         problems: [409],
         example: { access: 'open' },
@@ -123,9 +128,9 @@ export function accessRpcs(modules: AccessRpcModules) {
         method: 'GET',
         path: '/v1/audit',
         tag: 'access',
-        summary: 'Who did what, newest first',
+        summary: 'List audit events, newest first',
         inQuery: ['subject', 'target', 'principal', 'before', 'pageSize'],
-        times: { since: time('Only what was done at this time or later') },
+        times: { since: time('Only audit events at or after this time') },
       },
       handler: unary((request, call) => listAudit(modules, request, call)),
     },
@@ -179,7 +184,7 @@ async function setAccess(modules: AccessRpcModules, mode: AccessMode, call: Call
     if (obstacles.length > 0) {
       throw failedPrecondition(
         'PROCESSES_UNIDENTIFIED',
-        `The coordinators would refuse each other: ${obstacles.join('; ')}. Restart them with either, one after the other.`,
+        `The coordinators would refuse each other: ${obstacles.join('; ')}. Restart them one at a time, with a certificate or the cluster key.`,
       );
     }
     await modules.reads.pass(patienceMs(call.remainingMs));

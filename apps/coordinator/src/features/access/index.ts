@@ -1,7 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import type { AccessCheck } from '../../api/access/access-check.js';
-import { knowsProcesses } from '../../api/access/access-options.js';
+import { canAuthenticateProcesses } from '../../api/access/access-options.js';
 import type { Permissions } from '../../api/access/permissions.js';
 import { relayedMetadata } from '../../api/relayed.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
@@ -44,7 +44,7 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
       gate: accessCheck.gate,
       refusals: accessCheck.refusals,
       wallMs: () => clock.wallMs(),
-      knowsProcesses: () => knowsProcesses(security),
+      canAuthenticateProcesses: () => canAuthenticateProcesses(security),
       peerIds: () => members.otherIds,
       reportOf: (id) => {
         const callOptions = { deadlineMs: REPORT_DEADLINE_MS, metadata: relayedMetadata() };

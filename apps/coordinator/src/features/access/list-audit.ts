@@ -58,6 +58,6 @@ async function checkReader(
   throw rpcError(
     'PERMISSION_DENIED',
     'WRONG_ROLE',
-    'The whole audit is for the role operator or admin with all queues. Others may name one job or schedule.',
+    'The full audit log needs an operator or admin token for all queues. Other tokens must name one job or schedule.',
   );
 }

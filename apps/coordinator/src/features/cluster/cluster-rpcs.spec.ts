@@ -47,8 +47,8 @@ describe('the status of a cluster of three, two of which do not answer', () => {
 
   it.each([
     ['nobody, when it follows one of them', { role: 'follower', leader: 'c2' }, 0, ''],
-    ['nobody, when it leads in name only', { role: 'leader', leader: 'c1' }, 0, ''],
-    ['itself, when it leads and hears them', { role: 'leader', leader: 'c1' }, NOW_MS - 100, 'c1'],
+    ['nobody, when it leads without a majority', { role: 'leader', leader: 'c1' }, 0, ''],
+    ['itself, when it leads and receives their Paxos messages', { role: 'leader', leader: 'c1' }, NOW_MS - 100, 'c1'],
   ] as const)('names as the leader %s', async (_what, own, heardAtMs, leader) => {
     expect(await leaderOf(own, heardAtMs)).toBe(leader);
   });

@@ -54,7 +54,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         method: 'GET',
         path: '/v1/cluster',
         tag: 'cluster',
-        summary: 'The coordinators, who leads, and what is wrong with whom',
+        summary: 'Get the coordinators, the leader, and the health of each',
         inQuery: ['brief'],
       },
       handler: unary(async ({ brief }) => {
@@ -93,7 +93,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         method: 'POST',
         path: '/v1/cluster:transferLeadership',
         tag: 'cluster',
-        summary: 'Hand the lead to another coordinator',
+        summary: 'Transfer leadership to another coordinator',
         problems: [409],
         example: { targetId: 'c2' },
       },
@@ -110,7 +110,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         method: 'POST',
         path: '/v1/cluster:remove',
         tag: 'cluster',
-        summary: 'Take a coordinator out of the cluster',
+        summary: 'Remove a coordinator from the cluster',
         problems: [409],
         example: { id: 'c2' },
       },
@@ -121,7 +121,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           { relayed: isRelayed(call), remainingMs: call.remainingMs },
           {
             here: async () => {
-              if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
+              if (request.id === '') throw invalidArgument([{ field: 'id', description: 'must name a coordinator' }]);
               const wasMember = await modules.memberManager.remove(request.id);
               const others = modules.peers().map(({ id }) => id);
               return { wasMember, memberIds: [modules.coordinatorId, ...others].sort() };

@@ -1,6 +1,6 @@
 import type { WireMemberInput } from '@synod/wire';
 import { healthSummary, lacksRoom } from './health-summary.js';
-import type { Standing } from './health-summary.js';
+import type { ClusterCondition } from './health-summary.js';
 
 /** Creates one member for each letter: `v` is a voter, `x` an unreachable voter, and `l` a learner. */
 function members(letters: string, ...problems: readonly string[]): WireMemberInput[] {
@@ -12,7 +12,7 @@ function members(letters: string, ...problems: readonly string[]): WireMemberInp
   }));
 }
 
-type Workers = Standing['workers'];
+type Workers = ClusterCondition['workers'];
 
 const NOW_MS = 1_700_000_000_000;
 const ONLINE: Workers[number] = {
@@ -27,7 +27,7 @@ const lost = (workerId: string, agoMs: number, movedJobs = 0): Workers[number] =
   return { ...ONLINE, workerId, state: 'lost', lostAtMs: NOW_MS - agoMs, movedJobs };
 };
 
-function summaryOf(changes: Partial<Standing>): string {
+function summaryOf(changes: Partial<ClusterCondition>): string {
   return healthSummary({
     members: members('vvv'),
     leaderId: 'c1',
@@ -39,9 +39,9 @@ function summaryOf(changes: Partial<Standing>): string {
   });
 }
 
-describe('the verdict', () => {
+describe('the health summary', () => {
   it.each([
-    ['v', 'all well: one coordinator, and nothing is decided while it is away; 1 worker'],
+    ['v', 'all well: one coordinator, and nothing is decided while it is down; 1 worker'],
     ['vl', 'all well: one coordinator, and c2 gets its vote when a third one has joined; 1 worker'],
     ['vvv', 'all well: 3 coordinators, and 1 of them may fail; 1 worker'],
     ['vvvl', 'all well: 3 coordinators, and 1 of them may fail; 1 worker'],
@@ -55,7 +55,7 @@ describe('the verdict', () => {
   it.each([
     [['diskFull', 'diskFull'], 'no leader: disks of c1, c2 are full'],
     [['', 'diskFull', 'clock'], 'no leader: disk of c2 is full; clock of c3 is off'],
-    [[], 'no leader: an election takes a second or two, look again'],
+    [[], 'no leader: an election takes a second or two, check again'],
   ])('without a leader says why: members with the problems %j', (problems, text) => {
     expect(summaryOf({ leaderId: '', members: members('vvv', ...problems) })).toBe(text);
   });
@@ -70,16 +70,16 @@ describe('the verdict', () => {
     ['vxv', ['diskFull'], true],
     ['vvv', ['diskFull'], false],
     ['vxx', [], false],
-  ])('who leads %s with %j does so in name only, for lack of room: %s', (letters, problems, expected) => {
+  ])('members %s with the problems %j lack a quorum because of full disks: %s', (letters, problems, expected) => {
     expect(lacksRoom(members(letters, ...problems))).toBe(expected);
   });
 
-  it.each<[string, Partial<Standing>, string]>([
+  it.each<[string, Partial<ClusterCondition>, string]>([
     ['a lost worker', { workers: [ONLINE, lost('w2', 185_000, 4)] }, 'w2 lost 3 min ago, 4 jobs moved'],
     [
       'no worker at all',
       { workers: [lost('w2', 20_000, 1)] },
-      'no worker is there: jobs wait until one is started; w2 lost 20 s ago, 1 job moved',
+      'no worker is online: jobs wait until one is started; w2 lost 20 s ago, 1 job moved',
     ],
     [
       'many lost workers, the last first',
@@ -101,11 +101,11 @@ describe('the verdict', () => {
       { isHeld: true },
       'restored from a backup, and starts nothing: synod cluster release lets it go on',
     ],
-  ])('names %s', (_what, standing, text) => {
-    expect(summaryOf(standing)).toBe(text);
+  ])('names %s', (_what, condition, text) => {
+    expect(summaryOf(condition)).toBe(text);
   });
 
-  it('is all well when a worker was lost long ago, left, or is drained by an operator', () => {
+  it('reports no problem when a worker was lost long ago, left, or is drained by an operator', () => {
     const drained = { ...ONLINE, workerId: 'w4', schedulingReason: 'new kernel' };
     const left = { ...ONLINE, workerId: 'w3', state: 'left' as const };
     expect(summaryOf({ workers: [ONLINE, drained, left, lost('w2', 25 * 3_600_000, 4)] })).toMatch(
@@ -116,7 +116,7 @@ describe('the verdict', () => {
   it.each([
     ['oldCopies', 'start them with the newest disks'],
     ['leftBehind', 'stop these coordinators'],
-  ])('never says that a cluster works which workers know to be outdated: %s', (problem, advice) => {
+  ])('never reports an outdated cluster as healthy: %s', (problem, advice) => {
     expect(summaryOf({ members: members('vvx', problem) })).toContain(advice);
   });
 });

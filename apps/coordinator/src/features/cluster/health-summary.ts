@@ -2,7 +2,7 @@ import type { WorkerRecord } from '@synod/jobs';
 import { RECENT_LOSS_MS, type WireMemberInput } from '@synod/wire';
 
 /** The facts that the health summary is built from. */
-export interface Standing {
+export interface ClusterCondition {
   readonly members: readonly WireMemberInput[];
   /** Empty if there is no leader. */
   readonly leaderId: string;
@@ -19,20 +19,22 @@ type SummaryWorker = Pick<
 >;
 
 /** The most workers that the summary names for each kind of problem. */
-const MOST_NAMED = 3;
+const MAX_NAMED_WORKERS = 3;
 
 /**
  * Summarizes the cluster's health in one line: either "all well: …", a prefix that the console parses, or the problems,
  * worst first.
  */
-export function healthSummary(standing: Standing): string {
-  const { members, leaderId } = standing;
+export function healthSummary(condition: ClusterCondition): string {
+  const { members, leaderId } = condition;
   const outdated = members.map(({ problem = '' }) => OUTDATED[problem]).find((text) => text !== undefined);
   if (outdated !== undefined) return outdated;
   const votes = votesOf(members);
-  if (leaderId === '') return `no leader: ${whyNobodyLeads(votes)}`;
-  const troubles = [...troublesOfMembers(votes), ...troublesOfWork(standing)];
-  return troubles.length > 0 ? troubles.join('; ') : `all well: ${strength(votes, members)}; ${workersText(standing)}`;
+  if (leaderId === '') return `no leader: ${whyNoLeader(votes)}`;
+  const problems = [...memberProblems(votes), ...workProblems(condition)];
+  return problems.length > 0
+    ? problems.join('; ')
+    : `all well: ${faultToleranceText(votes, members)}; ${workersText(condition)}`;
 }
 
 /** Messages for a cluster whose state is outdated. They replace the whole summary, however healthy the members are. */
@@ -41,13 +43,13 @@ const OUTDATED: Readonly<Record<string, string>> = {
     'these coordinators run on older copies of their disks: a worker has served a later state of this cluster. ' +
     'Stop them, and start them with the newest disks; if those are lost, back this cluster up and restore the backup',
   leftBehind:
-    'this cluster may have been left behind: a worker has served one that was restored or recovered later. ' +
-    'If that was made of this one, stop these coordinators; if not, start the worker that their logs name with an empty data directory',
+    'this cluster may have been left behind: a worker has served a cluster that was restored or recovered later. ' +
+    'If that cluster was created from this one, stop these coordinators; if not, start the worker that their logs name with an empty data directory',
 };
 
 interface Votes {
   readonly voters: readonly WireMemberInput[];
-  readonly away: readonly string[];
+  readonly unreachable: readonly string[];
   /** Voters that are reachable but can't write, because their disks are full. */
   readonly full: readonly string[];
   readonly quorum: number;
@@ -57,10 +59,10 @@ interface Votes {
 
 function votesOf(members: readonly WireMemberInput[]): Votes {
   const voters = members.filter(({ learner }) => learner !== true);
-  const away = idsOf(voters.filter(({ role }) => role === undefined));
+  const unreachable = idsOf(voters.filter(({ role }) => role === undefined));
   const full = idsOf(voters.filter(({ problem }) => problem === 'diskFull'));
   const quorum = Math.floor(voters.length / 2) + 1;
-  return { voters, away, full, quorum, spare: voters.length - away.length - full.length - quorum };
+  return { voters, unreachable, full, quorum, spare: voters.length - unreachable.length - full.length - quorum };
 }
 
 /** Whether full disks leave too few voters for a quorum. A leader then can't write anything. */
@@ -69,16 +71,19 @@ export function lacksRoom(members: readonly WireMemberInput[]): boolean {
   return full.length > 0 && spare < 0;
 }
 
-function whyNobodyLeads({ voters, away, quorum, spare }: Votes): string {
+function whyNoLeader({ voters, unreachable, quorum, spare }: Votes): string {
   const needed = spare < 0 ? `, and ${quorum} of ${voters.length} coordinators are needed` : '';
-  const missing = away.length === 0 ? [] : [`${away.join(', ')} can't be reached${needed}`];
-  return [...missing, ...problemTexts(voters)].join('; ') || 'an election takes a second or two, look again';
+  const missing = unreachable.length === 0 ? [] : [`${unreachable.join(', ')} can't be reached${needed}`];
+  return [...missing, ...problemTexts(voters)].join('; ') || 'an election takes a second or two, check again';
 }
 
-function troublesOfMembers({ voters, away, full, spare }: Votes): string[] {
-  const troubles = [...(away.length === 0 ? [] : [`${away.join(', ')} can't be reached`]), ...problemTexts(voters)];
-  if (away.length + full.length === 0) return troubles;
-  return [...troubles, spare > 0 ? `${spare} more may fail` : 'no other coordinator may fail'];
+function memberProblems({ voters, unreachable, full, spare }: Votes): string[] {
+  const problems = [
+    ...(unreachable.length === 0 ? [] : [`${unreachable.join(', ')} can't be reached`]),
+    ...problemTexts(voters),
+  ];
+  if (unreachable.length + full.length === 0) return problems;
+  return [...problems, spare > 0 ? `${spare} more may fail` : 'no other coordinator may fail'];
 }
 
 /** The singular and plural message for each member problem. `%` stands for the member ids. */
@@ -87,21 +92,21 @@ const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
   diskLow: ['disk of % is nearly full', 'disks of % are nearly full'],
   disk: ['disk of % is slow', 'disks of % are slow'],
   clock: ['clock of % is off', 'clocks of % are off'],
-  eventLoop: ['% does not get to run in time', '% do not get to run in time'],
-  damagedRecords: ['% mends damaged records', '% mend damaged records'],
-  starting: ['% starts', '% start'],
+  eventLoop: ['% is overloaded or was paused', '% are overloaded or were paused'],
+  damagedRecords: ['% is repairing damaged records', '% are repairing damaged records'],
+  starting: ['% is starting', '% are starting'],
   stopped: ['% has stopped', '% have stopped'],
-  needsSnapshot: ['% catches up', '% catch up'],
-  installingSnapshot: ['% catches up', '% catch up'],
-  historyGap: ['% fetches records of finished jobs', '% fetch records of finished jobs'],
+  needsSnapshot: ['% is catching up', '% are catching up'],
+  installingSnapshot: ['% is catching up', '% are catching up'],
+  historyGap: ['% is fetching records of finished jobs', '% are fetching records of finished jobs'],
   certificateExpired: ['certificate of % has expired', 'certificates of % have expired'],
-  certificate: ['certificate of % ends soon', 'certificates of % end soon'],
+  certificate: ['certificate of % expires soon', 'certificates of % expire soon'],
 };
 
 function problemTexts(members: readonly WireMemberInput[]): string[] {
-  return Object.entries(PROBLEMS).flatMap(([name, [ofOne, ofSeveral]]) => {
+  return Object.entries(PROBLEMS).flatMap(([name, [singular, plural]]) => {
     const ids = idsOf(members.filter((member) => problemOf(member) === name));
-    return ids.length === 0 ? [] : [(ids.length === 1 ? ofOne : ofSeveral).replace('%', ids.join(', '))];
+    return ids.length === 0 ? [] : [(ids.length === 1 ? singular : plural).replace('%', ids.join(', '))];
   });
 }
 
@@ -109,14 +114,14 @@ function problemOf({ problem, diskState }: WireMemberInput): string | undefined 
   return problem === 'disk' && diskState === 'DISK_STATE_LOW' ? 'diskLow' : problem;
 }
 
-function troublesOfWork({ workers, isHeld, backupFailed, nowMs }: Standing): string[] {
+function workProblems({ workers, isHeld, backupFailed, nowMs }: ClusterCondition): string[] {
   const lost = workers
     .filter(({ lostAtMs }) => lostAtMs !== undefined && nowMs - lostAtMs < RECENT_LOSS_MS)
     .sort((left, right) => (right.lostAtMs ?? 0) - (left.lostAtMs ?? 0));
   const closed = workers.filter(({ state, closedByItself }) => state === 'online' && closedByItself);
   return [
     ...(isHeld ? ['restored from a backup, and starts nothing: synod cluster release lets it go on'] : []),
-    ...(workers.some(({ state }) => state === 'online') ? [] : ['no worker is there: jobs wait until one is started']),
+    ...(workers.some(({ state }) => state === 'online') ? [] : ['no worker is online: jobs wait until one is started']),
     ...named(lost, (worker) => lossText(worker, nowMs), 'lost'),
     ...named(closed, ({ workerId, schedulingReason }) => `${workerId} takes no work: ${schedulingReason}`, 'closed'),
     ...(backupFailed ? ['the last backup failed'] : []),
@@ -124,8 +129,8 @@ function troublesOfWork({ workers, isHeld, backupFailed, nowMs }: Standing): str
 }
 
 function named(workers: readonly SummaryWorker[], text: (worker: SummaryWorker) => string, are: string): string[] {
-  const more = workers.length - MOST_NAMED;
-  return [...workers.slice(0, MOST_NAMED).map(text), ...(more > 0 ? [`${more} more ${are}`] : [])];
+  const more = workers.length - MAX_NAMED_WORKERS;
+  return [...workers.slice(0, MAX_NAMED_WORKERS).map(text), ...(more > 0 ? [`${more} more ${are}`] : [])];
 }
 
 function lossText({ workerId, lostAtMs = 0, movedJobs }: SummaryWorker, nowMs: number): string {
@@ -140,16 +145,16 @@ function roughly(durationMs: number): string {
   return seconds < 3_600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
 }
 
-function strength({ voters, spare }: Votes, members: readonly WireMemberInput[]): string {
+function faultToleranceText({ voters, spare }: Votes, members: readonly WireMemberInput[]): string {
   const joining = idsOf(members.filter(({ learner }) => learner === true));
   if (voters.length > 1) {
     return `${voters.length} coordinators, and ${spare === 0 ? 'none may fail until another one joins' : `${spare} of them may fail`}`;
   }
   if (joining.length > 0) return `one coordinator, and ${joining.join(', ')} gets its vote when a third one has joined`;
-  return 'one coordinator, and nothing is decided while it is away';
+  return 'one coordinator, and nothing is decided while it is down';
 }
 
-function workersText({ workers }: Standing): string {
+function workersText({ workers }: ClusterCondition): string {
   const online = workers.filter(({ state }) => state === 'online').length;
   return `${online} worker${online === 1 ? '' : 's'}`;
 }

@@ -15,7 +15,7 @@ export interface TransferModules {
 }
 
 /** How many times to check for the new leader's id after a successful transfer. */
-const MAX_LOOKS = 20;
+const MAX_LEADER_CHECKS = 20;
 
 /**
  * Transfers leadership to `target`, or to the most up-to-date member if `target` is empty. A follower relays the
@@ -28,7 +28,7 @@ export async function transferLeadership(
 ): Promise<WireTransferLeadershipResponseInput> {
   const { coordinatorId, memberIds } = modules;
   if (target !== '' && !memberIds.includes(target)) {
-    throw refusedTransfer(`${target} is no member of this cluster: there are ${memberIds.join(', ')}.`);
+    throw refusedTransfer(`${target} is not a member of this cluster. Its members are ${memberIds.join(', ')}.`);
   }
   const leader = modules.leader();
   if (leader === undefined) throw new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS });
@@ -39,7 +39,7 @@ export async function transferLeadership(
   }
   const outcome = await modules.transfer(target === '' ? undefined : target);
   if (outcome !== 'transferred') throw failure(outcome, target);
-  for (let look = 0; look < MAX_LOOKS; look += 1) {
+  for (let check = 0; check < MAX_LEADER_CHECKS; check += 1) {
     const next = modules.leader();
     if (next !== undefined && next !== coordinatorId) {
       return { leaderId: next, outcome: 'TRANSFER_OUTCOME_TRANSFERRED' };
@@ -60,9 +60,9 @@ function failure(outcome: Exclude<TransferOutcome, 'transferred'>, target: strin
     case 'unfitTarget':
       return refusedTransfer(`${nobody} lead now: \`synod cluster status\` says what is wrong.`);
     case 'timedOut':
-      return rpcError('ABORTED', 'TRANSFER_TIMED_OUT', `${notTaken} in time, and the leader goes on: try again.`);
+      return rpcError('ABORTED', 'TRANSFER_TIMED_OUT', `${notTaken} in time, so the leader is unchanged: try again.`);
     case 'busy':
-      return rpcError('ABORTED', 'TRANSFER_BUSY', 'Another transfer is under way: try again in a moment.');
+      return rpcError('ABORTED', 'TRANSFER_BUSY', 'Another transfer is in progress: try again in a moment.');
   }
 }
 

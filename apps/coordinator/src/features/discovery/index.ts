@@ -1,7 +1,7 @@
 import { logFailures } from '../../kernel/coordinator-kernel.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { Feature } from '../feature.js';
-import { buildNodeStore, outsideNodeStores, ownNode, registerNode, statusOfNodeStore } from './node-stores.js';
+import { buildNodeStore, externalNodeStores, ownNode, registerNode, statusOfNodeStore } from './node-stores.js';
 import type { DiscoverySettings } from './node-stores.js';
 import { registryRpcs } from './registry-rpcs.js';
 
@@ -15,13 +15,13 @@ export interface DiscoveryOptions {
 /** The registry of nodes in the group's own log, and this coordinator's registration there and in Consul or ZooKeeper. */
 export function discoveryFeature(kernel: Kernel, { settings, address, version }: DiscoveryOptions) {
   const embedded = buildNodeStore(kernel);
-  const outside = outsideNodeStores(settings, kernel);
-  const stores = [embedded, ...outside.map(({ store }) => store)];
+  const external = externalNodeStores(settings, kernel);
+  const stores = [embedded, ...external.map(({ store }) => store)];
   const nodesRenewed = (renewals: readonly { nodeId: string; incarnation: number }[]): void => embedded.heard(renewals);
   return {
     rpcs: registryRpcs(embedded),
     exports: { nodesRenewed },
-    status: () => ({ stores: outside.map(statusOfNodeStore) }),
+    status: () => ({ stores: external.map(statusOfNodeStore) }),
     start: () =>
       registerNode(stores, ownNode(kernel.identity.nodeId, address, kernel.incarnation, version), kernel.logger),
     stop: () =>

@@ -47,7 +47,7 @@ export interface DiscoverySettings extends ConsulValues, ZooKeeperValues {
 }
 
 /** An external node store. `place` describes its location for `synod cluster status`. */
-export interface OutsideNodeStore {
+export interface ExternalNodeStore {
   readonly place: string;
   readonly store: NodeStore;
 }
@@ -56,14 +56,14 @@ export interface OutsideNodeStore {
  * Creates the external stores that this coordinator registers in: Consul and ZooKeeper, if their addresses are
  * configured.
  */
-export function outsideNodeStores(
+export function externalNodeStores(
   settings: DiscoverySettings,
   { clock, timers, logger }: Pick<Kernel, 'clock' | 'timers' | 'logger'>,
-): readonly OutsideNodeStore[] {
+): readonly ExternalNodeStore[] {
   const { consul: url } = settings;
   const zookeeper = zookeeperSettings(settings);
   const discovery = { clock, timers, logger, random: systemRandom };
-  const stores: OutsideNodeStore[] = [];
+  const stores: ExternalNodeStore[] = [];
   if (url !== undefined) {
     const store = createConsulNodeStore(consulSettings(url, settings), discovery);
     stores.push({ place: `Consul at ${new URL(url).host}`, store });
@@ -76,7 +76,7 @@ export function outsideNodeStores(
 }
 
 /** The health of an external node store, as this coordinator sees it. */
-export function statusOfNodeStore({ place, store }: OutsideNodeStore): StoreStatus {
+export function statusOfNodeStore({ place, store }: ExternalNodeStore): StoreStatus {
   const health = store.health();
   const { reason = '', sinceMs } = health.healthy ? {} : health;
   return { use: 'nodeStore', place, problem: reason, sinceMs };

@@ -55,7 +55,7 @@ describe('forwarded requests at the leader', () => {
   const beat = (workerId: string) => ({ workerId, incarnation: '1', sequence: '1' });
   const relayed = { heartbeats: { heartbeats: [beat('w1')], disconnected: [beat('w1')], nodes: [beat('n1')] } };
 
-  it('P8: heartbeats are heard when they arrive and confirmed by a round that begins after', async () => {
+  it('P8: heartbeats are recorded on arrival, and confirmed by a round that starts afterwards', async () => {
     const { ask, order, reads } = setUp();
     const answer = ask(relayed);
     // The disconnect is handled first, so a worker with a disconnect and a heartbeat in one message counts as
@@ -74,7 +74,7 @@ describe('forwarded requests at the leader', () => {
     for (const { error } of await Promise.all(answers)) expect(error?.code).toBe(9);
   });
 
-  it('what is known of workers is told at once, without a round', async () => {
+  it('heartbeat information about workers is returned immediately, without a quorum round', async () => {
     const { ask, order } = setUp();
     const one = await ask({ workersHeard: { workerId: 'w7' } });
     expect(one.workersHeard?.workers).toEqual([{ workerId: 'w7', heardAgoMs: 120, eligible: true }]);
@@ -82,7 +82,7 @@ describe('forwarded requests at the leader', () => {
     expect(order).toEqual([]);
   });
 
-  it('one that does not serve says so, whatever it is asked', async () => {
+  it('a coordinator that is not serving as leader refuses every request', async () => {
     const { ask, order } = setUp(false);
     for (const fields of [
       { commands: { commands: [] } },

@@ -49,7 +49,7 @@ export async function answerForwarded(
     return { requestId, workersHeard: { workers: workers.map(workerHeardToWire) } };
   }
   if (commands) return { requestId, ...(await propose(modules, commands.commands)) };
-  if (heartbeats) hear(modules, heartbeats);
+  if (heartbeats) recordHeartbeats(modules, heartbeats);
   const before = modules.ballot();
   try {
     const appliedSlot = await modules.read(promiseOf(request));
@@ -73,8 +73,8 @@ function compared(
   modules: ForwardingModules,
   { nodeId, hashes }: NonNullable<WireForwardRequest['stateHashes']>,
 ): NonNullable<WireForwardResponseInput['stateHashesAgreed']> {
-  const told = hashes.map(({ slot, hash }) => ({ slot: unsignedFromWire(slot, 'slot'), hash }));
-  const agreed = modules.compareStates(nodeId, told);
+  const reported = hashes.map(({ slot, hash }) => ({ slot: unsignedFromWire(slot, 'slot'), hash }));
+  const agreed = modules.compareStates(nodeId, reported);
   return { hashes: agreed.map(({ slot, hash }) => ({ slot: String(slot), hash })) };
 }
 
@@ -82,7 +82,7 @@ function compared(
  * Records relayed heartbeats on arrival. Only a quorum round that starts afterwards confirms them. Disconnects are
  * handled first, because the same message may show that the worker has reconnected.
  */
-function hear(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
+function recordHeartbeats(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
   for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire))
     modules.gone(workerId, incarnation);
   for (const { workerId, incarnation, load } of relayed.heartbeats.map(heartbeatFromWire))

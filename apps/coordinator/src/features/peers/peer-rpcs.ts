@@ -63,7 +63,7 @@ export function peerRpcs(modules: PeerRpcModules) {
       permission: MEMBERS,
       handler: bidi(async (stream, call) => {
         let from: NodeId | undefined;
-        let fellSilent = (): void => undefined;
+        let onClosed = (): void => undefined;
         // Send the headers now. Otherwise the sender would never learn that the stream is established.
         stream.sendMetadata(new Metadata());
         // Use 'data' events: async iteration would cost more per message than handling it, and nothing here awaits.
@@ -77,7 +77,7 @@ export function peerRpcs(modules: PeerRpcModules) {
                 if (modules.formerClusterIds.includes(wire.clusterId))
                   throw superseded(wire.clusterId, modules.clusterId);
                 const [address = ''] = stream.metadata.get(ADDRESS_HEADER).map(String);
-                fellSilent = modules.exchangeOpened(
+                onClosed = modules.exchangeOpened(
                   wire.from,
                   address,
                   (answer) => void stream.write({ messages: [encodePaxosMessage(answer)] }),
@@ -91,7 +91,7 @@ export function peerRpcs(modules: PeerRpcModules) {
           }
         });
         await closed(stream);
-        fellSilent();
+        onClosed();
         if (from !== undefined) modules.peerDisconnected(from);
       }),
     },

@@ -25,7 +25,7 @@ export function spansOf(job: JobRecord): readonly object[] {
       parentSpanId,
       name: `job ${firing?.scheduleId ?? spec.queue}`,
       kind: KINDS.consumer,
-      ...course(fromMs, finishedAtMs, state),
+      ...timesAndStatus(fromMs, finishedAtMs, state),
       attributes: attributes({
         'synod.job.id': jobId,
         'synod.job.state': state,
@@ -39,7 +39,7 @@ export function spansOf(job: JobRecord): readonly object[] {
       parentSpanId: spanId,
       name: 'attempt',
       kind: KINDS.internal,
-      ...course(startedAtMs, record.finishedAtMs ?? finishedAtMs, record.state),
+      ...timesAndStatus(startedAtMs, record.finishedAtMs ?? finishedAtMs, record.state),
       attributes: attributes({
         'synod.attempt': attempt,
         'synod.worker': workerId,
@@ -58,7 +58,7 @@ export function attributes(values: Readonly<Record<string, string | number | und
     }));
 }
 
-function course(fromMs: number, toMs: number, state: string): object {
+function timesAndStatus(fromMs: number, toMs: number, state: string): object {
   const status = state === 'succeeded' || state === 'cancelled' ? {} : { code: STATUS_ERROR, message: state };
   return { startTimeUnixNano: `${fromMs}000000`, endTimeUnixNano: `${Math.max(fromMs, toMs)}000000`, status };
 }

@@ -69,7 +69,7 @@ export class TraceExport implements LeaderTask {
 
   private dropped(error: unknown): void {
     if (!this.isDropping)
-      this.modules.logger.warn({ error, url: this.url }, 'traces are dropped until the collector takes them again');
+      this.modules.logger.warn({ error, url: this.url }, 'traces are dropped until the collector accepts them again');
     this.isDropping = true;
   }
 }
