@@ -29,7 +29,7 @@ import type { Durable } from './storage/data-directory.js';
 import type { Transport } from './transport/transport.js';
 
 export interface KernelOptions {
-  /** Whoever opened these also closes them, after the kernel has stopped. */
+  /** The caller opens these stores, and closes them after the kernel has stopped. */
   readonly storage: Pick<Durable, 'log' | 'checkpoint' | 'history' | 'roster' | 'checkpointed'> & {
     readonly snapshots: SnapshotSource & SnapshotInbox;
   };
@@ -39,7 +39,7 @@ export interface KernelOptions {
   /** How much of the log is kept for members that lag. */
   readonly trim?: TrimOptions | undefined;
   readonly diskLevel: () => DiskLevel;
-  /** What only a real process knows about itself. */
+  /** Status fields that exist only in a real process, not in the simulator. */
   readonly processStatus?: () => ProcessStatus;
   /** Ends the process at once. */
   readonly die: (reason: string, cause: DeathCause) => void;
@@ -202,7 +202,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.leaderTasks.add([this.replication.featureLevels]);
     for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
     this.leadership.onChange(() => this.leaderTasks.update());
-    // An entry may release a held cluster.
+    // An applied entry may release a held cluster, which starts the remaining leader tasks.
     this.onApplied(() => this.leaderTasks.update());
   }
 
@@ -244,7 +244,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     });
   }
 
-  /** Asks another member to lead while this one still answers, which spares the group an election timeout. */
+  /** Transfers leadership before a shutdown, which spares the group an election timeout. Does nothing on a follower. */
   async handOver(): Promise<void> {
     const { host } = this.replication;
     if (!host.serving || this.members.voters.length === 1) return;
@@ -255,7 +255,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.logger.info({ outcome }, 'this leader stops and asked another member to take over');
   }
 
-  /** Stops the leader tasks and tells the features to take no new work. Resolves when their work in progress has ended. */
+  /**
+   * Stops the leader tasks and makes the features refuse new work. Resolves when their work in progress has finished.
+   */
   async drain(): Promise<void> {
     this.stopLeaderTasks();
     await Promise.all(this.features.toReversed().map(async (feature) => feature.drain?.()));
@@ -286,7 +288,10 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     await logFailures([this.replication.checkpointWriter.stop()], this.logger);
   }
 
-  /** A removed member runs on until the others need nothing from it. It learns of no more outcomes, so callers must ask another member. */
+  /**
+   * Refuses all further requests after this member was removed. The process keeps running until the others no longer
+   * need its log, but it applies no new commands, so callers must use another member.
+   */
   private turnCallersAway(): void {
     for (const feature of this.features) feature.removed?.();
     this.replication.reads.stop();

@@ -2,14 +2,17 @@ import { writeSync } from 'node:fs';
 import type { DeathCause } from './replica/replica-host.js';
 
 /**
- * Exit statuses of a coordinator that must not go on, beside 0 to 2. 3: another data directory is known under its id, or a later state of this one,
- * or its group lives on without it. 4: its state differs from the majority's. Whoever restarts processes should not restart one that ended with 3.
+ * Exit statuses of a coordinator that must stop, in addition to the usual 0 to 2.
+ *
+ * - 3: the group knows this node id with a different or newer data directory, or has continued without this member. A
+ *   process supervisor should not restart the coordinator.
+ * - 4: this member's state differs from the majority's.
  */
 export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 } as const;
 
 /**
- * Ends this process at once. Where it isn't known what is on the disk, or in memory, by SIGKILL: an exit hook could flush once
- * more and pass lost data off as safe (P16).
+ * Ends this process at once. If the contents of the disk or of memory are in doubt, it uses SIGKILL, because an exit
+ * hook could flush again and make lost data look durable (P16).
  */
 export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
   tell(`coordinator: ${advice(nodeId, reason, cause)}\n`);
@@ -17,7 +20,7 @@ export function endProcess(nodeId: string, reason: string, cause: DeathCause): v
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** What happened and what to do, in one line. */
+/** Returns one line for the operator: what happened and what to do. */
 export function advice(nodeId: string, reason: string, cause: DeathCause): string {
   switch (cause) {
     case 'storageIdRefused':
@@ -48,7 +51,7 @@ export function advice(nodeId: string, reason: string, cause: DeathCause): strin
   }
 }
 
-/** What to type, once for all who say that a disk is lost. */
+/** Instructions for replacing a member, shared by all messages about a lost disk. */
 export function howToReplace(nodeId: string, addresses: readonly string[] = ['HOST:PORT']): string {
   return (
     `let this host join under a new id: \`synod cluster invite\` prints a join token, and the coordinator starts with an empty --data directory and ` +
@@ -60,6 +63,6 @@ function tell(text: string): void {
   try {
     writeSync(2, text);
   } catch {
-    // Nobody listens.
+    // Standard error is closed, so there is nowhere to report the failure.
   }
 }

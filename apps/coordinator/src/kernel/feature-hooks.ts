@@ -2,7 +2,7 @@ import type { ExposedMetrics } from '@synod/observability';
 import type { LeaderTask } from './leadership/leader-tasks.js';
 import type { OwnStatus } from './member-status.js';
 
-/** A feature's share of `synod cluster status`. */
+/** The fields that a feature contributes to `synod cluster status`. */
 export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'backup'>>;
 
 /** What a feature hands to the kernel. Features start in the order of their list, and stop in reverse. */

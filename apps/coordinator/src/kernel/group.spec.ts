@@ -13,7 +13,7 @@ const submit = (count = 1, idempotencyKey = ''): Command => ({
 
 const jobIdsOf = (reply: CommandReply): readonly string[] => (reply.type === 'jobsSubmitted' ? reply.jobIds : []);
 
-/** Jobs that a coordinator's log ever took in. */
+/** The ids of all jobs whose submission this coordinator has applied. */
 function submittedAt(node: TestNode): string[] {
   return node.applied.flatMap(({ events }) =>
     events.flatMap((event) => (event.type === 'jobSubmitted' ? [event.jobId] : [])),
@@ -52,7 +52,7 @@ describe('group (N=3)', () => {
     const others = group.followers().map(({ id }) => id);
     const answer = follower.propose(submit());
     const reply = watched(answer);
-    // Until both followers have accepted the entry, which is therefore chosen; nobody has applied it.
+    // Wait until both followers have accepted the entry. It is then chosen, but no member has applied it.
     const held = (node: TestNode): boolean =>
       node.log.recover().accepted.some(({ entry }) => entry.kind === 'commands');
     await group.until('an accepted entry', () => group.followers().every(held));
@@ -81,7 +81,7 @@ describe('group (N=3)', () => {
     for (let round = 0; round < 4; round += 1) {
       for (let index = 0; index < 50; index += 1) {
         const node = group.all[index % group.all.length] as TestNode;
-        // Those at a node that dies are lost with it; they are not asked of it here.
+        // Don't propose at the leader that is about to crash, because its pending commands would be lost with it.
         if (node === group.leader() && round < 3) continue;
         answers.push(node.propose(submit()));
         if (index % 10 === 0) await group.pass(1);
@@ -92,7 +92,7 @@ describe('group (N=3)', () => {
       await group.until('another leader', () => group.leader() !== undefined);
       await group.startNode(id);
     }
-    // A follower that was crashed later has lost its callers; the rest is answered.
+    // A follower that later became leader and crashed has lost its callers. All other commands are answered.
     await group.pass(3_000, 5);
     await converged();
     const [log = [], ...others] = group.all.map((node) => [...new Set(submittedAt(node))]);
@@ -247,7 +247,7 @@ describe('group (N=3)', () => {
       const quick: Command = { type: 'submitJobs', specs: [aSpec({ lostAfterMs: 3_000 })], idempotencyKey: '' };
       const [jobId = ''] = jobIdsOf(await group.outcome('a reply', near.propose(quick)));
       await group.until('an assignment', () => worker.assigned.includes(jobId));
-      // The old leader hears nothing from now on, and is too quiet itself to be asked: its successor hears the worker.
+      // From now on the old leader receives nothing, while the worker's heartbeats reach its successor.
       group.cutOff(old.id);
       for (let sequence = 1; sequence <= 60; sequence += 1) {
         worker.beat(sequence);

@@ -9,7 +9,7 @@ export interface KernelMetricsModules {
   readonly metrics: ExposedMetrics;
   readonly log: Pick<LogStore, 'stats'>;
   readonly own: () => OwnStatus;
-  /** Commands of this coordinator that are not settled. */
+  /** The backlog of commands that this coordinator has accepted and not yet applied. */
   readonly gateway: () => { readonly pending: number; readonly unsent: number; readonly bytes: number };
 }
 
@@ -38,7 +38,7 @@ export function addKernelMetrics(modules: KernelMetricsModules): void {
   addGauge(metrics, 'synod_gateway_pending_bytes', 'Size of the commands that are not settled', () => gateway().bytes);
 }
 
-/** How the other members look from here. */
+/** Adds metrics about the other members, as this coordinator sees them, and about leadership changes. */
 function addPeerMetrics({ metrics, own }: KernelMetricsModules): void {
   const ofPeers = (name: string, help: string, read: (peer: PeerStatus, status: OwnStatus) => number | undefined) => {
     metrics.observed(name, help, ['peer'], () => {

@@ -17,9 +17,9 @@ import type { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
 import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
 
-/** Who leads the group, as this coordinator knows it. */
+/** This coordinator's view of the group's leadership. */
 export interface KernelLeadership {
-  /** True while this coordinator leads and has applied everything that earlier leaders left. */
+  /** True while this coordinator leads and has applied all entries from earlier leaders. */
   readonly serving: boolean;
   /** Undefined while no leader is known. */
   readonly leader: NodeId | undefined;
@@ -30,7 +30,7 @@ export interface KernelLeadership {
   nextChange(): Promise<void>;
   /** Resolves when a quorum has confirmed this leader in a round that began after the call. Rejects on a follower. */
   confirm(): Promise<unknown>;
-  /** Like `confirm`, and gives the confirmed ballot. Rejects if the ballot changed during the round. */
+  /** Like `confirm`, but returns the confirmed ballot. Rejects if the ballot changed during the round. */
   confirmBallot(): Promise<Ballot>;
 }
 
@@ -40,7 +40,7 @@ export interface Kernel {
   /** Grows with each start of this coordinator. */
   readonly incarnation: number;
 
-  /** The applied state. It may lag behind the leader: pass `reads` first for a linearizable read. */
+  /** The applied state. It may lag behind the leader: await `reads.pass()` first for a linearizable read. */
   readonly view: JobsView;
   readonly reads: Pick<ReadGate, 'pass'>;
   /** The finished jobs that have left the state. */
@@ -65,7 +65,7 @@ export interface Kernel {
   readonly leadership: KernelLeadership;
   /** The status of this coordinator, including what the features report. */
   status(): OwnStatus;
-  /** What the replica knows of the log and its peers. Undefined before the start. */
+  /** The replica's view of the log and its peers. Undefined until the replica has started. */
   replicaStatus(): ReplicaStatus | undefined;
 
   readonly clock: Clock;

@@ -4,7 +4,7 @@ import type { OwnStatus } from './member-status.js';
 
 const IDENTITY = { coordinatorId: 'c1', address: 'a:1', incarnation: 1, version: '1' };
 
-/** One that hears some of its two peers, whose clocks differ from its own by so much. */
+/** The status of a member with two peers. Each given clock offset makes one peer reachable. */
 function hearing(...wallOffsetsMs: readonly number[]): OwnStatus {
   const peers = [0, 1].map((index) => {
     const wallOffsetMs = wallOffsetsMs[index];
@@ -31,7 +31,7 @@ describe('the clock in the status of a member', () => {
     [[0, 300], ''],
     [[60_000, 0], ''],
     [[60_000, 60_100], 'clock'],
-    // Nobody knows which of the two is right: both say it.
+    // With only two clocks there is no way to tell which is right, so both members report the problem.
     [[60_000], 'clock'],
     [[-60_000], 'clock'],
     [[600], ''],

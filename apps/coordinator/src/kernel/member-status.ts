@@ -6,22 +6,25 @@ import { isHeard } from './replica/fitness.js';
 import { storeToWire } from './store-status.js';
 import type { StoreStatus } from './store-status.js';
 
-/** A snapshot on its way into this coordinator. */
+/** The progress of a snapshot that this coordinator is fetching or installing. */
 export interface SnapshotProgress {
   readonly fromId: NodeId;
   readonly slot: number;
   readonly receivedRecords: number;
-  /** 0 while unknown. */
+  /** The number of records in the snapshot; 0 until the first chunk has arrived. */
   readonly totalRecords: number;
   readonly installing: boolean;
 }
 
-/** Why this cluster is not the latest one that a worker has served: it runs on old disks, or was replaced by a restored one. */
+/**
+ * Why a worker has seen a newer state than this cluster has: the cluster runs on old copies of its disks (`oldCopies`),
+ * or a restored cluster has replaced it (`leftBehind`).
+ */
 export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
 export type DiskState = 'ok' | 'low' | 'full' | 'slow';
 
-/** What this coordinator knows of itself. */
+/** The status of this coordinator. */
 export interface OwnStatus {
   readonly role: Role;
   readonly leader: NodeId | undefined;
@@ -34,18 +37,18 @@ export interface OwnStatus {
   readonly disk: DiskState;
   readonly diskFreeBytes: number;
   readonly snapshot: SnapshotProgress | undefined;
-  /** Jobs that finished while it fetched a snapshot are still to be fetched from others. */
+  /** True while finished jobs that a snapshot skipped must still be fetched from other members. */
   readonly historyGap: boolean;
   readonly outdated: OutdatedCluster | undefined;
-  /** Stores outside the cluster that it uses. */
+  /** The external stores that this coordinator uses. */
   readonly stores: readonly StoreStatus[];
-  /** At which browsers reach it; undefined without HTTP. */
+  /** The address at which browsers reach this coordinator; undefined if HTTP is off. */
   readonly httpAddress?: string | undefined;
-  /** That of its TLS; undefined without. */
+  /** This coordinator's TLS certificate; undefined without TLS. */
   readonly certificate: { readonly expiresAtMs: number; readonly problem: string } | undefined;
   /** Undefined before the replica has started. */
   readonly replica: ReplicaStatus | undefined;
-  /** Null when this coordinator makes no scheduled backups. */
+  /** Null when this coordinator has no scheduled backups. */
   readonly backup: WireBackupStatusInput | null;
   readonly nowMs: number;
 }
@@ -70,7 +73,7 @@ const DISK_STATES = {
   slow: 'DISK_STATE_SLOW',
 } as const;
 
-/** This coordinator, as its status calls tell it. */
+/** Converts this coordinator's status for the status RPCs. `brief` omits the state hash, which is costly to compute. */
 export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false): WireMemberInput {
   const { replica, snapshot } = own;
   const clockOffsetMs = clockOffset(own);
@@ -86,7 +89,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
-    // It serves on over the connections that it has.
+    // A certificate problem doesn't affect `happy`, because existing connections keep working.
     problem: problem || (own.certificate?.problem ?? ''),
     incarnation: String(identity.incarnation),
     version: identity.version,
@@ -118,7 +121,7 @@ function wireProgress(progress: SnapshotProgress): NonNullable<WireMemberInput['
   };
 }
 
-/** What an operator should look at, in one word; empty when it is well. */
+/** Returns a code for the problem that an operator should look at first; empty if the member is healthy. */
 function problemOf({ replica, snapshot, historyGap, outdated }: OwnStatus): string {
   if (replica === undefined) return 'starting';
   if (replica.stopped) return 'stopped';
@@ -130,14 +133,20 @@ function problemOf({ replica, snapshot, historyGap, outdated }: OwnStatus): stri
   return historyGap ? 'historyGap' : '';
 }
 
-/** Whether it hears so many others with room to write that, with itself, they decide: one that doesn't leads in name only. */
+/**
+ * Whether the reachable voters whose disks are not full, counting this one, are a majority. Without that, a leader
+ * can't get any entry chosen.
+ */
 export function hearsMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'nowMs'>): boolean {
   const voters = (replica?.peers ?? []).filter(({ learner }) => !learner);
   const able = voters.filter((peer) => isHeard(peer, nowMs) && peer.unfitReason !== 'diskFull').length;
   return able + (replica?.unfitReason === 'diskFull' ? 0 : 1) > (voters.length + 1) / 2;
 }
 
-/** Own wall clock less the median of all members' that are heard, in milliseconds; undefined with fewer than a majority. */
+/**
+ * Returns the local wall clock minus the median clock of the reachable voters, in milliseconds. Undefined if they are
+ * not a majority.
+ */
 function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   if (replica === undefined) return undefined;
   const heard = replica.peers.filter((peer) => !peer.learner && isHeard(peer, nowMs));
@@ -150,5 +159,5 @@ function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   return Math.round(-median) + 0;
 }
 
-/** What the status says before the replica told anything. */
+/** The leadership shown in the status until the replica first reports a role. */
 export const NO_LEADERSHIP = { role: 'follower', leader: undefined, ballot: ZERO_BALLOT } as const;

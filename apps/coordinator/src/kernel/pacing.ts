@@ -1,20 +1,20 @@
 import type { Clock, Timers } from '@synod/base';
 import type { CommandEnvelope } from '@synod/jobs';
 
-/** Of one piece of long work. */
+/** Paces one long computation that is split into slices. */
 export interface Pacer {
-  /** To be awaited between two slices. */
+  /** Await this between two slices. */
   rest(): Promise<void>;
 }
 
-/** A slice counts as this long at most: a longer one was mostly waiting, for the network or a processor. */
+/** The most time counted for one slice. A longer slice was mostly waiting for the network or the CPU. */
 const MAX_SLICE_MS = 15;
-/** After this time without a command of anybody else, long work is in nobody's way. */
+/** After this long without other clients' commands, long computations run at full speed. */
 const QUIET_AFTER_MS = 1_000;
 
 /**
- * Has long work give way while others use the cluster. Only letting them have their turn between its slices is not enough: an answer takes a
- * dozen turns of event loops, and each of them would have a slice in it.
+ * Slows long computations down while other clients use the cluster. Yielding between slices is not enough: answering a
+ * request takes a dozen turns of the event loop, and each turn would also run a slice.
  */
 export class Pacing {
   private othersSeenMs = -Infinity;
@@ -29,7 +29,10 @@ export class Pacing {
     if (isOfOthers) this.othersSeenMs = this.time.clock.monotonicMs();
   }
 
-  /** For work that begins now, and may take this share of the time while others are there. */
+  /**
+   * Creates a pacer for a computation that starts now. `share` is the fraction of time it may use while others are
+   * active.
+   */
   begin(share: () => number = () => 1 / 3): Pacer {
     const { clock, timers } = this.time;
     let workingSinceMs = clock.monotonicMs();

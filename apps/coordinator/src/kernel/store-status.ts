@@ -1,13 +1,13 @@
 import type { WireStoreStatusInput } from '@synod/wire';
 
-/** What this coordinator knows of a store outside the cluster, which others run. */
+/** The status of an external store, such as Redis or Consul, as this coordinator sees it. */
 export interface StoreStatus {
   readonly use: 'taskStore' | 'recordCache' | 'nodeStore';
-  /** For people, without secrets: `Redis at 10.0.0.1:6379`. */
+  /** A human-readable location without secrets, such as `Redis at 10.0.0.1:6379`. */
   readonly place: string;
-  /** For people; empty when all is well. */
+  /** A human-readable description of the problem; empty if the store is healthy. */
   readonly problem: string;
-  /** Unix time; undefined when all is well. */
+  /** When the problem started, in Unix milliseconds; undefined if the store is healthy. */
   readonly sinceMs: number | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Sends what gathers. The first of a turn of the event loop goes out at once, for somebody may wait for it alone; what follows in the same
- * turn goes out together at its end.
+ * Batches sends by turn of the event loop. The first item of a turn is flushed at once, to keep the latency of a lone
+ * request low. Later items of the same turn are flushed together at its end.
  */
 export class TurnFlusher {
   private asked = false;
@@ -8,7 +8,7 @@ export class TurnFlusher {
 
   constructor(private readonly flush: () => void) {}
 
-  /** There is something to send. */
+  /** Requests a flush. Call it after queueing something to send. */
   ask(): void {
     if (this.asked) return;
     this.asked = true;

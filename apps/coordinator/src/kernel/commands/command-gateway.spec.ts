@@ -11,7 +11,7 @@ import type { GatewayLimits } from './gateway-options.js';
 const body = (reason = ''): Command => ({ type: 'cancelJob', jobId: 'j', reason });
 const reply: CommandReply = { type: 'jobCancelled', jobId: 'j', alreadyFinal: false };
 
-/** A route that keeps what it was sent, for the test to answer. */
+/** A route that records its batches, so that the test can report their outcomes. */
 class TestRoute {
   readonly batches: { sequences: number[]; commands: readonly Uint8Array[]; told: (outcome: SendOutcome) => void }[] =
     [];
@@ -218,7 +218,7 @@ describe('command gateway', () => {
     for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), must));
     await settled();
     expect(route.sequences).toEqual([[1, 2, 3]]);
-    // The oldest is what the window hangs on.
+    // The window advances only when the oldest command is settled.
     gateway.settled(2, reply);
     gateway.settled(3, reply);
     await settled();

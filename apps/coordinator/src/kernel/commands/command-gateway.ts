@@ -10,16 +10,18 @@ import { TurnFlusher } from '../turn-flusher.js';
 interface Pending {
   readonly sequence: number;
   readonly bytes: Uint8Array;
-  /** That it submits. */
+  /** How many jobs the command submits. */
   readonly jobs: number;
   readonly options: ProposeOptions;
   readonly resolve: (reply: CommandReply) => void;
   readonly reject: (error: RequestRefusedError) => void;
   cancelTimeout: CancelTimer;
   sentAtMs: number;
-  /** Number of the batch it was last sent with, rising; 0 before. */
+  /** The number of the batch in which the command was last sent; 0 if it was never sent. */
   batch: number;
-  /** One that was sent more than once may lie in the log: load must not refuse it any more. */
+  /**
+   * How often the command was sent. After a second send it may already be in the log, so it must not be shed any more.
+   */
   sends: number;
 }
 
@@ -27,29 +29,32 @@ export interface GatewayModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Throws for a command that no log entry may hold. */
+  /** Encodes a command for the log. Throws if no log entry may hold the command. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
-  /** This replica is far behind: that it hasn't applied a command doesn't mean that the command was lost. */
+  /** True while this replica is far behind. A command that it hasn't applied yet is then not presumed lost. */
   readonly isCatchingUp: () => boolean;
 }
 
 /**
- * The client session of this coordinator incarnation. Each command gets one sequence and one encoding, and is sent again,
- * unchanged, until this replica has seen it applied: through a change of leader, a broken link or a refusal. The state machine
- * applies it once (P9), and the reply is found where this replica applies it, so an answer never comes before the local state
- * shows its effect. A sequence that certainly was not proposed may be given up; the state machine does not miss it.
+ * Gets this coordinator's commands into the log exactly once. It is the client session of one coordinator incarnation.
+ *
+ * Each command gets a sequence number and is encoded once. After a leader change, a broken link or a refusal, the same
+ * bytes are resent until this replica has applied the command. The state machine ignores duplicates (P9). The reply
+ * comes from the local state machine, so a caller never gets an answer before the local state shows its effect.
+ *
+ * A command that certainly was not proposed may be dropped, because the state machine tolerates gaps in the sequence.
  */
 export class CommandGateway {
-  /** All that is not settled, by rising sequence. */
+  /** The commands that are not settled (applied or dropped) yet, in sequence order. */
   private readonly pending = new SlidingWindow<Pending>();
-  /** What was sent and has to be sent again. */
+  /** Commands that were sent before and must be resent. */
   private readonly again = new Set<Pending>();
   private pendingBytes = 0;
   private jobsInFlight = 0;
   private nextSequence = 1;
-  /** No sequence below is pending. */
+  /** Every pending command has at least this sequence number. */
   private lowest = 1;
-  /** No sequence from here on was ever sent. */
+  /** The lowest sequence number that was never sent. */
   private nextToSend = 1;
   private batches = 0;
   private newestSettledBatch = 0;
@@ -58,7 +63,7 @@ export class CommandGateway {
   private readonly flusher = new TurnFlusher(() => {
     this.flush();
   });
-  /** Set while nothing is sent, after a refusal. */
+  /** Set while sending is paused after a refusal. */
   private cancelHold: CancelTimer | undefined;
   private refusalsInARow = 0;
   private stopped = false;
@@ -74,8 +79,9 @@ export class CommandGateway {
   }
 
   /**
-   * Resolves with the reply once the command was applied here. Rejects with {@link RequestRefusedError}: overloaded, noLeader and
-   * shuttingDown (it was certainly not proposed), outcomeUnknown; or with what `encode` throws.
+   * Resolves with the reply once this replica has applied the command. Rejects with the error that `encode` throws, or
+   * with a {@link RequestRefusedError}: `outcomeUnknown`, or one of `overloaded`, `noLeader` and `shuttingDown`, which
+   * guarantee that the command was not proposed.
    */
   propose(body: Command, options: ProposeOptions): Promise<CommandReply> {
     if (this.stopped) return Promise.reject(refused('shuttingDown'));
@@ -90,7 +96,7 @@ export class CommandGateway {
     });
   }
 
-  /** Called when the way to the leader changed or was made anew: everything that was sent and not settled goes out again, in order. */
+  /** Called when the route to the leader changes or reconnects. Resends all unsettled commands, in order. */
   routeChanged(route: CommandRoute | undefined): void {
     this.route = route;
     this.endHold();
@@ -103,14 +109,14 @@ export class CommandGateway {
   }
 
   /**
-   * The state of this replica was replaced by a later one: what it held of this session's commands was applied without being told
-   * here. All that was sent goes out again; the state machine answers what it has applied with the reply that it stored (P9).
+   * Called when a snapshot has replaced this replica's state. The snapshot may include pending commands whose replies
+   * never arrived here, so all of them are resent. The state machine answers duplicates with the stored reply (P9).
    */
   stateReplaced(): void {
     this.routeChanged(this.route);
   }
 
-  /** Called with each of this session's commands that this replica applied. */
+  /** Called when this replica has applied one of this session's commands. Resolves the caller's promise. */
   settled(sequence: number, reply: CommandReply): void {
     const pending = this.pending.get(sequence);
     if (pending === undefined) return;
@@ -122,7 +128,7 @@ export class CommandGateway {
     if (this.nextToSend < this.nextSequence) this.scheduleFlush();
   }
 
-  /** How much is not settled; `unsent` counts sequences that wait for a leader or for room in the window. */
+  /** The size of the backlog. `unsent` counts the commands that wait for a leader or for room in the send window. */
   get depth(): { readonly pending: number; readonly unsent: number; readonly bytes: number } {
     return { pending: this.pending.size, unsent: this.nextSequence - this.nextToSend, bytes: this.pendingBytes };
   }
@@ -177,7 +183,10 @@ export class CommandGateway {
     this.scheduleFlush();
   }
 
-  /** One that was sent stays pending, so that its sequence is settled and nothing passes it; only its caller stops waiting. */
+  /**
+   * Fails the caller's promise. A command that was already sent stays pending, so that the session does not acknowledge
+   * its sequence number before it is applied.
+   */
   private timedOut(pending: Pending): void {
     if (pending.sends > 0) return pending.reject(refused('outcomeUnknown'));
     this.drop(pending, this.route === undefined ? noLeader() : overloaded());
@@ -215,7 +224,7 @@ export class CommandGateway {
     }
   }
 
-  /** What has to go out again, by sequence, then what fits the window. */
+  /** Returns the commands to resend, in sequence order, followed by the new commands that fit in the send window. */
   private takeSendable(): Pending[] {
     const sendable = [...this.again].sort((a, b) => a.sequence - b.sequence);
     this.again.clear();
@@ -244,7 +253,10 @@ export class CommandGateway {
     });
   }
 
-  /** What may be shed is, the rest goes out again a little later. Those that were sent again meanwhile have another batch to tell of them. */
+  /**
+   * Handles a refused batch: drops the commands that may be shed, and resends the rest after a backoff. Skips commands
+   * that were resent meanwhile, because their newer batch will report its own outcome.
+   */
   private refusedBatch(batch: number, commands: readonly Pending[], outcome: 'shed' | 'unknown'): void {
     for (const pending of commands) {
       if (pending.batch !== batch || !this.pending.has(pending.sequence)) continue;
@@ -256,7 +268,7 @@ export class CommandGateway {
     this.hold();
   }
 
-  /** Sends nothing for a while, and for longer when it is refused again and again. */
+  /** Pauses sending. The pause doubles with each consecutive refusal, up to a limit. */
   private hold(): void {
     if (this.cancelHold !== undefined) return;
     const mostMs = this.refusalsInARow < ELECTION_REFUSALS ? HOLD_IN_ELECTION_MS : HOLD_MAX_MS;
@@ -294,20 +306,23 @@ export class CommandGateway {
 }
 
 /**
- * While nothing is settled, only the first commands go out again. If they get through, the others have been overtaken, and follow. A host that is short
- * of CPU would do nothing else than repeat thousands of them.
+ * How many of the oldest commands are resent while no command at all is being applied. Once they get through, the
+ * others count as overtaken and are resent too. Resending thousands each time would swamp a host that is short of CPU.
  */
 const SENT_AGAIN_IN_SILENCE = 64;
-/** Short enough not to be felt after a change of leader, long enough not to spin. */
+/** The first backoff after a refusal: short enough to go unnoticed after a leader change, long enough not to spin. */
 const HOLD_MIN_MS = 20;
 const HOLD_MAX_MS = 500;
 /**
- * Who is about to lead refuses until it serves, some hundred milliseconds at the most: so long holds are short, or callers would wait as
- * long again as the election took. More refusals than make a second mean something else.
+ * The backoff limit for the first `ELECTION_REFUSALS` refusals, about one second in all. A new leader refuses commands
+ * for up to a few hundred milliseconds, and a freely growing backoff could double that wait for callers. Refusals that
+ * last longer have another cause than an election.
  */
 const HOLD_IN_ELECTION_MS = 40;
 const ELECTION_REFUSALS = 25;
-/** An election takes about so long; so does a queue of the leader that is full. */
+/**
+ * The retry delay suggested to refused callers: about the time for an election, or for a full leader queue to drain.
+ */
 const RETRY_AFTER_MS = 500;
 
 function refused(code: 'outcomeUnknown' | 'shuttingDown'): RequestRefusedError {

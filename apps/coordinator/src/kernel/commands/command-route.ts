@@ -1,14 +1,14 @@
-/** How commands that were sent together fared. */
+/** The outcome of a batch of commands. */
 export type SendOutcome =
-  /** The leader has applied them all, so this replica will. */
+  /** The leader has applied the whole batch, so this replica will apply it too. */
   | 'applied'
-  /** The leader refused each of them for load: none was proposed. */
+  /** The leader was overloaded and refused every command in the batch, so none was proposed. */
   | 'shed'
-  /** Some were refused, or nobody knows. */
+  /** Some commands were refused, or no answer arrived. Any of them may or may not be in the log. */
   | 'unknown';
 
-/** Where commands go at this moment: into the own log, or over the link to the leader. */
+/** Where commands currently go: into the local log on the leader, or over the link to the leader on a follower. */
 export interface CommandRoute {
-  /** Takes encoded commands in order; `told` is called at most once, and not at all by a route that was replaced. */
+  /** Sends encoded commands in order. `onOutcome` is called at most once, and a replaced route may never call it. */
   send(commands: readonly Uint8Array[], told: (outcome: SendOutcome) => void): void;
 }

@@ -2,28 +2,33 @@ import type { Command, CommandCaller, CommandReply } from '@synod/jobs';
 
 /** Limits of a CommandGateway. */
 export interface GatewayLimits {
-  /** Span of the sequences that are sent and not settled, at most; well within the state machine's window of 4,096 replies. */
+  /**
+   * The send window: the widest range of sequence numbers that may be sent and not yet applied. It must stay well below
+   * the 4,096 replies that the state machine remembers per session.
+   */
   readonly maxInFlight: number;
   /**
-   * Jobs in submissions that are sent and not settled, at most, but one submission at least. Ten thousand alike take 200 bytes, so that bytes
-   * don't say how long applying them takes.
+   * The most jobs in submissions that are sent and not yet applied; a single larger submission is still sent. A byte
+   * limit would not bound the time to apply them, because 10,000 identical jobs encode to 200 bytes.
    */
   readonly maxJobsInFlight: number;
-  /** Commands not settled, at most, sent or not; from there on those that may be shed are refused. */
+  /** With this many commands pending, sent or not, new sheddable commands are refused. */
   readonly maxPending: number;
-  /** The same in bytes. */
+  /** Like `maxPending`, for the total size of the pending commands. */
   readonly maxPendingBytes: number;
-  /** Bytes sent at once, at most, but one command at least: a message between coordinators may have 8 MiB. */
+  /**
+   * The target size of a batch, which always holds at least one command. Messages between coordinators may have 8 MiB.
+   */
   readonly maxBatchBytes: number;
   /**
-   * A command that was sent so long ago, and that later ones have overtaken, is sent again; so are the first ones when nothing was
-   * settled for so long. Routes tell what becomes of a batch, so this is for the case that one does not. Age alone is no reason: under
-   * load everything is old, and repeating it would make that worse.
+   * A command is resent if it was sent this long ago and a later command has been applied. The oldest commands are also
+   * resent if nothing was applied for this long. This is a fallback for a route that never reports a batch's outcome.
+   * Age alone causes no resend: under load every command is old, and resending would add to the load.
    */
   readonly resendAfterMs: number;
 }
 
-/** Whose session it is, and its limits. */
+/** The identity of the gateway's client session, and its limits. */
 export interface GatewayOptions extends GatewayLimits {
   readonly groupId: number;
   readonly nodeId: string;
@@ -45,13 +50,18 @@ export interface ProposeOptions {
   readonly principal?: string;
   readonly caller?: CommandCaller;
   readonly traceContext?: string;
-  /** Load may refuse it (submissions); reports, cancels and administration are never refused for load. */
+  /**
+   * Whether the command may be refused under load. True for submissions; false for reports, cancels and administration.
+   */
   readonly sheddable: boolean;
-  /** Gives up waiting after so long: `noLeader` or `overloaded` if it never left this process, else `outcomeUnknown`. */
+  /**
+   * How long the caller waits. The error is `noLeader` or `overloaded` if the command was never sent, else
+   * `outcomeUnknown`.
+   */
   readonly timeoutMs?: number;
   /**
-   * A decision that this leader takes from what it alone knows. It is not sent again, and never to another leader: by then
-   * it would be out of date. Rejects with `outcomeUnknown` instead.
+   * Sends the command at most once, and rejects with `outcomeUnknown` instead of resending. Use it for decisions based
+   * on what only the current leader knows, which would be stale under another leader.
    */
   readonly once?: boolean;
 }

@@ -14,11 +14,14 @@ interface Batch {
 export interface LeaderProposalsModules {
   readonly clock: Clock;
   readonly propose: (proposals: readonly Proposal[]) => void;
-  /** The encoded command with this stamp: a copy, as a command that is sent again may already lie in the log. */
+  /**
+   * Returns a copy of the command with this timestamp. It must copy, because a resent command may already be in the
+   * log.
+   */
   readonly stamp: (command: Uint8Array, stampMs: number) => Uint8Array;
 }
 
-/** The leader's way into the log: stamps commands, its own and forwarded ones, and says when a batch is settled. */
+/** On the leader: timestamps and proposes local and forwarded commands, and reports the outcome of each batch. */
 export class LeaderProposals {
   private readonly outstanding = new SlidingWindow<Batch>();
   private nextProposalId = 1;
@@ -26,14 +29,16 @@ export class LeaderProposals {
 
   constructor(private readonly modules: LeaderProposalsModules) {}
 
-  /** Commands proposed and neither applied nor refused; the replica's queue and windows bound them. */
+  /**
+   * How many proposed commands are neither applied nor refused yet. The replica's queue and windows bound the number.
+   */
   get outstandingCount(): number {
     return this.outstanding.size;
   }
 
   /**
-   * `settled` is called once, when each command was applied here or refused. A queue that runs full takes the first commands of a
-   * batch and refuses the rest; that is `unknown`, as only a batch of which nothing was proposed may be told `shed`.
+   * Proposes a batch. `settled` is called once, when every command has been applied here or refused. If the queue fills
+   * up partway through the batch, the outcome is `unknown`, because `shed` promises that no command was proposed.
    */
   submit(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');
@@ -47,12 +52,12 @@ export class LeaderProposals {
     this.modules.propose(proposals);
   }
 
-  /** The replica applied an entry that this node proposed. */
+  /** Called when the replica has applied an entry. `proposalIds` is set if this node proposed the entry. */
   applied(proposalIds: readonly number[] | undefined): void {
     for (const proposalId of proposalIds ?? []) this.settle(proposalId, undefined);
   }
 
-  /** The replica refused these. */
+  /** Called when the replica has refused these proposals. */
   refused(proposalIds: readonly number[], reason: RefusalReason): void {
     for (const proposalId of proposalIds) this.settle(proposalId, reason);
   }

@@ -2,7 +2,7 @@ import type { LeaderLink } from '../leadership/leader-link.js';
 import type { CommandRoute } from './command-route.js';
 import type { LeaderProposals } from './leader-proposals.js';
 
-/** Into the own log: this node leads. */
+/** The leader's route: commands go straight into the local log. */
 export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
   return {
     send: (commands, told) => {
@@ -11,10 +11,10 @@ export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
   };
 }
 
-/** gRPC status by which a leader says that it proposed none of a batch. */
+/** The gRPC status with which an overloaded leader reports that it proposed no command of a batch. */
 export const RESOURCE_EXHAUSTED = 8;
 
-/** Over the link to the leader. */
+/** A follower's route: commands are forwarded to the leader. */
 export function leaderLinkRoute(link: LeaderLink): CommandRoute {
   return {
     send: (commands, told) => {

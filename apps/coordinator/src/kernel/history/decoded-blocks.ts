@@ -1,7 +1,10 @@
 import type { JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey } from '@synod/storage';
 
-/** Encoded; decoded they take some times as much. One block stays, however large. */
+/**
+ * The cache size in encoded bytes; decoded blocks take several times as much. The newest block is kept whatever its
+ * size.
+ */
 const MAX_BYTES = 2 * 2 ** 20;
 
 interface Decoded extends BlockKey {
@@ -9,16 +12,19 @@ interface Decoded extends BlockKey {
   readonly bytes: number;
 }
 
-/** The blocks that were asked for last, decoded: who asks for one job of a block often asks for its others. */
+/** An LRU cache of decoded history blocks. A caller that reads one job of a block often reads its other jobs next. */
 export class DecodedBlocks {
-  /** The one that was asked for last comes last. */
+  /** The cached blocks, from least to most recently used. */
   private readonly blocks = new Map<string, Decoded>();
   private bytes = 0;
   private last: Decoded | undefined;
 
   constructor(private readonly decode: (bytes: Uint8Array) => readonly JobRecord[]) {}
 
-  /** The records of a block by job; none when it is gone. */
+  /**
+   * Returns a block's records by job id, calling `read` on a cache miss. The map is empty if the block no longer
+   * exists.
+   */
   get({ slot, part }: BlockKey, read: () => Uint8Array | undefined): ReadonlyMap<JobId, JobRecord> {
     if (this.last?.slot === slot && this.last.part === part) return this.last.records;
     const key = `${String(slot)}/${String(part)}`;

@@ -5,11 +5,14 @@ import type { JobRecord } from '@synod/jobs';
 import type { BlockRecords, HistoryBlock } from '@synod/storage';
 import { termsOf } from './history-terms.js';
 
-/** Whoever wants one job of a block decodes all of it: some milliseconds at the most. */
+/** Reading one job decodes its whole block. These limits keep that to a few milliseconds. */
 const MAX_JOBS = 1_000;
 const MAX_BYTES = 512 * 1024;
 
-/** Finished jobs as blocks of one slot, from this part on; a block has one job at least, however large that is. */
+/**
+ * Splits the finished jobs of one slot into blocks, numbered from `firstPart`. An oversized job gets a block of its
+ * own.
+ */
 export function toBlocks(slot: number, records: readonly JobRecord[], firstPart = 0): readonly HistoryBlock[] {
   const blocks: HistoryBlock[] = [];
   const add = (some: readonly JobRecord[]): void => {
@@ -26,7 +29,10 @@ export function toBlocks(slot: number, records: readonly JobRecord[], firstPart 
   return blocks;
 }
 
-/** A block with what its store has to know of the jobs in it. */
+/**
+ * Adds the metadata that the store indexes: the ids of the block's jobs, their latest finish time and their search
+ * terms.
+ */
 export function describeBlock(block: BlockRecords, records: readonly JobRecord[]): HistoryBlock {
   const jobs: number[] = [];
   let latestMs = 0;

@@ -20,11 +20,11 @@ const record = (slot: number, bytes = 0): JobRecord => aFinishedJob(slot, { prin
 interface Peer {
   readonly history: History;
   appliedSlot: number;
-  /** Messages that it gives before it breaks. */
+  /** How many responses the peer sends before its stream breaks. */
   breaksAfter: number;
 }
 
-/** A history that misses blocks, and peers that have some. A job `n` left the state with slot n + 1. */
+/** A history with missing blocks, and peers to fetch them from. Job `n` left the state in slot n + 1. */
 class Harness {
   readonly clock = new VirtualClock();
   readonly store = new MemoryHistoryStore();
@@ -88,7 +88,7 @@ describe('a gap in history', () => {
     expect(harness.ids).toEqual([10, 20, 30].map(idOf));
     expect([harness.gap.isOpen, harness.store.extent]).toEqual([false, { throughSlot: 31, missing: undefined }]);
     expect(harness.asked.map(([peer]) => peer)).toEqual(['c3']);
-    // As they are there: under the same keys, and byte for byte.
+    // The fetched blocks have the same keys and bytes as the peer's.
     await history.written();
     const blocksOf = (one: History) =>
       one.blocksFrom({ slot: 21, part: 0 }, 31, 1e6).map(({ slot, part, records }) => [slot, part, records.toString()]);

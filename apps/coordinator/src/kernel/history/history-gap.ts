@@ -6,7 +6,7 @@ import { RpcError } from '@synod/rpc';
 import type { WireFetchHistoryRequestInput, WireFetchHistoryResponse } from '@synod/wire';
 import type { History } from './history.js';
 
-/** One job, or blocks from one to another. */
+/** A request to another member for one job, or for a range of history blocks. */
 export type HistoryQuery = Pick<WireFetchHistoryRequestInput, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 export interface HistoryGapModules {
@@ -17,15 +17,16 @@ export interface HistoryGapModules {
   readonly logger: Logger;
 }
 
-/** Pause before the others are asked again, when none could give it all. */
+/** The delay before retrying when no member could supply all missing blocks. */
 const RETRY_MS = 1_000;
 const RETRY_AFTER_MS = 500;
-/** How long another member may take to say whether it has all. */
+/** How long another member may take to answer whether its history is complete. */
 const ANSWER_MS = 1_000;
 
 /**
- * A snapshot brings the active state alone. Jobs that left it meanwhile, on the other members, are missing in this coordinator's
- * history: it fetches them, in the background and across restarts, and answers nothing that could be wrong until it has them all.
+ * Fills the gap that installing a snapshot leaves in the history. A snapshot holds only the active state, so this
+ * coordinator misses the jobs that left the state while it was behind. Their records are fetched from other members in
+ * the background, across restarts. Until then, no query gets an answer that could be wrong.
  */
 export class HistoryGap {
   private filling = false;
@@ -34,7 +35,9 @@ export class HistoryGap {
 
   constructor(private readonly modules: HistoryGapModules) {}
 
-  /** Records are missing: a job that isn't found here may still be known, and a list would be short. */
+  /**
+   * True while records are missing. A job that isn't found locally may then still exist, and lists would be incomplete.
+   */
   get isOpen(): boolean {
     return this.modules.history.missing !== undefined;
   }
@@ -44,24 +47,26 @@ export class HistoryGap {
     this.cancelRetry();
   }
 
-  /** Resolves when it is noted on the disk that blocks are missing, before the state is replaced by that of `slot`. */
+  /**
+   * Records on disk that the blocks through `slot` are missing. Await it before installing the snapshot of that slot.
+   */
   open(slot: number, preferredId: NodeId): Promise<void> {
     return this.modules.history.skipTo(slot, preferredId);
   }
 
-  /** Fetches in the background what is missing: after the state was replaced, and what an earlier run has left. */
+  /** Starts fetching the missing blocks in the background. Called at startup and after a snapshot was installed. */
   begin(): void {
     void this.fill();
   }
 
   /**
-   * A job that isn't known here, as another member has it. Undefined when there is no gap, or a member whose history is whole
-   * doesn't know it either. Rejects with `noLeader` when no such member answers: nobody can say.
+   * Asks the other members for a job that is missing locally. Returns undefined if there is no gap, or if a member with
+   * a complete history doesn't know the job either. Rejects with `noLeader` if no such member answers.
    */
   async find(jobId: JobId): Promise<JobRecord | undefined> {
     const { missing } = this.modules.history;
     if (missing === undefined) return undefined;
-    // A member that is behind this one can't know of a job that ended since.
+    // `throughSlot` makes a member that is further behind refuse, instead of wrongly answering "not found".
     const query = { jobId, throughSlot: String(missing.throughSlot) };
     for (const peer of this.peersInOrder()) {
       try {
@@ -77,7 +82,7 @@ export class HistoryGap {
     throw new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS });
   }
 
-  /** Whether another member has the records of all finished jobs. One that doesn't answer in time has none to give. */
+  /** Whether the peer has the records of all finished jobs. False if it doesn't answer in time. */
   isWholeAt(peer: NodeId): Promise<boolean> {
     return new Promise((resolve) => {
       const cancelTimeout = this.modules.timers.after(ANSWER_MS, () => resolve(false));
@@ -87,7 +92,7 @@ export class HistoryGap {
 
   private async knowsAllJobs(peer: NodeId): Promise<boolean> {
     try {
-      // Who misses records can't say of a job that it never was.
+      // Ask for a job that can't exist. Only a member with a complete history answers "not found"; others refuse.
       for await (const _none of this.modules.fetch(peer, { jobId: 'never', throughSlot: '0' }));
       return true;
     } catch {
@@ -107,7 +112,7 @@ export class HistoryGap {
     this.filling = true;
     try {
       for (const peer of this.peersInOrder()) {
-        // Another snapshot may have made it wider meanwhile.
+        // Repeat, because another snapshot may have widened the gap during the fetch.
         while (this.isOpen && !this.stopped && (await this.fillFrom(peer)));
       }
     } finally {
@@ -121,7 +126,7 @@ export class HistoryGap {
     this.cancelRetry = this.modules.timers.after(RETRY_MS, () => void this.fill());
   }
 
-  /** True when the member gave all that was missing when it was asked. */
+  /** Fetches the missing blocks from one member. Returns true if it supplied the whole requested range. */
   private async fillFrom(peer: NodeId): Promise<boolean> {
     const { history, logger } = this.modules;
     const { missing } = history;

@@ -3,25 +3,28 @@ import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage';
 import { termsOfFilter } from './history-terms.js';
 
-/** Records looked at for one page, at most, where the index knows too little of a filter; the page then says where to go on. */
+/**
+ * The most records scanned for one page when the index can't narrow the filter. The page is then short and has a
+ * cursor.
+ */
 const MAX_LOOKED_AT = 10_000;
 const LISTED_AT_ONCE = 500;
 const MAX_LISTED_AT_ONCE = 20_000;
 const FOUND_BY_INDEX = 2_000;
-/** Then others have their turn. */
+/** How many records are scanned before yielding to the event loop. */
 const LOOKED_AT_ONCE = 100;
 
 export interface SearchedHistory {
   readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed'>;
   readonly idOf: (place: JobPlace) => JobId;
-  /** The job as it ended last; `block`: where that is, if it is known. */
+  /** Returns the job's latest final record. Passing its `block`, if known, saves a lookup. */
   readonly recordOf: (jobId: JobId, block: BlockKey | undefined) => JobRecord | undefined;
 }
 
-/** Some records, newest first. */
+/** A page of finished jobs, newest first. */
 export interface HistoryPage {
   readonly records: readonly JobRecord[];
-  /** From where the next page goes on; undefined at the end. */
+  /** The cursor for the next page; undefined on the last page. */
   readonly nextBeforeJobId: JobId | undefined;
 }
 
@@ -29,7 +32,7 @@ interface FoundPlace extends JobPlace {
   readonly block?: BlockKey;
 }
 
-/** Finished jobs of a filter, newest first, from below `beforeJobId`. */
+/** Returns a page of the finished jobs that match the filter and have ids below `beforeJobId`, newest first. */
 export async function searchHistory(
   history: SearchedHistory,
   filter: JobFilter,
@@ -55,10 +58,10 @@ export async function searchHistory(
   return { records, nextBeforeJobId: undefined };
 }
 
-/** All finished jobs of a filter, newest first, in portions that may be empty. */
+/** Yields all finished jobs that match the filter, newest first, in batches that may be empty. */
 export async function* scanHistory(history: SearchedHistory, filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
   const { store, idOf, recordOf } = history;
-  // The index finds few jobs quickly. Many are quicker read in a row.
+  // The index is faster for a few matches, and a sequential scan for many. Start with the index.
   const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
@@ -79,7 +82,7 @@ async function* allPlaces(
   store: SearchedHistory['store'],
   below: JobPlace | undefined,
 ): AsyncGenerator<FoundPlace, void, undefined> {
-  // Who reads on gets more at a time: each call sorts all jobs of some slots.
+  // Each call sorts all jobs of several slots, so the batch size grows as the caller keeps reading.
   for (let from = below, size = LISTED_AT_ONCE; ; size = Math.min(8 * size, MAX_LISTED_AT_ONCE)) {
     const listed = store.jobsBelow(from, size);
     yield* listed;
@@ -88,7 +91,7 @@ async function* allPlaces(
   }
 }
 
-/** Of jobs that may have these terms. */
+/** Yields the positions of the jobs that the index lists under these terms. Hash collisions may add false matches. */
 async function* placesWith(
   store: SearchedHistory['store'],
   terms: JobTerms,
@@ -103,7 +106,10 @@ async function* placesWith(
   } while (from !== undefined);
 }
 
-/** The place below which all jobs lie that were submitted before this time, and few others: who came later has a higher id. */
+/**
+ * Finds an upper bound on the positions of jobs submitted before `timeMs`. A binary search works because job ids grow
+ * with submission time. A few later jobs may also be below the bound.
+ */
 async function belowTime(
   { store, idOf, recordOf }: SearchedHistory,
   timeMs: number,
@@ -111,7 +117,8 @@ async function belowTime(
 ): Promise<JobPlace | undefined> {
   const [newest] = store.jobsBelow(before, 1);
   if (newest === undefined) return before;
-  // All jobs of the slots below `low` came before that time; the newest job below `high` + 1 did not.
+  // Invariant: all jobs in slots below `low` were submitted before `timeMs`; the newest job through slot `high` was
+  // not.
   let low = 0;
   let high = newest.slot + 1;
   while (low < high) {

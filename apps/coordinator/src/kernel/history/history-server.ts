@@ -10,17 +10,21 @@ export interface HistoryServerModules {
   readonly timers: Timers;
 }
 
-/** The part of a request that says what is wanted. */
+/** The fields of a FetchHistory request that select one job or a range of blocks. */
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
-/** Of one message, or somewhat more: with a block for each job that is some hundred blocks, and this process may lead. */
+/**
+ * The target size of one response. With one job per block that is several hundred blocks, and more would stall a
+ * leader.
+ */
 const MAX_PART_BYTES = 128 * 1024;
-/** Between two of them. */
+/** The pause between two responses. */
 const PART_INTERVAL_MS = 3;
 
 /**
- * This coordinator's history, for one that misses blocks. Who lacks some of them as well, or is behind, gives what it has of a single
- * job, and nothing else: whoever takes its word that there is no more would never look again.
+ * Streams this coordinator's history to a member that misses blocks. If this coordinator also misses part of the range
+ * or is behind, it serves only single jobs that it has, and otherwise throws HISTORY_INCOMPLETE. The requester would
+ * take a partial answer as complete and never ask again.
  */
 export async function* serveHistory(
   { history, appliedSlot, timers }: HistoryServerModules,

@@ -2,8 +2,8 @@ import type { JobFilter, JobRecord } from '@synod/jobs';
 import { childGroupOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
-// By what finished jobs are looked for. A term is the hash of a field and its value, so some share one: who searches looks at what is found. Few
-// terms keep a write small in which each job has labels of its own.
+// The fields by which finished jobs are indexed. A term is a hash of a field and its value. Terms collide, so a search
+// must check each job that it finds. Having few distinct terms keeps writes small even if every job has unique labels.
 
 const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup'] as const;
 const TERMS_PER_FIELD = 1_024;
@@ -14,7 +14,7 @@ function termOf(field: (typeof FIELDS)[number], value: string): number {
   return FIELDS.indexOf(field) * TERMS_PER_FIELD + ((hash ^ (hash >>> 15)) & (TERMS_PER_FIELD - 1));
 }
 
-/** The terms of these jobs, each with the numbers of those that have it. */
+/** Maps each index term of these jobs to the positions in `records` of the jobs that have the term. */
 export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, readonly number[]> {
   const terms = new Map<number, number[]>();
   for (const [number, { state, spec, firing, attempts, part }] of records.entries()) {
@@ -34,7 +34,10 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
   return terms;
 }
 
-/** What all jobs of a filter have; empty when it wants any. */
+/**
+ * Returns the index terms that a job needs to match the filter: one from each inner list. Empty if no indexed field is
+ * set.
+ */
 export function termsOfFilter(filter: JobFilter): JobTerms {
   const { states, queue, schedule = '', worker = '', labels = {}, parent, partGroup } = filter;
   const terms = Object.entries(labels).map(([name, value]) => [termOf('label', labelText(name, value))]);

@@ -22,7 +22,7 @@ const records = (count: number, from = 0): JobRecord[] =>
 const ALL = { states: [], queue: '' };
 const ids = (jobs: readonly JobRecord[]): string[] => jobs.map(({ jobId }) => jobId);
 
-/** A history over a store whose writes the test may hold, or let fail. */
+/** A history on a store whose writes the test can delay or fail. */
 function setUp() {
   const clock = new VirtualClock();
   const flushes: { finish: () => void; fail: () => void }[] = [];
@@ -277,7 +277,10 @@ describe('list of jobs', () => {
   const retire = (history: History, { slot, retired }: ReturnType<TestState['finish']>): void =>
     history.retired(slot, retired);
 
-  /** Finished jobs beyond the newest two are in history. */
+  /**
+   * Submits `count` jobs and finishes all but the first. The newest two stay in the state, and the rest move to the
+   * history.
+   */
   function jobsInBoth(count: number) {
     const { store, history } = setUp();
     const state = new TestState('c1', { maxFinishedJobs: 2 });
@@ -286,7 +289,7 @@ describe('list of jobs', () => {
     for (let left = count; left > 0; left -= 1) {
       const [jobId = ''] = state.submit(1);
       all.push(jobId);
-      // The very first goes on: it is older than those that retire.
+      // The first job stays active, so that an active job is older than those in the history.
       if (left === count) continue;
       state.assign(jobId, 'w1');
       retire(history, state.finish(jobId, 'w1'));
@@ -328,7 +331,7 @@ describe('list of jobs', () => {
 
   it('an old job that goes on has its place behind the retired ones that are newer, and no other', async () => {
     const { store, history } = setUp();
-    // So all are looked at, page by page.
+    // Without the index, the search scans all jobs, page by page.
     Object.assign(store, { isIndexed: false });
     history.retired(20_000, records(11_000, 10));
     const old = record(1, { state: 'running' });

@@ -23,32 +23,41 @@ export interface HistoryModules {
   readonly limits: HistoryLimits;
 }
 
-/** A store outside that gets the finished jobs from here. */
+/** An external store that copies finished jobs from the history. */
 export interface HistoryReader {
-  /** It lacks nothing before this slot. Never rejects. */
+  /** Returns the first slot whose jobs the reader still needs. Never rejects. */
   neededFromSlot(): Promise<number>;
-  /** Jobs were dropped that it may lack. */
+  /** Called when the history has pruned jobs that the reader may not have copied. */
   missed(jobs: number): void;
 }
 
-/** Beyond the limit, for a reader that is away: the disk must not fill up with them. */
+/**
+ * How many jobs beyond `maxRecords` are kept for a reader that is unreachable. The bound keeps the disk from filling
+ * up.
+ */
 const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
-/** Some milliseconds of work. */
+/** How many bytes are decoded before yielding to the event loop: a few milliseconds of work. */
 const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
-/** Blocks that come within this time, or up to this size, share a transaction and its flush: the log's wait behind fewer of them. */
+/**
+ * Blocks are batched for this long, or up to the size below, into one transaction. Fewer flushes then delay those of
+ * the log.
+ */
 const GATHER_MS = 2_000;
 const MAX_GATHERED_BYTES = 2 ** 20;
-/** What a disk that is too slow may leave in memory; what comes then isn't kept. */
+/**
+ * The most unwritten data held in memory for a slow disk. Beyond it, newly finished jobs are dropped from the history.
+ */
 const MAX_WAITING_BYTES = 64 * 2 ** 20;
 
 /**
- * Records of jobs that left the active state, on this coordinator's own disk, in blocks. The log is the truth: what is missing here
- * after a crash comes again when the log is replayed, and a failing store stops nothing.
+ * Stores the records of jobs that left the active state, in blocks on this coordinator's disk. The log is the source of
+ * truth: replaying it after a crash restores records that were not written, and a failing store does not stop the
+ * coordinator.
  */
 export class History {
-  /** What it lacks is kept for it. */
+  /** If set, pruning keeps the jobs that this reader has not copied yet, up to `MAX_HELD_JOBS`. */
   reader: HistoryReader | undefined;
   private cancelPrune: CancelTimer | undefined;
   private cancelGathering: CancelTimer | undefined;
@@ -67,14 +76,14 @@ export class History {
     this.throughSlot = store.extent.throughSlot;
   }
 
-  /** What other members have and this one lacks. */
+  /** The range of blocks that must still be fetched from other members; undefined if the history is complete. */
   get missing(): MissingBlocks | undefined {
     return this.store.extent.missing;
   }
 
   /**
-   * Keeps the jobs that left the state with the log entry of this slot; they can be found at once. What is here already, as when the
-   * log is replayed, is passed over.
+   * Adds the jobs that the entry in `slot` removed from the state. `find` returns them at once, before they are
+   * written. Slots that are already stored are skipped, which happens during log replay.
    */
   retired(slot: number, records: readonly JobRecord[]): void {
     if (records.length === 0 || slot <= this.throughSlot) return;
@@ -91,14 +100,14 @@ export class History {
     else this.gather();
   }
 
-  /** Resolves when what was given until now is on the disk, or failed. */
+  /** Writes all waiting blocks. Resolves when the write has finished, even if it failed. */
   written(): Promise<void> {
     this.writesUnderWay += 1;
     this.lastWrite = this.lastWrite.then(() => this.write());
     return this.lastWrite;
   }
 
-  /** The record of the job as it ended last. */
+  /** Returns the job's record. If the job finished more than once, returns the latest. */
   find(jobId: JobId): JobRecord | undefined {
     const place = parseJobId(jobId);
     if (place === undefined) return undefined;
@@ -109,19 +118,22 @@ export class History {
     return undefined;
   }
 
-  /** Those of the filter, newest first, from below `beforeJobId`. It may be short and not the last: others want their turn. */
+  /**
+   * Returns a page of matching jobs with ids below `beforeJobId`, newest first. The work per page is bounded, so a
+   * short page need not be the last.
+   */
   async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     await this.written();
     return searchHistory(this.searched(), filter, beforeJobId, limit);
   }
 
-  /** All of the filter, newest first, a few at a time. */
+  /** Yields all jobs that match the filter, newest first, in small batches. */
   async *scan(filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
     await this.written();
     yield* scanHistory(this.searched(), filter);
   }
 
-  /** All that left the state up to this slot, a few at a time. A job that ended twice comes twice. */
+  /** Yields all jobs that left the state through `slot`, in small batches. A job that finished twice appears twice. */
   async *endedThrough(slot: number): AsyncGenerator<readonly JobRecord[]> {
     for (let from = { slot: 0, part: 0 }; ;) {
       const blocks = this.blocksFrom(from, slot, READ_AT_ONCE_BYTES);
@@ -141,7 +153,7 @@ export class History {
     return { store, idOf, recordOf };
   }
 
-  /** Blocks as bytes in their order, until they have `maxBytes`; one at least when there is any. */
+  /** Returns encoded blocks in order, up to about `maxBytes`. Returns at least one block if the range has any. */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[] {
     const written = this.store.blocksFrom(from, throughSlot, maxBytes);
     if (written.length > 0) return written;
@@ -154,20 +166,20 @@ export class History {
   }
 
   /**
-   * The state is about to be replaced by that of a later slot: blocks of the slots between are missing. Resolves when that is on the
-   * disk.
+   * Marks the blocks between the last stored slot and `slot` as missing, before a snapshot of `slot` is installed.
+   * Resolves when the mark is on disk.
    */
   async skipTo(slot: number, preferredId: string): Promise<void> {
     await this.written();
     await this.store.write([], ({ throughSlot, missing }) => {
-      // Who has nothing lacks also what was taken over from an earlier version, which lies at slot 0.
+      // An empty history also misses slot 0, which holds the jobs migrated from version 0.1.
       const from = missing?.from ?? { slot: throughSlot === 0 ? 0 : throughSlot + 1, part: 0 };
       return { throughSlot: slot, missing: { from, throughSlot: slot, preferredId } };
     });
     this.throughSlot = slot;
   }
 
-  /** Keeps blocks that were missing; none is missing any more from below `next`. */
+  /** Stores blocks fetched from another member, and moves the start of the missing range to `next`. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
     const described: HistoryBlock[] = [];
     let bytes = 0;
@@ -184,7 +196,7 @@ export class History {
     });
   }
 
-  /** Also brings the index up to date, where an earlier version wrote. */
+  /** Starts periodic pruning, and indexes in the background any blocks that an earlier version wrote. */
   start(): void {
     this.index().catch((error: unknown) => {
       this.modules.logger.warn(
@@ -207,7 +219,10 @@ export class History {
     await this.store.close();
   }
 
-  /** Newest first; those in memory are searched without an index, as whoever waited for a job asks for one of the last. */
+  /**
+   * Yields the blocks that hold the job, newest first. Unwritten blocks are scanned without an index, which is fast
+   * enough because callers mostly ask for a job that has just finished.
+   */
   private *blocksOf(place: JobPlace): Generator<BlockKey & Partial<HistoryBlock>> {
     for (let at = this.waiting.length - 1; at >= 0; at -= 1) {
       const block = this.waiting[at] as HistoryBlock;
@@ -264,7 +279,7 @@ export class History {
     const { store, reader } = this;
     const { limits, clock } = this.modules;
     const finishedBeforeMs = clock.wallMs() - limits.keptForMs;
-    // The reader would drop what is too old, too.
+    // The age limit applies even if the reader is behind, because the reader would drop such old jobs too.
     await store.prune({ maxJobs: reader ? Infinity : limits.maxRecords, finishedBeforeMs });
     if (reader === undefined) return;
     await store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs, keptFromSlot: await reader.neededFromSlot() });
@@ -273,7 +288,7 @@ export class History {
   }
 }
 
-/** Whether the job is among these, of which each is two numbers. */
+/** Whether `jobs`, a flat list of slot and index pairs, contains the given job. */
 function holds(jobs: readonly number[], { slot, index }: JobPlace): boolean {
   for (let at = 0; at < jobs.length; at += 2) if (jobs[at] === slot && jobs[at + 1] === index) return true;
   return false;

@@ -8,9 +8,9 @@ export interface ListJobsModules {
   readonly history: Pick<History, 'list'>;
 }
 
-/** Some milliseconds. */
+/** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const LOOKED_AT_ONCE = 10_000;
-/** One page, in bytes; a message between client and coordinator may have 8 MiB. */
+/** The size limit of a page. Messages between client and coordinator may have 8 MiB. */
 const MAX_PAGE_BYTES = 4 * 1024 * 1024;
 const ATTEMPT_FRAME_BYTES = 300;
 
@@ -19,28 +19,31 @@ export interface JobsPage {
   readonly nextPageToken: string;
 }
 
-/** A page of the jobs of the active state and of history as one list, newest first. It may be short and not the last. */
+/** Returns a page of active and finished jobs as one list, newest first. A short page need not be the last. */
 export async function listJobs(
   modules: ListJobsModules,
   query: ListJobsQuery,
   isVisible: (job: JobRecord) => boolean = () => true,
 ): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
-  // Asked for first: a job that retires meanwhile is in both, and not in neither.
+  // Read the active jobs first: a job that moves to the history meanwhile is then found twice instead of missed.
   const active = await activeJobs(modules.view, query);
   const { records, nextBeforeJobId: seenThrough } = await modules.history.list(filter, beforeJobId, limit);
-  // One that runs again is no longer what history knows of it.
+  // A retried job is active again, so its history record is stale.
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
   const found = merged(active, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
   const all = summary ? found.map(summaryOf) : found;
   const jobs = all.slice(0, fitting(all, limit));
   const isCut = jobs.length === limit || jobs.length < all.length;
-  // By the whole record: a summary has lost the steps, and their queues.
+  // Check visibility on the full record, because a summary omits the steps and their queues.
   const visible = jobs.filter((_, at) => isVisible(found[at] as JobRecord));
   return { jobs: visible, nextPageToken: pageTokenToWire(isCut ? jobs.at(-1)?.jobId : seenThrough) };
 }
 
-/** Labels and what waits are in no index: a million jobs are looked at in slices. */
+/**
+ * Scans the active jobs in slices. Labels and waiting jobs are not indexed, so a filter may have to scan a million
+ * jobs.
+ */
 async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];
   for (let before = query.beforeJobId; ;) {
@@ -52,13 +55,15 @@ async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): 
   }
 }
 
-/** Both newest first; a job that retires meanwhile may be in both. */
+/**
+ * Merges both lists, newest first. Removes duplicates: a job that moved to the history between the reads is in both.
+ */
 function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): readonly JobRecord[] {
   const byId = new Map([...retired, ...active].map((job) => [job.jobId, job]));
   return [...byId.values()].sort((a, b) => (a.jobId < b.jobId ? 1 : -1));
 }
 
-/** How many of these make a page: one at least. */
+/** Returns how many of the jobs fit on a page, by count and by size. The first job fits whatever its size. */
 export function fitting(jobs: readonly JobRecord[], limit: number): number {
   let bytes = 0;
   for (const [index, job] of jobs.entries()) {

@@ -30,7 +30,7 @@ function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
       return answer(command);
     },
   });
-  /** Time passes; all but the silent are heard every 100 ms. */
+  /** Advances the clock. Every peer that is not in `silent` sends a message every 100 ms. */
   const pass = async (ms: number, silent: readonly string[] = []): Promise<void> => {
     for (let passedMs = 0; passedMs < ms; passedMs += 100) {
       for (const id of Object.keys(levels)) if (!silent.includes(id)) heardAtMs.set(id, clock.monotonicMs());

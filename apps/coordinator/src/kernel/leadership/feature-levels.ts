@@ -7,22 +7,22 @@ import type { LeaderTask } from './leader-tasks.js';
 
 export interface FeatureLevelsModules {
   readonly view: Pick<JobsView, 'featureLevel'>;
-  /** The highest level that this member supports, and may begin. */
+  /** The highest feature level that this member supports. */
   readonly ownLevel: number;
   readonly peers: () => readonly PeerStatus[];
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes in the present leadership only. */
+  /** Proposes a command at most once, and never to a later leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** A look is a few comparisons; until the level has risen, a new group refuses what its members support. */
+/** Checking is cheap, and should be frequent: a new group refuses newer commands until its level has been raised. */
 const LOOK_INTERVAL_MS = 200;
 
 /**
- * On the leader: begins the highest feature level that every member supports, through the log. A member that isn't heard counts as
- * one that supports nothing new, for it may come back with the program it had.
+ * A leader task that raises the group's feature level, through the log, to the highest level that every member
+ * supports. An unreachable member blocks the raise, because it may come back with its old version.
  */
 export class FeatureLevels implements LeaderTask {
   readonly runsWhileHeld = true;
@@ -34,7 +34,7 @@ export class FeatureLevels implements LeaderTask {
 
   private look(): number | Promise<number> {
     const { view, ownLevel, peers, clock } = this.modules;
-    // A level is never taken back.
+    // The level never falls, so there is nothing left to check.
     if (view.featureLevel >= ownLevel) return Infinity;
     const nowMs = clock.monotonicMs();
     const level = Math.min(ownLevel, ...peers().map((peer) => (isHeard(peer, nowMs) ? peer.featureLevel : 0)));

@@ -15,7 +15,7 @@ class TestCall extends EventEmitter {
 
   cancel(): void {
     this.cancelled += 1;
-    // As grpc-js does: a cancelled call fails.
+    // Like grpc-js, emit an error when the call is cancelled.
     setImmediate(() => this.emit('error', new Error('cancelled')));
   }
 

@@ -18,7 +18,7 @@ export interface ForwardCall {
   cancel(): void;
 }
 
-/** The link broke, or the other side does not lead: the outcome of what was sent is unknown. */
+/** The link broke, or the peer is not the leader. The outcome of the request is unknown. */
 export class LinkBroken extends Error {
   override readonly name = 'LinkBroken';
 }
@@ -29,17 +29,17 @@ interface Request {
 }
 
 export interface LeaderLinkModules {
-  /** Undefined while that leader is none of the members that this node knows. */
+  /** Opens a stream to the leader. Returns undefined if this node doesn't know the leader as a member. */
   readonly open: (leader: NodeId) => ForwardCall | undefined;
-  /** This node's promise of the moment; it goes with all that a quorum has to confirm. */
+  /** This node's current Paxos promise. It is attached to each request for which a quorum must confirm the leader. */
   readonly promise: () => HeldPromise | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** The link stands, for the first time or again: what is unanswered should be sent. */
+  /** Called whenever the link connects or reconnects, so that unanswered commands can be resent. */
   readonly ready: () => void;
 }
 
-/** A leader that can't be reached is tried again after so long, and twice as long with each failure. */
+/** The first reconnect delay. It doubles with each consecutive failure. */
 const RECONNECT_MIN_MS = 50;
 const RECONNECT_MAX_MS = 1_000;
 
@@ -50,12 +50,12 @@ export class LeaderLink {
   private readonly requests = new Map<string, Request>();
   private nextRequestId = 1;
   private cancelReconnect: CancelTimer = () => undefined;
-  /** Links in a row that broke before the leader answered anything. */
+  /** How many consecutive connections broke before the leader answered anything. */
   private failures = 0;
 
   constructor(private readonly modules: LeaderLinkModules) {}
 
-  /** Undefined when this node leads or no leader is known. */
+  /** Connects to a new leader. Pass undefined when this node leads or no leader is known. */
   setLeader(leader: NodeId | undefined): void {
     if (leader === this.leader) return;
     this.leader = leader;
@@ -64,12 +64,12 @@ export class LeaderLink {
     this.connect();
   }
 
-  /** Requests that the leader has not answered. */
+  /** How many requests the leader has not answered yet. */
   get requestCount(): number {
     return this.requests.size;
   }
 
-  /** A stream to the leader is open, or being opened. */
+  /** True while a stream to the leader is open or being opened. */
   get isUp(): boolean {
     return this.call !== undefined;
   }
@@ -79,7 +79,10 @@ export class LeaderLink {
     this.disconnect();
   }
 
-  /** Resolves when the leader applied or refused them all. Rejects when the link broke: the outcome is unknown. */
+  /**
+   * Resolves when the leader has applied or refused every command. Rejects if the link breaks: the outcome is then
+   * unknown.
+   */
   sendCommands(commands: readonly Uint8Array[]): Promise<WireForwardResponse> {
     return this.request({ commands: { commands } });
   }
@@ -99,7 +102,7 @@ export class LeaderLink {
     return this.request({ heartbeats: { heartbeats, disconnected, nodes }, promise: this.promise() });
   }
 
-  /** Tells the leader these states, and resolves with what a majority agrees on. */
+  /** Sends this node's state hashes to the leader, and resolves with the hashes that a majority agrees on. */
   async compareStates(
     nodeId: NodeId,
     hashes: readonly { readonly slot: number; readonly hash: string }[],
@@ -110,7 +113,7 @@ export class LeaderLink {
     return response.stateHashesAgreed.hashes.map(({ slot, hash }) => ({ slot: Number(slot), hash }));
   }
 
-  /** What the leader knows of this worker, or of all that are online. */
+  /** Asks the leader for its heartbeat information about one worker, or about all online workers if no id is given. */
   async workersHeard(workerId = ''): Promise<readonly WorkerHeard[]> {
     const response = await this.request({ workersHeard: { workerId } });
     if (!response.workersHeard) throw new LinkBroken('the leader says nothing of workers');

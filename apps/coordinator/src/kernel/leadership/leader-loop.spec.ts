@@ -2,7 +2,7 @@ import { VirtualClock } from '@synod/testkit';
 import { advance, settled } from '../../testing/basics.spec-support.js';
 import { LeaderLoop } from './leader-loop.js';
 
-/** A loop whose looks find what the test says; Infinity when it says nothing. */
+/** A loop whose passes return the given results in order, and then Infinity. */
 function setUp(...found: (number | Promise<number>)[]) {
   const clock = new VirtualClock();
   const startMs = clock.monotonicMs();
@@ -14,7 +14,7 @@ function setUp(...found: (number | Promise<number>)[]) {
   return { clock, looks, loop: new LeaderLoop(look, { clock, timers: clock }) };
 }
 
-/** Work under way, and how to end it. */
+/** A promise for work in progress, and a function that finishes the work. */
 function work() {
   let end: (restMs: number) => void = () => undefined;
   const done = new Promise<number>((resolve) => (end = resolve));

@@ -6,17 +6,20 @@ export interface LeaderLoopModules {
 }
 
 /**
- * Looks whether there is something to do, and does it.
+ * One pass of a leader loop: checks for work and starts it. The return value schedules the next pass.
  *
- * - A number: nothing is under way. The next look comes in so many milliseconds, or as soon as something wakes the loop.
- * - A promise, which never rejects: something is under way, and there is no other look until it has resolved and then for as many
- *   milliseconds as it says, whatever wakes the loop.
+ * - A number: no work is in progress. The next pass runs after that many milliseconds, or earlier if the loop is woken.
+ * - A promise, which must never reject: work is in progress. The next pass waits for the promise, and then for the
+ *   milliseconds that it resolves with, even if the loop is woken.
  */
 export type Look = () => number | Promise<number>;
 
-/** What a leader does again and again: one look at a time, none within another's work, and none once this node no longer leads. */
+/** Runs a function repeatedly while this node leads. Passes, including their asynchronous work, never overlap. */
 export class LeaderLoop {
-  /** Number of the present leadership: what an earlier one had under way is none of this one's business. 0: this node doesn't lead. */
+  /**
+   * Numbers the current leadership, so that work left from an earlier one can be ignored. 0 while this node doesn't
+   * lead.
+   */
   private current = 0;
   private leaderships = 0;
   private underWay = false;
@@ -33,7 +36,10 @@ export class LeaderLoop {
     return this.current !== 0;
   }
 
-  /** This node leads and serves; the state holds all that was recovered. False when it did before. */
+  /**
+   * Starts the loop, once this node leads and has applied all recovered entries. Returns false if it is already
+   * running.
+   */
   lead(): boolean {
     if (this.leading) return false;
     this.current = this.leaderships += 1;
@@ -43,19 +49,22 @@ export class LeaderLoop {
     return true;
   }
 
-  /** This node no longer leads, or stops. */
+  /** Stops the loop, when this node loses leadership or shuts down. */
   yield(): void {
     this.current = 0;
     this.disarm();
   }
 
-  /** Says later whether the leadership of now still lasts. */
+  /** Returns a function that checks whether the leadership at the time of this call still lasts. */
   stillLeading(): () => boolean {
     const { current } = this;
     return () => current !== 0 && current === this.current;
   }
 
-  /** A look in `waitMs` at the latest; without it as soon as this turn of the event loop is over. Cheap when one is due by then. */
+  /**
+   * Schedules a pass within `waitMs`, by default right after this turn of the event loop. Cheap if one is already due
+   * by then.
+   */
   wake(waitMs = 0): void {
     if (!this.leading || this.underWay) return;
     const nowMs = this.modules.clock.monotonicMs();

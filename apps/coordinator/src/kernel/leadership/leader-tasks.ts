@@ -12,7 +12,7 @@ export interface LeaderTask {
   onLeadershipLost?(): void;
 }
 
-/** Does nothing if the task's loops already run. */
+/** Starts a task and its loops. Does nothing if the loops are already running. */
 export function startLeaderTask(task: LeaderTask): void {
   const { loops = [] } = task;
   if (loops.some((loop) => loop.leading)) return;
@@ -54,7 +54,7 @@ export class LeaderTasks {
     }
   }
 
-  /** Stops all tasks for good. */
+  /** Stops all tasks permanently. */
   stop(): void {
     this.stopped = true;
     this.update();

@@ -1,10 +1,10 @@
 import type { Timers } from '@synod/base';
 import type { Leadership } from '../replica/replica-host.js';
 
-/** How long at most somebody waits for a change before looking again. */
+/** The longest that `nextChange` waits before it lets the caller retry. */
 const LOOK_AGAIN_MS = 50;
 
-/** Who leads, as this node knows it, and everyone who wants to know when that changes. */
+/** Holds this node's view of the leadership, and notifies listeners when it changes. */
 export class LeadershipBoard {
   private readonly listeners: ((leadership: Leadership) => void)[] = [];
   private readonly waiting = new Set<() => void>();
@@ -14,12 +14,12 @@ export class LeadershipBoard {
     return this.last;
   }
 
-  /** Those who wait for the next change. */
+  /** How many `nextChange` calls are waiting. */
   get waitingCount(): number {
     return this.waiting.size;
   }
 
-  /** Listeners are called in the order in which they came. */
+  /** Listeners are called in the order in which they were added. */
   onChange(listener: (leadership: Leadership) => void): void {
     this.listeners.push(listener);
   }
@@ -30,7 +30,7 @@ export class LeadershipBoard {
     for (const wake of [...this.waiting]) wake();
   }
 
-  /** Resolves at the next change, or a little later without one. */
+  /** Resolves at the next change of leadership, or after a short timeout. */
   nextChange(timers: Timers): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {

@@ -8,7 +8,7 @@ interface Question {
   fail: () => void;
 }
 
-/** A gate on a node whose questions the test answers. */
+/** A read gate whose read-point requests the test answers. */
 class TestGate {
   readonly clock = new VirtualClock();
   readonly board = new LeadershipBoard();

@@ -4,13 +4,13 @@ import { RequestRefusedError } from '@synod/contracts';
 
 export interface ReadGateModules {
   readonly timers: Timers;
-  /** Why no read would pass here soon; undefined when one would. */
+  /** Returns the reason to refuse reads immediately, or undefined if this node can serve them. */
   readonly refusal: () => 'diskFull' | 'catchingUp' | 'shuttingDown' | undefined;
-  /** This node leads and serves. */
+  /** True while this node is the serving leader. */
   readonly serving: () => boolean;
-  /** Quorum-confirmed read point of this leader. */
+  /** On the leader: confirms its leadership with a quorum, and returns the slot that a read must wait for. */
   readonly readHere: () => Promise<Slot>;
-  /** Read point asked of the leader over the link. */
+  /** On a follower: asks the leader for the slot that a read must wait for. */
   readonly readAtLeader: () => Promise<Slot>;
   readonly appliedThrough: (slot: Slot) => Promise<void>;
   /** Resolves at the next change of leadership, or after a short time. */
@@ -23,19 +23,20 @@ interface Waiter {
   cancelTimeout: CancelTimer;
 }
 
-/** Reads that wait, at most; above it they are refused as `overloaded`. */
+/** The most reads that may wait. Further reads are refused as `overloaded`. */
 const MAX_WAITING = 50_000;
-/** An election takes about so long. */
+/** The retry delay suggested to refused callers: about the duration of an election. */
 const RETRY_AFTER_MS = 500;
 
 /**
- * Linearizable reads on any coordinator: a read waits for a read point that was asked for after it arrived, and until this
- * replica has applied it (P7). One question is under way at a time; reads that arrive meanwhile share the next one.
+ * Provides linearizable reads on any coordinator. A read waits until this replica has applied a read point (a slot
+ * confirmed by the leader) that was requested after the read arrived (P7). Only one request is in flight at a time, and
+ * reads that arrive meanwhile share the next one.
  */
 export class ReadGate {
-  /** Reads that the question under way serves: all came before it was asked. */
+  /** The reads that the request in flight will serve. All of them arrived before it was sent. */
   private asking = new Set<Waiter>();
-  /** Reads that came since. */
+  /** The reads that arrived after that request was sent, and wait for the next one. */
   private gathering = new Set<Waiter>();
   private running = false;
   private stopped = false;
@@ -46,7 +47,10 @@ export class ReadGate {
     return this.asking.size + this.gathering.size;
   }
 
-  /** Resolves when the local state may be read. Rejects with `noLeader` when no leader confirmed in time, `overloaded`, or the `refusal`. */
+  /**
+   * Resolves when the local state may be read. Rejects with `noLeader` after `patienceMs`, with `overloaded`, or with
+   * the code that `refusal` returns.
+   */
   pass(patienceMs: number): Promise<void> {
     const code = this.stopped ? 'shuttingDown' : this.modules.refusal();
     if (code !== undefined) return Promise.reject(new RequestRefusedError({ code }));
@@ -88,10 +92,10 @@ export class ReadGate {
     this.running = false;
   }
 
-  /** Asks until there is an answer, or nobody waits for it any more. */
+  /** Requests a read point and waits until it is applied. Retries until that succeeds or no read is waiting. */
   private async ask(): Promise<void> {
     do {
-      // A question that failed is asked anew, so those who came since may join.
+      // A retry is a new request, so it can also serve the reads that arrived since the last one.
       for (const waiter of this.gathering) this.asking.add(waiter);
       this.gathering.clear();
       try {

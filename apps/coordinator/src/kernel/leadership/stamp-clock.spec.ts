@@ -4,7 +4,9 @@ import { StampClock } from './stamp-clock.js';
 
 const HOUR = 3_600_000;
 
-/** A leader of three; `offsets` is what its peers' clocks differ from its own as they are heard from now on. */
+/**
+ * The leader of three members. `receiveOffsets` simulates messages from peers whose clocks differ by the given offsets.
+ */
 class Scene {
   wallMs = 1_000_000_000;
   monotonicMs = 5_000;
@@ -90,7 +92,7 @@ describe('the clock of stamps', () => {
       const scene = new Scene();
       const before = scene.wallMs - offsetMs;
       scene.stamps.followed(before);
-      // An entry that moved no time, say of an idle cluster.
+      // A second entry doesn't advance the time, as in an idle cluster.
       scene.pass(30_000);
       scene.stamps.followed(before);
       scene.stamps.setLeading(true);

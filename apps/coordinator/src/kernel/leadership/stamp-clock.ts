@@ -4,16 +4,21 @@ import type { ReplicaStatus } from '@synod/consensus';
 export interface StampClockModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Voters of the group, this one included. */
+  /** The number of voters in the group, including this node. */
   readonly memberCount: () => number;
   readonly status: () => Pick<ReplicaStatus, 'peers'> | undefined;
-  /** As far as clocks may differ: `maxClockSkewMs` of the replica. */
+  /** How far the members' clocks may differ: the replica's `maxClockSkewMs`. */
   readonly maxSkewMs: number;
 }
 
-/** A wall clock that was set is believed once it has stood so for as long, and peers heard since then agree with it. */
+/**
+ * A jump of the wall clock is accepted only after it has lasted this long and a majority has reported a matching time.
+ */
 const CONFIRM_MS = 2_000;
-/** Stamps that are ahead of the right time wait for it at this speed: at none, nothing that waits would go on. */
+/**
+ * Stamps that are ahead of the real time advance at this speed until it catches up. Stopping them would stall all
+ * delays.
+ */
 const SPEED_WHILE_AHEAD = 0.5;
 
 interface Reading {
@@ -22,36 +27,43 @@ interface Reading {
 }
 
 /**
- * The wall clock by which a leader stamps, and finds what is due.
+ * The wall clock that a leader uses to timestamp entries and to decide what is due. It protects against clock jumps.
  *
- * Applied time is the highest stamp so far and never falls: one stamp an hour ahead, and no wait ends for an hour, under any later
- * leader. The replica stops leading when its clock is off, but it takes a round of polls to see that, and entries are stamped
- * meanwhile. So a leader does not follow a clock that jumps further than clocks may differ. It goes on by the monotonic clock until
- * a majority of the group, heard after the jump, has the new time, too: then the clock was wrong before, or the whole
- * group stood still. So what a stamp is wrong by is bounded by `maxSkewMs`, as long as no majority of clocks is wrong.
+ * The state's time is the highest stamp so far and never falls. One stamp that is an hour ahead would stall every delay
+ * for an hour, under later leaders too. A replica gives up leadership when its clock is off, but noticing that takes a
+ * round of polls, and entries are stamped meanwhile.
  *
- * A new leader goes on from the stamps of the one before in the same way: where one member is away and the clocks of the other two differ, nobody
- * knows which is right, and neither may move the time.
+ * So this clock ignores a jump of more than `maxSkewMs` and continues by the monotonic clock. It accepts the new time
+ * once a majority of the group has reported that time after the jump, which means that the old time was wrong or the
+ * whole group was paused. A stamp is therefore off by at most `maxSkewMs`, unless a majority of the clocks is wrong.
+ *
+ * A new leader continues from its predecessor's stamps in the same way. If one of three members is unreachable and the
+ * clocks of the other two differ, there is no way to tell which is right, and neither may move the time.
  */
 export class StampClock implements Clock {
-  /** What was last given out; undefined: the wall clock is taken as it is. */
+  /** The last time that `wallMs` returned. While undefined, the wall clock is trusted. */
   private last: Reading | undefined;
-  /** The newest stamp of another leader, and when it came. */
+  /** The previous leader's newest stamp, and the monotonic time at which it was applied here. */
   private heard: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
-  /** Stamps still go on from those of the leader before. They differ from this clock also when its entries were only applied late here. */
+  /**
+   * True while stamps still continue from the previous leader's. They may differ from the local clock merely because
+   * its entries were applied late here, so the difference is not logged as a warning.
+   */
   private isInherited = false;
 
   constructor(private readonly modules: StampClockModules) {}
 
-  /** An entry of another leader was applied. One that moved no time says nothing. */
+  /**
+   * Records the state's time after another leader's entry was applied. Ignores entries that didn't advance the time.
+   */
   followed(timeMs: number): void {
     if (this.leading || timeMs <= (this.heard?.wallMs ?? 0)) return;
     this.heard = { wallMs: timeMs, monotonicMs: this.modules.clock.monotonicMs() };
   }
 
-  /** Called before anything is stamped in a new leadership, so it can't wait for its turn among the leader tasks. */
+  /** Must be called before a new leader stamps anything, which is why this class is not a leader task. */
   setLeading(leading: boolean): void {
     if (leading === this.leading) return;
     this.leading = leading;
@@ -112,7 +124,7 @@ export class StampClock implements Clock {
     return Math.round(wallMs);
   }
 
-  /** A majority, this node included, has its time. */
+  /** Whether a majority, counting this node, has reported a time close to the local wall clock after `sinceMs`. */
   private isConfirmed(sinceMs: number): boolean {
     const { memberCount, status, maxSkewMs } = this.modules;
     let agree = 1;

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { baseAt } from '@synod/consensus';
 import { renameDurably } from '@synod/storage';
 
-/** With what an empty data directory takes part in a group that is about to be, or that it joins. */
+/** The identity that a coordinator with an empty data directory presents when it founds or joins a group. */
 export interface FirstStart {
   readonly storageId: string;
-  /** From where a group would count that this one founds: above all that an earlier one can have used. */
+  /** The base slot if this coordinator founds the group. It is above every slot that an earlier group can have used. */
   readonly base: number;
 }
 
 const FILE = 'first-start.json';
 
 /**
- * Others are told of it before the log is there: so it stands in the directory first, and a restart goes on with the same. A disk that is lost
- * meanwhile is told apart by it.
+ * Loads or creates the first-start identity. Other members learn it before the log exists, so it is saved first, and a
+ * restart reuses it. If the disk is lost meanwhile, the new storage id reveals that.
  */
 export async function firstStart(directory: string, wallMs: number): Promise<FirstStart> {
   await mkdir(directory, { recursive: true });

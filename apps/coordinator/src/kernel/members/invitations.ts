@@ -1,11 +1,11 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** What invitations of one group are signed with. */
+/** Creates the key with which a group signs its join tokens. */
 export function newInviteKey(): string {
   return randomBytes(24).toString('base64url');
 }
 
-/** A word that says until when it is good, and that only who has the key can have made. */
+/** Creates a join token: its expiry time, signed with the group's key. */
 export function invite(key: string, untilMs: number): string {
   const until = Math.ceil(untilMs / 1_000).toString(36);
   return `${until}.${signature(key, until)}`;

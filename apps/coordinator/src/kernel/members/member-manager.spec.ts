@@ -14,7 +14,7 @@ const member = (nodeId: string, changes: Partial<Member> = {}): Member => ({
   ...changes,
 });
 
-/** c1 leads, and hears all. `whole` have the records of all finished jobs. */
+/** A group in which c1 leads and reaches all members. The members in `whole` have a complete history. */
 function group(members: readonly Member[], whole: readonly string[]) {
   const clock = new VirtualClock();
   let set: MemberSet = { version: 1, members };

@@ -15,7 +15,7 @@ export interface MemberManagerModules {
   readonly host: Pick<ReplicaHost, 'serving' | 'status' | 'changeMembers' | 'transferLeadership'>;
   readonly view: Pick<JobsView, 'featureLevel'>;
   readonly roster: Roster;
-  /** Whether this member answers, and has the records of all finished jobs. */
+  /** Whether the given member is reachable and has the records of all finished jobs. */
   readonly hasWholeHistory: (id: NodeId) => Promise<boolean>;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -26,12 +26,19 @@ type Change = (members: readonly Member[]) => readonly Member[];
 
 const LOOK_INTERVAL_MS = 250;
 const RETRY_MS = 20;
-/** A change is a round trip or two; with less patience one would be reported that still happens. */
+/**
+ * A membership change takes only a round trip or two. The timeout is generous, so that a change reported as failed
+ * doesn't take effect afterwards.
+ */
 const CHANGE_PATIENCE_MS = 10_000;
-/** A member that joins gets its vote when no more than this is missing in its log: it has it before the next answer. */
+/**
+ * A joining member gets its vote when it lacks at most this many slots, few enough to catch up before its next reply.
+ */
 export const CAUGHT_UP_SLOTS = 200;
 
-/** The leader's part in who is a member: lets coordinators join and leave, and gives those their vote that have caught up. */
+/**
+ * Manages membership on the leader: adds and removes coordinators, and promotes learners that have caught up to voters.
+ */
 export class MemberManager implements LeaderTask {
   readonly runsWhileHeld = true;
   private cancel: CancelTimer = () => undefined;
@@ -48,7 +55,7 @@ export class MemberManager implements LeaderTask {
     this.cancel();
   }
 
-  /** A word with which others may join until then. */
+  /** Creates a join token that is valid until `untilMs`. */
   async invite(untilMs: number): Promise<string> {
     const set = this.present();
     const key = set.inviteKey ?? newInviteKey();
@@ -56,7 +63,7 @@ export class MemberManager implements LeaderTask {
     return invite(this.present().inviteKey ?? key, untilMs);
   }
 
-  /** Takes a coordinator in, as one without a vote at first. The same one may ask again. Gives the set that it is in. */
+  /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
   async join(joining: Member, token: string): Promise<MemberSet> {
     const set = this.present();
     const admission = admit(set.inviteKey, token, this.modules.clock.wallMs());
@@ -74,7 +81,7 @@ export class MemberManager implements LeaderTask {
     return this.present();
   }
 
-  /** Resolves when nothing of it is needed any more. */
+  /** Removes a member, and resolves when the group no longer needs its data. Returns false if `id` was not a member. */
   async remove(id: NodeId): Promise<boolean> {
     const { host, roster, logger } = this.modules;
     const set = this.present();
@@ -98,8 +105,8 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * What would keep a group of these from deciding anything; empty when nothing would. Who was heard a moment ago may be gone by now: only what is
-   * heard from here on counts.
+   * Explains why a group of these members would have no quorum; empty if it would have one. Only messages received
+   * after this call count, because a member that answered a moment ago may be down by now.
    */
   private async whyNotWith(members: readonly Member[]): Promise<string> {
     const { clock } = this.modules;
@@ -114,7 +121,10 @@ export class MemberManager implements LeaderTask {
     }
   }
 
-  /** A member gets its vote long before it has fetched the finished jobs: the last one that has them all must not leave meanwhile. */
+  /**
+   * Explains why changing to these members would lose finished jobs; empty if it wouldn't. A new member votes long
+   * before it has fetched the history, so the last member with a complete history must stay until then.
+   */
   private async whyNotYetWith(members: readonly Member[]): Promise<string> {
     const stays = (id: NodeId): boolean => members.some(({ nodeId }) => nodeId === id);
     const ids = idsOf(this.present().members);
@@ -131,7 +141,7 @@ export class MemberManager implements LeaderTask {
     return id === roster.selfId || (heardAtMs !== undefined && heardAtMs > sinceMs);
   }
 
-  /** The set in force, at a leader whose group can change it. */
+  /** Returns the current member set. Throws unless this node leads and the feature level allows membership changes. */
   private present(): MemberSet {
     const { host, view, roster } = this.modules;
     const status = host.status();
@@ -144,7 +154,7 @@ export class MemberManager implements LeaderTask {
     throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: MEMBERS_CHANGE_LEVEL, level });
   }
 
-  /** Proposes what `make` gives of the present members, until it is in force. */
+  /** Applies `update` to the current members and proposes the result, retrying until it takes effect or times out. */
   private async change(make: Change, inviteKey?: string): Promise<void> {
     const { host, clock } = this.modules;
     for (const endMs = clock.monotonicMs() + CHANGE_PATIENCE_MS; clock.monotonicMs() < endMs;) {
@@ -187,7 +197,10 @@ export class MemberManager implements LeaderTask {
     }
   }
 
-  /** What the leader does by itself: votes for those that have caught up, and addresses at which members say they are. */
+  /**
+   * Returns the next automatic change, if any: promoting learners that have caught up, or recording members' new
+   * addresses.
+   */
   private due(): Change | undefined {
     const { host, roster, logger } = this.modules;
     const status = host.status();
@@ -196,7 +209,7 @@ export class MemberManager implements LeaderTask {
     const ready = members.filter((member) => !member.votes && hasCaughtUp(member.nodeId, status, CAUGHT_UP_SLOTS));
     const gone = new Set(ready.flatMap(({ replaces }) => (replaces === undefined ? [] : [replaces])));
     const voters = members.filter(({ nodeId, votes }) => votes && !gone.has(nodeId)).length + ready.length;
-    // Two decide nothing when one is away: a lone member waits for a third.
+    // A group of two stops when either member is down, so a single voter waits until it can grow to three.
     if (ready.length > 0 && (voters !== 2 || members.filter(({ votes }) => votes).length !== 1)) {
       logger.info({ members: idsOf(ready), leaving: [...gone] }, 'coordinators that caught up get their vote');
       return (all) => all.filter(({ nodeId }) => !gone.has(nodeId)).map((member) => voting(member, ready));

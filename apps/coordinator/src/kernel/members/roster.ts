@@ -1,21 +1,21 @@
 import type { MemberSet, NodeId } from '@synod/consensus';
 import type { LogIdentity } from '@synod/storage';
 
-/** A coordinator of the group, as this one knows it. */
+/** A member of the group, as this coordinator knows it. */
 export interface RosterMember {
   readonly id: NodeId;
-  /** Where it was found last. */
+  /** The member's last known address. */
   readonly address: string;
-  /** False: it is about to join. */
+  /** False for a learner, which is still joining. */
   readonly votes: boolean;
 }
 
 /**
- * Who is in the group, and where: the latest that this coordinator has heard. Whoever talks to others asks here, each time; who has to
- * connect to them listens.
+ * The latest members and addresses that this coordinator knows. Look a member up here for each call, or subscribe with
+ * `onChange` to keep long-lived connections current.
  */
 export class Roster {
-  /** Where members are, though the log still has them elsewhere; and whether they said so themselves. */
+  /** Addresses that are newer than those in the log. `bySelf` is true if the member reported the address itself. */
   private readonly moved = new Map<NodeId, { readonly address: string; readonly bySelf: boolean }>();
   private readonly listeners: (() => void)[] = [];
   private all: readonly RosterMember[];
@@ -31,7 +31,7 @@ export class Roster {
     return this.latest;
   }
 
-  /** Sorted by id, this coordinator included. */
+  /** All members including this coordinator, sorted by id. */
   get members(): readonly RosterMember[] {
     return this.all;
   }
@@ -52,7 +52,7 @@ export class Roster {
     return this.all.find((member) => member.id === id);
   }
 
-  /** Listeners are told after a change. */
+  /** Listeners are called after the members or their addresses have changed. */
   onChange(listener: () => void): void {
     this.listeners.push(listener);
   }
@@ -65,13 +65,15 @@ export class Roster {
     this.changed();
   }
 
-  /** Somebody else says where a member may be reached now: to be tried until it says so itself. It may be one that isn't known yet. */
+  /**
+   * Records an unconfirmed address, which is used until the member reports its own. The member need not be known yet.
+   */
   maybeAt(id: NodeId, address: string): void {
     this.moved.set(id, { address, bySelf: false });
     this.changed();
   }
 
-  /** A member says where it can be reached now. */
+  /** Records the address that a member reported for itself. */
   foundAt(id: NodeId, address: string): void {
     const known = this.get(id);
     const isNews = known?.address !== address;
@@ -80,7 +82,7 @@ export class Roster {
     if (isNews) this.changed();
   }
 
-  /** Members that are elsewhere than the log has them, by their own word. */
+  /** The members that reported a different address than the log has, with the new address. */
   get relocated(): ReadonlyMap<NodeId, string> {
     return new Map([...this.moved].flatMap(([id, { address, bySelf }]) => (bySelf ? [[id, address]] : [])));
   }
@@ -97,7 +99,10 @@ export class Roster {
   }
 }
 
-/** Whom the data directory names: the members of the first start, or those that this one was told when it joined. */
+/**
+ * Returns the members stored in the log's identity: the founding members, or the set that this coordinator got on
+ * joining.
+ */
 export function membersOf({ joined, initialMembers }: LogIdentity): MemberSet {
   if (joined !== undefined) return joined;
   const members = initialMembers.map(({ id, address, storageId = '' }) => ({

@@ -5,8 +5,9 @@ import type { RosterMember } from './roster.js';
 type Progress = Pick<ReplicaStatus, 'leader' | 'needsSnapshot' | 'appliedSlot' | 'highestKnownChosenSlot'>;
 
 /**
- * A member answers once it has applied what was asked. One that is joining may need a minute for that, and one that was removed never gets there:
- * they refuse at once, so that callers ask another. Undefined: this one serves.
+ * Returns why this member refuses requests, or undefined if it serves them. A member answers a request only after
+ * applying it. That can take a minute on a joining member and never happens on a removed one, so both refuse at once
+ * and callers try another member.
  */
 export function whyTurnAway(
   self: Pick<RosterMember, 'votes'> | undefined,
@@ -15,7 +16,7 @@ export function whyTurnAway(
   if (self === undefined) return 'shuttingDown';
   if (self.votes) return undefined;
   const now = progress();
-  // Who has heard of no leader doesn't know how much it lacks.
+  // Without a known leader, a learner can't tell how far behind it is.
   if (now === undefined || now.needsSnapshot || now.leader === undefined) return 'catchingUp';
   return now.highestKnownChosenSlot - now.appliedSlot > CAUGHT_UP_SLOTS ? 'catchingUp' : undefined;
 }

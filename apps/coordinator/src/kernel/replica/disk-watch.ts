@@ -5,14 +5,16 @@ export interface DiskWatchModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly diskHealth: (directory: string) => Promise<DiskHealth>;
-  /** Makes the file that is given up when a start finds the disk full; does nothing when it is there. */
+  /**
+   * Creates the ballast file, if missing. It reserves space, and is deleted to let a coordinator start on a full disk.
+   */
   readonly makeBallast: (directory: string) => Promise<unknown>;
 }
 
-/** In so short a time a busy coordinator writes less than the distance between two marks. */
+/** In this interval, even a busy coordinator writes less than the distance between two disk-level thresholds. */
 const LOOK_INTERVAL_MS = 250;
 
-/** How often the ballast is made anew, if it is gone and there is room. */
+/** How often to recreate the ballast file if it is missing and the disk has room. */
 const BALLAST_INTERVAL_MS = 60_000;
 
 /** What an operator should do, at each level. */
@@ -22,7 +24,7 @@ const ADVICE: Readonly<Record<DiskLevel, string>> = {
   full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of its data directory, it goes on by itself',
 };
 
-/** Looks at the free space of the data directory now and then: a full disk must be seen before a commit fails on it (P15). */
+/** Polls the free space of the data directory, to detect a full disk before a write fails on it (P15). */
 export class DiskWatch {
   private last: DiskHealth | undefined;
   private looking = false;
@@ -71,7 +73,7 @@ export class DiskWatch {
     }
   }
 
-  /** One look at a time: a hung disk must not take a thread with each. */
+  /** Reads the free space. Checks never overlap, because on a hung disk each one would block another thread. */
   private async look(): Promise<void> {
     if (this.looking) return;
     this.looking = true;

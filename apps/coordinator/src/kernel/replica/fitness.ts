@@ -1,9 +1,9 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 
-/** A peer that wasn't heard for so long is taken for unreachable: some rounds of polls. */
+/** A peer counts as unreachable after this long without a message, which is several poll rounds. */
 export const UNHEARD_AFTER_MS = 2_000;
 
-/** What an `unfitReason` means, for people. */
+/** Human-readable text for each `unfitReason`. */
 const EXPLAINED: Readonly<Record<string, string>> = {
   disk: 'disk slow or nearly full',
   diskFull: 'disk full',
@@ -12,12 +12,14 @@ const EXPLAINED: Readonly<Record<string, string>> = {
   snapshot: 'needs a snapshot',
 };
 
-/** Whether a peer was heard lately. `nowMs` is of the clock that ticks the replica. */
+/** Whether a message from the peer arrived recently. `nowMs` must come from the replica's monotonic clock. */
 export function isHeard({ heardAtMs }: PeerStatus, nowMs: number): boolean {
   return heardAtMs !== undefined && nowMs - heardAtMs < UNHEARD_AFTER_MS;
 }
 
-/** Why there may be no leader, member by member, such as "c1: disk full, c3: not heard for 12 s"; empty when nothing is known. */
+/**
+ * Lists each member's obstacle to an election, such as "c1: disk full, c3: not heard for 12 s"; empty if none is known.
+ */
 export function whyNoLeader(nodeId: string, status: ReplicaStatus | undefined, nowMs: number): string {
   if (status === undefined) return '';
   const found: string[] = [];

@@ -2,8 +2,8 @@ import type { Logger } from '@synod/base';
 import type { Leadership } from './replica-host.js';
 
 /**
- * Tells the log who leads and why that changed: it is the first question of whoever looks at a moment without answers.
- * `unfitReason` is why this node may not lead now, empty when it may.
+ * Logs a change of leadership and its cause, which is the first thing an operator looks for after an outage.
+ * `unfitReason` says why this node may not lead now, and is empty if it may.
  */
 export function logLeadership(
   logger: Logger,

@@ -10,30 +10,30 @@ export interface LogTrimmerModules {
   readonly status: () => ReplicaStatus | undefined;
   readonly nowMs: () => number;
   readonly diskLevel: () => DiskLevel;
-  /** Slots of the snapshots that members fetch from here, or installed lately. */
+  /** The slots of the snapshots that other members are fetching from this one, or installed recently. */
   readonly servedSlots: () => readonly Slot[];
   readonly options: TrimOptions;
   readonly trim: (throughSlot: Slot) => void;
 }
 
-/** Weight of one entry in the average of their sizes: that of the last few thousand counts. */
+/** The weight of one entry in the moving average of entry sizes, which thus covers the last few thousand entries. */
 const WEIGHT = 1 / 4_096;
 
-/** Asks for a trim of the log when the image has come further. */
+/** Trims the log as the checkpoint advances. */
 export class LogTrimmer {
   private averageBytes = 0;
   private entries = 0;
 
   constructor(private readonly modules: LogTrimmerModules) {}
 
-  /** Called for each applied entry: what the log holds of it counts for how many slots are kept. */
+  /** Called for each applied entry. Tracks the average entry size, which limits how many slots are kept. */
   applied(entry: Entry): void {
     this.entries += 1;
     const weight = Math.max(WEIGHT, 1 / this.entries);
     this.averageBytes += (entrySizeBytes(entry) - this.averageBytes) * weight;
   }
 
-  /** The image of this slot is durable. */
+  /** Called when the checkpoint of this slot is durable. Trims the log if the trim policy allows it. */
   look(imageSlot: Slot): void {
     const { status, nowMs, diskLevel, servedSlots, options, trim } = this.modules;
     const replica = status();

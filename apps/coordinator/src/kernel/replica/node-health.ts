@@ -2,28 +2,28 @@ import type { Clock, Logger } from '@synod/base';
 import type { HostHealth } from '@synod/consensus';
 import type { DiskLevel } from '@synod/storage';
 
-/** A flush that is under way for so long means a hung disk (P17). */
+/** A flush that takes longer than this means that the disk hangs (P17). */
 const MAX_FLUSH_AGE_MS = 1_000;
-/** A tick that comes so late means that this process did not run. */
+/** A longer gap between two ticks means that this process was stalled. */
 const MAX_TICK_GAP_MS = 500;
-/** After a gap the node counts as well again when it has run for so long without another. */
+/** After a stall, the node is healthy again once it has run for this long without another one. */
 const RECOVERY_MS = 200;
 
 const HAPPY: HostHealth = { happy: true, reason: '' };
 const DISK: HostHealth = { happy: false, reason: 'disk' };
-/** A commit would fail, which is fatal: nothing is written until there is room (P15). */
+/** A failed write is fatal, so nothing is written until the disk has room again (P15). */
 const DISK_FULL: HostHealth = { happy: false, reason: 'diskFull', mayWrite: false };
 const EVENT_LOOP: HostHealth = { happy: false, reason: 'eventLoop' };
 
 export interface NodeHealthModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Age of the oldest flush of the log that is under way; 0 when none is. */
+  /** The age of the oldest log flush in progress; 0 if there is none. */
   readonly oldestFlushMs: () => number;
   readonly diskLevel: () => DiskLevel;
 }
 
-/** Whether this process is fit to lead, as it sees itself; asked once a tick. */
+/** Decides whether this process is healthy enough to lead. The replica host calls `check` on every tick. */
 export class NodeHealth {
   private lastTickMs: number | undefined;
   private wellFromMs = 0;
@@ -31,7 +31,7 @@ export class NodeHealth {
 
   constructor(private readonly modules: NodeHealthModules) {}
 
-  /** A flush takes too long. */
+  /** True while a log flush is taking too long. */
   get diskIsSlow(): boolean {
     return this.modules.oldestFlushMs() > MAX_FLUSH_AGE_MS;
   }

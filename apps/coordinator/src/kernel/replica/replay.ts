@@ -5,8 +5,8 @@ import type { LogStore } from '@synod/storage';
 const CHUNK_BYTES = 8 * 1024 * 1024;
 
 /**
- * Applies the slots behind the image that the log knows chosen, before the replica takes its first step. After each chunk it
- * waits for `pause`, so that what applying sets off does not pile up.
+ * Applies the chosen slots after the checkpoint, before the replica starts. Awaits `pause` after each chunk, so that
+ * the writes caused by applying don't pile up in memory.
  */
 export async function replay(
   log: Pick<LogStore, 'read'>,
@@ -24,7 +24,7 @@ export async function replay(
       apply(slot, entry);
       next = slot + 1;
     }
-    // The process stays able to hear a signal during a long replay.
+    // Yield to the event loop, so that the process can handle signals during a long replay.
     await new Promise((resolve) => setImmediate(resolve));
     await pause();
   }

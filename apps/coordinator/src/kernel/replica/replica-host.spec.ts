@@ -9,7 +9,7 @@ import type { Leadership } from './replica-host.js';
 
 type Script = (input: Input) => readonly Effect[];
 
-/** A host over a core that does what the test says. */
+/** A host on a fake core that returns the effects from the test's script. */
 function setUp(script: Script = () => []) {
   const clock = new VirtualClock();
   const inputs: Input[] = [];

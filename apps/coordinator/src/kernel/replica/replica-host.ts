@@ -21,28 +21,33 @@ import { StorageError } from '@synod/storage';
 import type { LogStore } from '@synod/storage';
 import { logLeadership } from './leadership-log.js';
 
-/** What the rest of the coordinator is told by its replica. All of it is called synchronously, in order. */
+/** Receives the replica's events. All methods are called synchronously, in order. */
 export interface ReplicaListener {
-  /** Slots come once, in order. `proposalIds` is given where this node proposed the entry in its present leadership. */
+  /**
+   * Called once per slot, in order. `proposalIds` is set if this node proposed the entry during its current leadership.
+   */
   applied(slot: Slot, entry: Entry, proposalIds: readonly number[] | undefined): void;
   refused(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void;
   leadershipChanged(leadership: Leadership): void;
-  /** Somebody told of a later set of members than the log here has reached. */
+  /** A peer reported a newer member set than the local log has reached. */
   membersHeard(set: MemberSet): void;
 }
 
-/** What became of another set of members: it is in force, or why not. `lost`: this node lost the lead before that was known. */
+/** The outcome of a membership change. `lost` means that this node lost leadership before the outcome was known. */
 export type MembersOutcome = 'changed' | 'lost' | MembersRefusal;
 
 export interface Leadership {
   readonly role: Role;
   readonly ballot: Ballot;
   readonly leader: NodeId | undefined;
-  /** This node leads and has applied all that it recovered. */
+  /** True if this node leads and has applied all entries that it recovered from earlier leaders. */
   readonly serving: boolean;
 }
 
-/** Carries out what the core decides about snapshots; it answers by the `snapshot…` methods of the host, never from within these. */
+/**
+ * Executes the consensus core's snapshot effects. Results are reported through the host's `snapshot…` methods, never
+ * synchronously from within these calls.
+ */
 export interface SnapshotPort {
   fetch(peer: NodeId, aboveSlot: Slot): void;
   install(slot: Slot): void;
@@ -52,18 +57,18 @@ export interface SnapshotPort {
 /** Why a coordinator must end at once. */
 export type DeathCause =
   | 'invariantBroken'
-  /** The log goes on with what only a newer program can apply. */
+  /** The log contains an entry that only a newer version can apply. */
   | 'programOutdated'
   | 'persistFailed'
   /** A peer knows this node id with another data directory (I10). */
   | 'storageIdRefused'
-  /** The data directory is an older copy: it lacks flushes that another member has heard of. */
+  /** The data directory is an older copy: it lacks flushes that this node once reported to another member. */
   | 'oldCopy'
-  /** The group goes on without this member, and needs nothing that it has. */
+  /** This member was removed, and the group no longer needs its data. */
   | 'removed'
   /** The group was restored or recovered without this member. */
   | 'superseded'
-  /** A majority has another state at the same slot (I11). */
+  /** A majority has a different state at the same slot (I11). */
   | 'stateDiffers';
 
 export interface ReplicaHostModules {
@@ -72,7 +77,7 @@ export interface ReplicaHostModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly listener: ReplicaListener;
-  /** Health of the disk and the event loop, asked at each tick. */
+  /** Returns the health of the disk and the event loop. Called on each tick. */
   readonly health: () => HostHealth;
   readonly send: (message: Message) => void;
   readonly snapshots: SnapshotPort;
@@ -80,12 +85,12 @@ export interface ReplicaHostModules {
   readonly die: (reason: string, cause: DeathCause) => void;
 }
 
-/** An input finds the time of the core no older than this. */
+/** If the core's last tick is at least this old, it gets a new tick before the next input. */
 const MAX_TIME_LAG_MS = 10;
 
 /**
- * Drives the pure core: feeds it inputs, carries out its effects, in order. It adds no order of its own: what must wait for a
- * flush is withheld by the core (I6).
+ * Drives the pure consensus core: feeds it inputs and executes its effects in order. The host never delays an effect,
+ * because the core itself withholds whatever must wait for a flush (I6).
  */
 export class ReplicaHost {
   private readonly inputs: Input[] = [];
@@ -94,7 +99,7 @@ export class ReplicaHost {
   private stopped = false;
   private readonly transfers = new Map<number, (outcome: TransferOutcome) => void>();
   private readonly memberChanges = new Map<MemberSet, (outcome: MembersOutcome) => void>();
-  /** As peers were first heard, now or before the start (I10). */
+  /** The storage id that each peer had at first contact, in this run or an earlier one (I10). */
   private readonly storageIds = new Map<NodeId, string>();
   private replica: Replica | undefined;
   private nextReadId = 1;
@@ -105,7 +110,9 @@ export class ReplicaHost {
 
   constructor(private readonly modules: ReplicaHostModules) {}
 
-  /** Before it nothing is heard: the core's first input is a tick. The state is at the replica's applied slot by now. */
+  /**
+   * Starts the core with a tick; earlier inputs are dropped. The state must already be at the replica's applied slot.
+   */
   start(replica: Replica, peers: ReadonlyMap<NodeId, string>): void {
     if (this.replica !== undefined || this.stopped) return;
     this.replica = replica;
@@ -124,7 +131,7 @@ export class ReplicaHost {
     this.endMemberChanges('lost');
   }
 
-  /** As the replica told last; undefined before it told anything. */
+  /** The leadership that the replica last reported; undefined before its first report. */
   get leadership(): Leadership | undefined {
     return this.current;
   }
@@ -134,17 +141,17 @@ export class ReplicaHost {
     return this.current?.serving ?? false;
   }
 
-  /** The storage id under which a peer was first heard; undefined when it never was. */
+  /** Returns the storage id that the peer had at first contact; undefined if there was no contact yet. */
   storageIdOf(peer: NodeId): string | undefined {
     return this.storageIds.get(peer);
   }
 
-  /** Undefined before the start. */
+  /** Returns the replica's status; undefined before `start`. */
   status(): ReplicaStatus | undefined {
     return this.replica?.status();
   }
 
-  /** What this node has promised; undefined before the start, and until it may vote after it. */
+  /** This node's current Paxos promise; undefined until the node has started and may vote. */
   get promise(): HeldPromise | undefined {
     return this.replica?.promise;
   }
@@ -162,8 +169,9 @@ export class ReplicaHost {
   }
 
   /**
-   * Linearizable read point: resolves with the applied slot once a quorum confirmed this leader after the call, or after a peer gave
-   * its `promise` to what it asks for. Rejects with {@link NotLeading}.
+   * Returns a linearizable read point: the applied slot, once a quorum has confirmed this leader after the call. For a
+   * forwarded read, pass the `promise` that the peer sent with its request, which counts as that peer's confirmation.
+   * Rejects with {@link NotLeading}.
    */
   read(promise?: HeldPromise): Promise<Slot> {
     if (this.replica === undefined || this.stopped) return Promise.reject(new NotLeading(undefined));
@@ -175,7 +183,10 @@ export class ReplicaHost {
     return answer;
   }
 
-  /** Hands the lead to `to`, or to the follower that is furthest. Resolves when that has happened, or did not. */
+  /**
+   * Transfers leadership to `to`, or else to the most up-to-date follower. Resolves when the transfer succeeds or
+   * fails.
+   */
   transferLeadership(to: NodeId | undefined): Promise<TransferOutcome> {
     if (this.replica === undefined || this.stopped) return Promise.resolve('notLeader');
     const transferId = this.nextTransferId++;
@@ -184,7 +195,7 @@ export class ReplicaHost {
     return outcome;
   }
 
-  /** Proposes another set of members, which follows the present one. */
+  /** Proposes the member set that succeeds the current one. */
   changeMembers(set: MemberSet): Promise<MembersOutcome> {
     if (this.replica === undefined || this.stopped) return Promise.resolve('notLeader');
     const outcome = new Promise<MembersOutcome>((resolve) => this.memberChanges.set(set, resolve));
@@ -192,12 +203,12 @@ export class ReplicaHost {
     return outcome;
   }
 
-  /** The image of the state at `slot` is durable. */
+  /** Reports to the core that the checkpoint at `slot` is durable. */
   checkpointFlushed(slot: Slot): void {
     this.dispatch({ type: 'checkpointFlushed', slot });
   }
 
-  /** Asks the core to trim the log; it keeps what the image doesn't cover (I7). */
+  /** Asks the core to trim the log. The core keeps every slot that the checkpoint doesn't cover (I7). */
   trim(throughSlot: Slot): void {
     this.dispatch({ type: 'trim', throughSlot });
   }
@@ -211,14 +222,17 @@ export class ReplicaHost {
   }
 
   /**
-   * State and durable image are those of the snapshot; the next entry that is applied is that of `slot + 1`. `members` are those in force there,
-   * if they are others than at the first start.
+   * Reports to the core that the snapshot has replaced both the state and the durable checkpoint, so `slot + 1` is
+   * applied next. `members` is the member set at `slot`, if it has changed since the group was founded.
    */
   snapshotInstalled(slot: Slot, members?: MemberSet): void {
     this.dispatch({ type: 'snapshotInstalled', slot, members });
   }
 
-  /** Ticks, and again when the core wants the next one: an idle coordinator wakes up for little else. */
+  /**
+   * Ticks the core, and schedules the next tick for when the core needs it, so that an idle coordinator rarely wakes
+   * up.
+   */
   private tickOnTime(): void {
     const { clock, timers } = this.modules;
     this.takeIn(this.tick());
@@ -241,7 +255,7 @@ export class ReplicaHost {
     this.takeIn(input);
   }
 
-  /** Inputs that arise while effects are carried out wait for their turn, so that a step is never entered twice. */
+  /** Steps the core with an input. Inputs that effects produce are queued, so that `step` is never re-entered. */
   private takeIn(input: Input): void {
     const { replica } = this;
     if (replica === undefined || this.stopped) return;
@@ -315,7 +329,7 @@ export class ReplicaHost {
   private roleChanged({ role, ballot, leader, serving }: Extract<Effect, { type: 'roleChanged' }>): void {
     const before = this.current;
     this.current = { role, ballot, leader, serving };
-    // A leader that removed itself has applied the change by now.
+    // `lost` is safe even for a leader that removed itself: it has already applied that change and reported success.
     if (role !== 'leader') this.endMemberChanges('lost');
     logLeadership(this.modules.logger, before, this.current, this.replica?.status().unfitReason ?? '');
     this.modules.listener.leadershipChanged(this.current);
@@ -391,7 +405,7 @@ export class NotLeading extends Error {
   }
 }
 
-/** The log is well: it holds what this program can't apply. */
+/** Whether the error means that the log is intact but holds an entry that only a newer version can apply. */
 function isOfNewerProgram(error: unknown): boolean {
   return error instanceof TypedError && (error.code === 'featureLevelUnsupported' || error.code === 'unknownCommand');
 }

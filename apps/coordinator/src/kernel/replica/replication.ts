@@ -47,9 +47,9 @@ export interface ReplicationModules {
   readonly send: (message: Message) => void;
   readonly openForward: (leader: NodeId) => ForwardCall | undefined;
   readonly snapshots: SnapshotPort;
-  /** Slots of the snapshots that members fetch from here. */
+  /** The slots of the snapshots that other members are fetching from this one. */
   readonly servedSlots: () => readonly Slot[];
-  /** How much of the log is kept behind the image; default: {@link DEFAULT_TRIM_OPTIONS}. */
+  /** How much of the log is kept below the checkpoint; default: {@link DEFAULT_TRIM_OPTIONS}. */
   readonly trim?: TrimOptions | undefined;
   readonly die: (reason: string, cause: DeathCause) => void;
 }
@@ -59,7 +59,7 @@ export interface Replication {
   readonly host: ReplicaHost;
   readonly health: NodeHealth;
   readonly board: LeadershipBoard;
-  /** What entries are stamped with. */
+  /** The clock that timestamps log entries. */
   readonly stampClock: StampClock;
   readonly proposals: LeaderProposals;
   readonly link: LeaderLink;
@@ -70,19 +70,19 @@ export interface Replication {
   readonly comparison: StateComparison;
   readonly featureLevels: FeatureLevels;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
-  /** Starts the replica from what the log held; the state has applied all of it that is chosen. */
+  /** Starts the replica from the recovered log. The state must already have applied all of its chosen entries. */
   readonly start: (recovered: RecoveredLog) => void;
 }
 
-/** Changed rows that take a few milliseconds to hash. More are hashed in slices, ahead of a comparison. */
+/** Hashing this many changed rows takes a few milliseconds. More are hashed in slices ahead of a state comparison. */
 const MAX_HASHED_AT_ONCE = 2_000;
 
-/** An empty state, as every member begins. */
+/** Creates the empty state machine that every member starts from. */
 export function newMachine(featureLevel: number, base = 0): JobsStateMachine {
   return createJobsStateMachine({ groupId: GROUP_ID, base, maxFeatureLevel: featureLevel });
 }
 
-/** The replica with all that leads into its log and out of it. Nothing runs before it is started. */
+/** Wires the replica to the components that propose to its log and consume it. Nothing runs until `start` is called. */
 export function buildReplication(modules: ReplicationModules): Replication {
   const { log, clock, timers, logger } = modules;
   const { nodeId } = log.identity;
@@ -133,7 +133,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
       gateway.settled(sequence, reply);
     behind.comparison.applied(applied.slot, () => state.stateHash());
     behind.checkpointWriter.applied();
-    // Who is in the log that a start replays does not wait here.
+    // Entries replayed at startup don't count as client activity, because no caller is waiting for them.
     if (host.leadership !== undefined) behind.pacing.applied(envelopes);
   });
   state.onReplaced(() => {
@@ -147,7 +147,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   const start = (recovered: RecoveredLog): void => {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
     const flushed = modules.checkpoint.state?.slot ?? 0;
-    // Batches that were written while the log was replayed.
+    // Report the checkpoints that were written during the replay, before the core existed.
     if (flushed > recovered.imageSlot) host.checkpointFlushed(flushed);
     behind.comparison.start();
   };
@@ -171,7 +171,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   };
 }
 
-/** What the log says of members is what others are told. */
+/** Keeps the roster in step with the member set in the replicated state. */
 function followMembers(state: ReplicatedState, roster: Roster): void {
   const learn = (): void => {
     if (state.view.members !== undefined) roster.learn(state.view.members);
@@ -180,7 +180,7 @@ function followMembers(state: ReplicatedState, roster: Roster): void {
   state.onReplaced(learn);
 }
 
-/** The leader's way into the log, and the clock that stamps what takes it. */
+/** Builds the leader's path for proposing commands, and the clock that timestamps them. */
 function buildProposals(
   { clock, logger, roster }: ReplicationModules,
   { state, host, board }: Pick<Replication, 'state' | 'host' | 'board'>,
@@ -221,13 +221,14 @@ function buildReads(
 }
 
 /**
- * A member of an older version stops at a command that it can't read: one above the group's level stays out of the log. On a full disk nothing is
- * applied, and no reply would ever be found.
+ * Builds the `propose` function. It refuses commands above the group's feature level, because a member of an older
+ * version would stop on them. It also refuses all commands on a full disk, where nothing is applied and no reply would
+ * arrive.
  */
 function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
-    // Only submissions are turned away. The rest waits: this member's own commands are among it.
+    // A joining or removed member refuses only submissions. Other commands, which include its own, wait.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;
@@ -245,7 +246,9 @@ function buildHost(
   return new ReplicaHost({ log, clock, timers, logger, health: () => health.check(), send, snapshots, die, listener });
 }
 
-/** What follows what is applied: the image, the trim of the log, the comparison with others, feature levels. */
+/**
+ * Builds the components that follow the applied state: checkpoints, log trimming, state comparison and feature levels.
+ */
 function buildBehind(
   modules: ReplicationModules,
   components: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
@@ -312,7 +315,10 @@ function buildBehind(
   return { pacing, checkpointWriter, comparison, featureLevels, trimmer };
 }
 
-/** An image is in no hurry, and all members write theirs at the same moment, maybe on one host. But one that has fallen behind must catch up. */
+/**
+ * Paces a checkpoint write. It normally gets a small share of the time, because it isn't urgent and all members write
+ * at the same moment, possibly on one host. A writer that has fallen behind runs at full speed.
+ */
 function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
   let isBehind = false;
   return pacing.begin(() => {
@@ -321,15 +327,20 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
   });
 }
 
-/** What the log knows to be chosen rides along with other writes and may lag: this one makes it durable. */
+/**
+ * Durably records that the slots through `slot` are chosen. That mark normally piggybacks on other writes and may lag.
+ */
 async function noteChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
   const status = host.status();
-  // Before the start, what is replayed is known chosen on the disk.
+  // Before the replica starts, only replayed slots are applied, and those are already marked as chosen on disk.
   if (status === undefined || status.stopped) return;
   await log.append([{ kind: 'chosenThrough', slot, isAwaited: true }]);
 }
 
-/** A majority has another state: this one is wrong, and its image with it (I11). Started again it makes a new one. */
+/**
+ * Stops this member because its state differs from the majority's (I11). The checkpoint is wrong too, so it is
+ * discarded, and a restart rebuilds the state.
+ */
 async function stopDiffering(
   { checkpoint, logger, die }: ReplicationModules,
   { host, checkpointWriter }: Pick<Replication, 'host' | 'checkpointWriter'>,
@@ -346,7 +357,7 @@ async function stopDiffering(
   }
 }
 
-/** `inForce`: as the state has it that the log was replayed into. */
+/** Creates the consensus core. `inForce` is the member set in the state after the log was replayed. */
 function newReplica(
   { log, roster, featureLevel }: ReplicationModules,
   inForce: JobsView['members'],
@@ -363,7 +374,7 @@ function newReplica(
       featureLevel,
       members: inForce ?? first,
       contacts: roster.set,
-      // A node id that is used again after its member was removed makes other ballots.
+      // If a removed member's node id is reused, the new priority keeps its ballots distinct from the old ones.
       priority: joined?.version ?? 0,
       options: DEFAULT_REPLICA_OPTIONS,
     },
@@ -371,7 +382,9 @@ function newReplica(
   );
 }
 
-/** Points the client session at the leader: into the own log, over the link, or nowhere while there is none. */
+/**
+ * Routes the gateway's commands: into the local log, over the link to the leader, or nowhere while there is no leader.
+ */
 function route(
   leadership: Leadership,
   nodeId: NodeId,

@@ -5,7 +5,7 @@ import type { StateAt } from './state-comparison.js';
 
 const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
 
-/** Members that compare their states; c1 leads. */
+/** A group of members that compare their states. c1 is the leader. */
 class Members {
   readonly clock = new VirtualClock();
   readonly stopped: string[] = [];

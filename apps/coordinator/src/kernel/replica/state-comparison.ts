@@ -2,7 +2,7 @@ import type { CancelTimer, Logger, Timers } from '@synod/base';
 import type { NodeId, Slot } from '@synod/consensus';
 import { areDifferentStates } from '@synod/jobs';
 
-/** A state, by its hash. */
+/** The hash of a member's state at a slot. */
 export interface StateAt {
   readonly slot: Slot;
   readonly hash: string;
@@ -10,31 +10,34 @@ export interface StateAt {
 
 export interface StateComparisonModules {
   readonly nodeId: NodeId;
-  /** Those who vote; a majority of them decides who is right. */
+  /** The ids of the voters. The state that a majority of them has counts as correct. */
   readonly memberIds: () => readonly NodeId[];
   readonly timers: Timers;
   readonly logger: Logger;
   readonly leading: () => boolean;
-  /** Tells the leader these, and resolves with what a majority agrees on. */
+  /** Sends these hashes to the leader, and resolves with the hashes that a majority agrees on. */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
-  /** Does a part of the work that the next hash would take all at once. */
+  /** Hashes a slice of the changed rows in advance, so that the next state hash doesn't block the event loop. */
   readonly prepareHash: () => void;
-  /** A majority has another state at this slot than this replica (I11). */
+  /** Called when a majority has a different state than this replica at the same slot (I11). */
   readonly differs: (own: StateAt, agreed: StateAt) => void;
 }
 
-/** States are compared at multiples of this. */
+/** States are compared at slots that are multiples of this number. */
 export const COMPARED_EVERY_SLOTS = 1_000;
-/** The hash is prepared after each of this many slots before one that is compared. */
+/** `prepareHash` runs after each of this many slots before a compared slot. */
 const PREPARING_SLOTS = 40;
-/** Slots remembered: the last eight thousand slots, so that members a little apart still meet. */
+/**
+ * How many hashes a member keeps. They span 8,000 slots, so members that are slightly apart still have a slot in
+ * common.
+ */
 const MAX_REMEMBERED = 8;
 const ASK_INTERVAL_MS = 1_000;
 
 /**
- * Compares the states of all members at the same slots (I11). The leader gathers hashes. Who is wrong? Only a state that more than
- * half of *all* members have, reachable or not, counts as right; a member with another one stops. So at most a minority ever
- * stops, the leader included, and never all of them: three states of three members, or two of two, convict nobody and are logged.
+ * Compares the members' state hashes at the same slots (I11). The leader collects the hashes. A state counts as correct
+ * only if more than half of *all* voters, reachable or not, have it. A member with a different state stops, even the
+ * leader, so at most a minority ever stops. A disagreement without a majority is only logged.
  */
 export class StateComparison {
   private readonly own = new Map<Slot, string>();
@@ -68,14 +71,16 @@ export class StateComparison {
     this.note(this.modules.nodeId, [{ slot, hash: this.own.get(slot) ?? '' }]);
   }
 
-  /** A snapshot took the place of the state: what it was before is no fault of what it is now. */
+  /**
+   * Called when a snapshot has replaced the state. Forgets the old state's hashes, which say nothing about the new one.
+   */
   replaced(): void {
     this.own.clear();
     this.newestAsked = 0;
     for (const byMember of this.reported.values()) byMember.delete(this.modules.nodeId);
   }
 
-  /** At the leader: what a member has. Gives what a majority agrees on. */
+  /** On the leader: records a member's hashes, and returns the hashes that a majority agrees on. */
   report(nodeId: NodeId, hashes: readonly StateAt[]): readonly StateAt[] {
     if (!this.modules.memberIds().includes(nodeId)) return [];
     this.note(nodeId, hashes.slice(-MAX_REMEMBERED));
@@ -90,7 +95,7 @@ export class StateComparison {
       known.set(nodeId, hash);
       this.reported.set(slot, known);
     }
-    // Slots arrive from members that are apart: the highest ones stay.
+    // Members at different positions report slots out of order, so keep the highest slots rather than the latest.
     const slots = [...this.reported.keys()].sort((a, b) => b - a);
     for (const slot of slots.slice(2 * MAX_REMEMBERED)) {
       this.reported.delete(slot);
@@ -124,10 +129,10 @@ export class StateComparison {
       const asked = [...this.own].map(([slot, hash]) => ({ slot, hash }));
       const agreed = await this.modules.askLeader(asked);
       this.check(agreed);
-      // A slot that others haven't reached is asked for again.
+      // If no majority has reached the newest slot yet, the next round asks about it again.
       if (agreed.some(({ slot }) => slot === newest)) this.newestAsked = newest;
     } catch {
-      // No leader just now; the next one is asked.
+      // The leader is unreachable, or there is none. The next round retries.
     } finally {
       this.asking = false;
     }
@@ -146,7 +151,7 @@ function isDisagreement(hashes: readonly string[]): boolean {
   return hashes.some((hash, at) => hashes.slice(at + 1).some((other) => areDifferentStates(hash, other)));
 }
 
-/** Entries of a map are in order of insertion, and slots are inserted rising. */
+/** Drops the lowest slots. A Map iterates in insertion order, and slots are inserted in ascending order. */
 function forgetOldest(map: Map<Slot, string>): void {
   for (const slot of map.keys()) {
     if (map.size <= MAX_REMEMBERED) return;

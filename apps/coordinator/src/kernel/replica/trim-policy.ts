@@ -1,17 +1,20 @@
 import type { Slot } from '@synod/consensus';
 
-/** How much of the log is kept below the image, for peers. */
+/** How much of the log is kept below the checkpoint, for members that lag. */
 export interface TrimOptions {
   /**
-   * Slots kept for anybody who lags a little: a member that was restarted catches up from the log, which costs its peers less than
-   * a snapshot. 20,000 is half a minute and more of a busy cluster.
+   * How many slots are kept, so that a restarted member can catch up from the log, which costs its peers less than a
+   * snapshot. The default of 20,000 covers at least half a minute of a busy cluster.
    */
   readonly keptSlots: number;
-  /** The same in bytes on the disk; whichever is less. */
+  /** Like `keptSlots`, in bytes on disk. The smaller of the two limits applies. */
   readonly keptBytes: number;
-  /** A member that is connected and further behind holds the log up to so many times that, and no more: then a snapshot is cheaper. */
+  /**
+   * For a connected member that lags, up to this many times the usual amount is kept. Beyond that, a snapshot is
+   * cheaper.
+   */
   readonly lagFactor: number;
-  /** Slots that are trimmed at once, at least. */
+  /** The fewest slots that are worth a trim. */
   readonly stepSlots: number;
 }
 
@@ -29,15 +32,19 @@ export interface TrimFacts {
   readonly trimmedThroughSlot: Slot;
   /** Average size of an entry in the log. */
   readonly bytesPerSlot: number;
-  /** How far members that were heard lately know slots chosen. One that isn't heard holds nothing (P20). */
+  /** The `chosenThroughSlot` of each reachable member. Unreachable members don't hold back trimming (P20). */
   readonly connected: readonly Slot[];
-  /** Slots of snapshots that members fetch from here, or installed lately: from there they go on by the log (P19). */
+  /**
+   * The slots of snapshots that members are fetching or installed recently. They need the log after those slots (P19).
+   */
   readonly served: readonly Slot[];
-  /** There is little room: nothing is kept for a member that is far behind. */
+  /** True if disk space is low. No extra slots are then kept for members that are far behind. */
   readonly diskIsLow: boolean;
 }
 
-/** Through which slot the log may go; undefined when it is not worth it. Never above the image. */
+/**
+ * Returns the slot to trim the log through, which is never above the checkpoint. Undefined if a trim isn't worthwhile.
+ */
 export function trimTarget(facts: TrimFacts, options: TrimOptions): Slot | undefined {
   const kept = Math.min(options.keptSlots, Math.floor(options.keptBytes / Math.max(1, facts.bytesPerSlot)));
   let through = facts.imageSlot - kept;

@@ -33,18 +33,21 @@ export interface CatchUpModules {
   readonly die: (reason: string, cause: DeathCause) => void;
 }
 
-/** How members that fell behind come back: snapshots of the state, and the records of jobs that left it meanwhile. */
+/**
+ * The components that bring a lagging member up to date, with a snapshot of the state and the finished jobs that it
+ * missed.
+ */
 export interface CatchUp {
   readonly server: SnapshotServer;
   readonly fetcher: SnapshotFetcher;
   readonly gap: HistoryGap;
-  /** A job of the active state, of this member's history, or where some of that is missing of another's. */
+  /** Finds a job in the active state or the local history. While the history has a gap, also asks the other members. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
-  /** This member's history, for one that misses some of it. */
+  /** Streams this member's history to a member that misses part of it. */
   readonly serveHistory: (request: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
-/** What restoring a state takes, from an image or a snapshot. */
+/** The dependencies for restoring a state from a checkpoint or a snapshot. */
 export function restoreModules(clock: Clock, featureLevel: number): RestoreModules {
   return {
     clock,
@@ -115,7 +118,10 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
   };
 }
 
-/** The image may be seconds behind, and who gets its snapshot would have to apply each entry of them. */
+/**
+ * Flushes the checkpoint before serving a snapshot. It may be seconds old, and the receiver would have to apply all
+ * entries since.
+ */
 function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
   return {
     latest: async (wanted) => {
@@ -133,7 +139,9 @@ interface Installation {
   readonly from: NodeId;
 }
 
-/** Until the new state is in its place the old one answers reads; nothing is applied meanwhile. */
+/**
+ * Replaces the checkpoint and the state with a snapshot. Meanwhile the old state serves reads, and no entry is applied.
+ */
 async function install(modules: CatchUpModules, gap: HistoryGap, given: Installation): Promise<void> {
   const { state, checkpointWriter } = modules.replication;
   const { checkpoint } = modules.durable;

@@ -10,7 +10,7 @@ import { isDamage } from '../state/load-state.js';
 import type { SnapshotPort } from '../replica/replica-host.js';
 import type { CompleteSnapshot, IncomingSnapshot, SnapshotInbox } from './snapshot-source.js';
 
-/** What of a snapshot is there already. */
+/** Asks for a snapshot above `aboveSlot`. The other fields resume a partial download. */
 export interface SnapshotRequest {
   readonly aboveSlot: Slot;
   readonly resumeSnapshotId: string;
@@ -22,41 +22,43 @@ export interface SnapshotFetcherModules {
   /** Snapshots of another cluster or group are refused. */
   readonly clusterId: string;
   readonly groupId: number;
-  /** The responses of a member; ends when `signal` aborts. */
+  /** Streams a snapshot from a member. The stream ends when `signal` aborts. */
   readonly fetch: (
     peer: NodeId,
     request: SnapshotRequest,
     signal: AbortSignal,
   ) => AsyncIterable<WireFetchSnapshotResponse>;
-  /** The state that these records make; rejects when they are damaged or not those of the hash. */
+  /** Builds a state machine from the records. Rejects if they are damaged or don't match the state hash. */
   readonly restore: (
     of: { readonly slot: Slot; readonly stateHash: string },
     records: AsyncIterable<readonly CheckpointRecord[]>,
   ) => Promise<JobsStateMachine>;
-  /** Puts the restored state in place of the present one, and its records in place of the image. */
+  /** Replaces the current state with the restored one, and the checkpoint with the snapshot's records. */
   readonly install: (
     machine: JobsStateMachine,
     checkpoint: CheckpointState,
     records: () => AsyncIterable<readonly CheckpointRecord[]>,
     from: NodeId,
   ) => Promise<void>;
-  /** There is room for a snapshot on the disk. */
+  /** Whether the disk has room for a snapshot. */
   readonly hasRoom: () => boolean;
   readonly received: (slot: Slot) => void;
   readonly failed: (peer: NodeId) => void;
   readonly installed: (slot: Slot) => void;
-  /** Neither the old state nor the new one is whole: the process must end. */
+  /**
+   * Called when an installation fails halfway. Neither the old nor the new state is complete, so the process must exit.
+   */
   readonly installFailed: (error: unknown) => void;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** A member that sends nothing for so long is given up. */
+/** A transfer is aborted when the member sends nothing for this long. */
 const SILENCE_MS = 10_000;
 /** Pause after a failure, before the next member is asked. */
 const FAILURE_PAUSE_MS = 500;
 
-/** What there is of a snapshot. */
+/** A snapshot that is being downloaded. */
 interface Download {
   readonly offer: SnapshotOffer;
   readonly incoming: IncomingSnapshot;
@@ -70,8 +72,9 @@ interface Ready {
 }
 
 /**
- * Fetches snapshots for the core, one at a time, and installs them. What came of a broken transfer stays, and the next one goes on
- * there, if the member still has it. A snapshot counts as received only when its state is restored and has the hash that it should.
+ * Fetches and installs snapshots for the consensus core, one at a time. The chunks of a broken transfer are kept, and
+ * the next transfer resumes after them if the member still has that snapshot. A snapshot counts as received only when
+ * its state has been restored and matches its hash.
  */
 export class SnapshotFetcher implements SnapshotPort {
   private fetching: { readonly from: NodeId; readonly abort: AbortController } | undefined;
@@ -84,7 +87,7 @@ export class SnapshotFetcher implements SnapshotPort {
 
   constructor(private readonly modules: SnapshotFetcherModules) {}
 
-  /** Undefined when none is under way. */
+  /** The progress of the current snapshot; undefined if none is being fetched or installed. */
   get progress(): SnapshotProgress | undefined {
     const from = this.fetching?.from ?? this.ready?.from;
     if (from === undefined) return undefined;
@@ -133,7 +136,7 @@ export class SnapshotFetcher implements SnapshotPort {
       if (!this.modules.hasRoom()) throw new Error('there is no room on the disk for a snapshot');
       const { offer, incoming } = await this.receive(peer, aboveSlot, abort);
       logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot is here and is being restored');
-      // Complete or damaged, it takes no more chunks.
+      // Whether the snapshot turns out intact or damaged, there is nothing left to resume.
       this.download = undefined;
       const snapshot = await incoming.complete();
       const machine = await restore(offer, snapshot.records());
@@ -151,7 +154,7 @@ export class SnapshotFetcher implements SnapshotPort {
     }
   }
 
-  /** At once would spin, when every member refuses. */
+  /** Reports the failure after a pause. Without the pause, the core would spin when every member refuses. */
   private pauseAndFail(peer: NodeId): void {
     if (this.stopped) return;
     this.cancelPause = this.modules.timers.after(FAILURE_PAUSE_MS, () => {
@@ -162,7 +165,8 @@ export class SnapshotFetcher implements SnapshotPort {
 
   private async receive(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<Download> {
     if (this.download !== undefined && this.download.offer.slot <= aboveSlot) this.download = undefined;
-    // Twice: an earlier run of this process may have left some of it, which is seen when the first chunk names the snapshot.
+    // Two rounds: the first chunk identifies the snapshot, and may reveal a partial download from an earlier run to
+    // resume.
     for (let round = 0; this.download?.incoming.hasAll !== true && round < 2; round += 1) {
       await this.receiveFrom(peer, aboveSlot, abort);
     }
@@ -171,7 +175,10 @@ export class SnapshotFetcher implements SnapshotPort {
     return download;
   }
 
-  /** Ends early when chunks would come that are here already. */
+  /**
+   * Receives chunks from the peer. Returns early on a chunk that is already stored, so that the caller can resume later
+   * in the snapshot.
+   */
   private async receiveFrom(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<void> {
     const { timers } = this.modules;
     const watch = (): CancelTimer =>
@@ -210,7 +217,7 @@ export class SnapshotFetcher implements SnapshotPort {
     try {
       await this.modules.install(machine, { slot, stateHash, records }, () => snapshot.records(), from);
     } catch (error) {
-      // A process that stops leaves none whole; started again it fetches another snapshot.
+      // A failure during shutdown needs no report: after a restart, the member fetches another snapshot.
       if (!this.stopped) this.modules.installFailed(error);
       return;
     }
@@ -222,7 +229,7 @@ export class SnapshotFetcher implements SnapshotPort {
     this.modules.installed(slot);
   }
 
-  /** The next transfer waits until it is done. */
+  /** Deletes the downloaded files in the background. The next transfer waits for the deletion. */
   private clear(): void {
     this.cleared = this.cleared
       .then(() => this.modules.inbox.discardIncoming())
@@ -243,7 +250,7 @@ function offerOf({
   return { snapshotId, slot: unsignedFromWire(slot, 'slot'), stateHash, records, chunks: chunkCount };
 }
 
-/** Chunks are of about the same size. */
+/** Estimates how many records have arrived, assuming chunks of equal size. */
 function receivedRecords(download: Download | undefined): number {
   if (download === undefined) return 0;
   const { offer, incoming } = download;

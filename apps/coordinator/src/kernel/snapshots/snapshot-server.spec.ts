@@ -8,7 +8,7 @@ const REQUEST = { aboveSlot: '10', resumeSnapshotId: '', fromChunk: 0 } as WireF
 
 const CHUNKS = 3;
 
-/** A server whose snapshot is made when the test says so, and one member that reads what it sends. */
+/** A server whose snapshot becomes ready when the test decides, and one member that reads the stream. */
 class Bench {
   readonly clock = new VirtualClock();
   readonly received: WireFetchSnapshotResponseInput[] = [];

@@ -16,16 +16,19 @@ export interface SnapshotServerModules {
   readonly logger: Logger;
 }
 
-/** Transfers at a time: each reads the disk and takes from the network what the log needs. */
+/** The most concurrent transfers. Each one competes with the log for the disk and the network. */
 const MAX_TRANSFERS = 2;
 const RETRY_AFTER_MS = 2_000;
-/** Between two chunks of about 1 MiB, each of which costs this process some 3 ms: it may lead, or be needed for each quorum. */
+/**
+ * The pause between two chunks. A chunk of about 1 MiB blocks this process for about 3 ms, and it may be the leader or
+ * be needed for every quorum.
+ */
 const CHUNK_INTERVAL_MS = 25;
-/** Well below the silence after which a member gives its source up. */
+/** The interval of keepalives while a snapshot is being created. It is well below the fetcher's timeout. */
 const PREPARING_INTERVAL_MS = 2_000;
-/** A member that was served is waited for so long at most, until it has caught up by the log. */
+/** The longest that log trimming waits for a member to catch up after it requested a snapshot. */
 const MAX_HOLD_MS = 10 * 60_000;
-/** A member that is no further behind than this has caught up. */
+/** A member counts as caught up when it is at most this many slots behind. */
 const CAUGHT_UP_SLOTS = 2_000;
 
 interface Hold {
@@ -34,7 +37,7 @@ interface Hold {
   streams: number;
 }
 
-/** Serves snapshots of this coordinator's image to members, and knows which part of the log they need afterwards (P19). */
+/** Serves snapshots of the checkpoint to other members, and tracks which log slots they need afterwards (P19). */
 export class SnapshotServer {
   private readonly holds = new Map<NodeId, Hold>();
   private transfers = 0;
@@ -46,8 +49,9 @@ export class SnapshotServer {
   }
 
   /**
-   * The chunks that `peer` asks for, each when the one before was taken. Throws SNAPSHOT_UNAVAILABLE when the image is not above the
-   * slot, and TOO_MANY_TRANSFERS.
+   * Streams a snapshot to `peer`, reading each chunk only after the previous one was consumed. Throws
+   * SNAPSHOT_UNAVAILABLE if the checkpoint is not above the requested slot, and TOO_MANY_TRANSFERS at the transfer
+   * limit.
    */
   async *serve(peer: NodeId, request: WireFetchSnapshotRequest): AsyncGenerator<WireFetchSnapshotResponseInput> {
     if (this.transfers >= MAX_TRANSFERS) {
@@ -59,7 +63,7 @@ export class SnapshotServer {
     let snapshot: OutgoingSnapshot | undefined;
     try {
       const aboveSlot = unsignedFromWire(request.aboveSlot, 'above_slot');
-      // While it is made, the log behind it must stay.
+      // Keep the log after the checkpoint from being trimmed while the snapshot is being created.
       hold = this.holdFor(peer, this.modules.status()?.imageSlot ?? 0);
       making = this.modules.source.latest({ aboveSlot, resumeId: request.resumeSnapshotId });
       yield* this.whilePending(making);
@@ -73,7 +77,7 @@ export class SnapshotServer {
       this.transfers -= 1;
       if (hold !== undefined) hold.streams -= 1;
       if (snapshot === undefined) this.holds.delete(peer);
-      // Who asked may have gone while it was made.
+      // Close the snapshot even if the peer disconnected while it was being created.
       await making.then(
         (made) => made?.close(),
         () => undefined,
@@ -81,7 +85,9 @@ export class SnapshotServer {
     }
   }
 
-  /** A word every few seconds until it is settled: a large snapshot takes longer than a peer waits for one that is silent. */
+  /**
+   * Yields keepalives until `creating` settles, because creating a large snapshot takes longer than the peer's timeout.
+   */
   private async *whilePending(making: Promise<unknown>): AsyncGenerator<WireFetchSnapshotResponseInput> {
     const settled = making.then(
       () => true,
@@ -126,7 +132,7 @@ export class SnapshotServer {
     logger.info({ peer, snapshotId }, 'a member has fetched a snapshot from here');
   }
 
-  /** From where on members that were served need the log. */
+  /** Returns, for each member that is catching up from a snapshot, the slot after which it needs the log. */
   servedSlots(): readonly Slot[] {
     const status = this.modules.status();
     if (status === undefined) return [];
@@ -137,7 +143,7 @@ export class SnapshotServer {
       const reachedSlot = known?.chosenThroughSlot ?? 0;
       const at = Math.max(hold.slot, reachedSlot);
       const gone = known === undefined || !isHeard(known, nowMs);
-      // By its own word: it has what was sent only when it has restored it, and the log goes on meanwhile.
+      // Use the progress that the peer reports: the log keeps growing while the peer restores the snapshot.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);
       else slots.push(at);

@@ -1,58 +1,64 @@
 import type { Slot } from '@synod/consensus';
 import type { CheckpointRecord, SnapshotOffer } from '@synod/storage';
 
-// What fetching and serving need of `SnapshotDirectory`; a memory takes its place in tests and in the simulator.
+// The parts of `SnapshotDirectory` that fetching and serving need. Tests and the simulator implement them in memory.
 
-/** A piece of a snapshot: whole records, encoded. */
+/** A piece of a snapshot. It holds encoded records, and never splits a record. */
 export interface SnapshotChunk {
-  /** From 0. */
+  /** The chunk's position in the snapshot, starting at 0. */
   readonly index: number;
   readonly data: Uint8Array;
   readonly checksum: number;
 }
 
-/** The state right after a slot, in chunks. */
+/** A snapshot to send to another member: the state right after one slot, in chunks. */
 export interface OutgoingSnapshot {
   readonly info: SnapshotOffer;
-  /** Rejects when it can't be read. */
+  /** Reads one chunk. Rejects if the chunk is unreadable. */
   chunk(index: number): Promise<SnapshotChunk>;
-  /** No chunk is asked for any more. */
+  /** Releases the snapshot. No chunk may be read afterwards. */
   close(): Promise<void>;
 }
 
-/** Where snapshots for others come from. */
+/** Provides snapshots for other members. */
 export interface SnapshotSource {
-  /** The one with this id if it is still there, else one of a slot above; undefined when the image isn't above it. */
+  /**
+   * Returns the snapshot `resumeId` if it still exists, else a snapshot above `aboveSlot`. Undefined if the checkpoint
+   * is not above that slot.
+   */
   latest(wanted: {
     readonly aboveSlot: Slot;
     readonly resumeId?: string | undefined;
   }): Promise<OutgoingSnapshot | undefined>;
-  /** A chunk of it can't be read: another is made. */
+  /** Discards a snapshot that has an unreadable chunk, so that the next request creates a new one. */
   forgetOutgoing(snapshotId: string): Promise<void>;
 }
 
-/** A snapshot of another member on its way into this one, kept on the disk as it comes. */
+/** A snapshot that is being received from another member. Chunks are written to disk as they arrive. */
 export interface IncomingSnapshot {
-  /** The first chunk that isn't here. */
+  /** The index of the first chunk that is still missing. */
   readonly nextChunk: number;
   readonly hasAll: boolean;
-  /** Takes the next chunk; false: it is here already. Rejects when it isn't whole. */
+  /** Stores the next chunk. Returns false if it is already stored, and rejects if it is damaged. */
   add(index: number, data: Uint8Array, checksum: number): Promise<boolean>;
-  /** Checks the whole, once all is here. Rejects with `snapshotDamaged`: then it is gone. */
+  /**
+   * Verifies the snapshot once all chunks have arrived. If it is damaged, deletes it and rejects with
+   * `snapshotDamaged`.
+   */
   complete(): Promise<CompleteSnapshot>;
 }
 
-/** A snapshot that is here and whole. */
+/** A snapshot that has been fully received and verified. */
 export interface CompleteSnapshot {
-  /** All records, in order of keys; may be read more than once. */
+  /** Yields all records in key order. May be called more than once. */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   close(): Promise<void>;
 }
 
-/** Where incoming snapshots are kept; one at a time. */
+/** Stores one incoming snapshot at a time. */
 export interface SnapshotInbox {
-  /** Begins to take this one, or goes on where an earlier transfer of it ended; what there is of another one goes. */
+  /** Starts or resumes receiving the offered snapshot. Deletes any partial download of a different snapshot. */
   receive(offer: SnapshotOffer): Promise<IncomingSnapshot>;
-  /** Drops what is there. */
+  /** Deletes the incoming snapshot, complete or not. */
   discardIncoming(): Promise<void>;
 }

@@ -38,18 +38,18 @@ describe('checkpoint and snapshots (N=3)', () => {
     expect(group.all).toHaveLength(3);
   };
 
-  /** Submits at a node that runs, and waits for the reply there. */
+  /** Submits jobs at a running node, and waits for the reply. */
   const submitted = async (count = 1, at = group.theLeader()): Promise<readonly JobId[]> =>
     jobIdsOf(await group.outcome('a reply', at.propose(submit(count))));
 
-  /** Lets all images come to what is applied, and trims every log there: what a long time does. */
+  /** Waits until every checkpoint has caught up, and then trims every log to it, as would happen over time. */
   const trimAll = async (): Promise<void> => {
     await group.until('images', () => group.all.every((node) => status(node).imageSlot === state(node).appliedSlot));
     for (const node of group.all) node.replication.host.trim(state(node).appliedSlot);
     await group.until('trims', () => group.all.every((node) => status(node).trimmedThroughSlot > 0));
   };
 
-  /** A follower misses what the others decide and trim, then comes back. */
+  /** Cuts a follower off while the others run `during` and trim their logs, and then reconnects it. */
   const leaveBehind = async (node: TestNode, during: () => Promise<unknown>): Promise<void> => {
     group.cutOff(node.id);
     await during();
@@ -102,7 +102,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
     const [jobId] = await submitted(1, behind);
     expect(state(behind).view.job(jobId ?? '')?.state).toBe('ready');
-    // Its image is that of the snapshot, and a restart needs no other.
+    // The snapshot became the member's checkpoint, so a restart needs no second snapshot.
     await group.until('its checkpoint', () => status(behind).imageSlot === state(behind).appliedSlot);
     const chunks = group.snapshotChunks;
     group.crash(behind.id);
@@ -206,7 +206,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     const [behind] = group.followers() as [TestNode];
     const sent: Promise<CommandReply>[] = [];
     await group.pass(5);
-    // They reach the leader, and the member hears nothing of what becomes of them.
+    // The commands reach the leader, but the member is cut off before it learns their outcome.
     for (let index = 0; index < 20; index += 1) sent.push(behind.propose(submit(2)));
     await group.pass(2);
     await leaveBehind(behind, () => submitted(20));
@@ -244,7 +244,7 @@ describe('checkpoint and snapshots (N=3)', () => {
   it('jobs that left the state within the gap are in every history afterwards, and can be asked for meanwhile', async () => {
     const [behind] = group.followers() as [TestNode];
     const leader = group.theLeader();
-    /** Jobs leave the state of all but one, as if they had run. */
+    /** Adds finished jobs to the history of every member except `behind`, as if the jobs had run. */
     const finish = async (count: number): Promise<readonly JobId[]> => {
       const jobIds = await submitted(count, leader);
       await group.until('all others', () =>
@@ -262,7 +262,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     });
     const [wanted = ''] = within;
     await group.until('a snapshot', () => state(behind).view.job(wanted) !== undefined);
-    // It may still miss records, and knows whom to ask.
+    // The member may still miss the record, in which case it asks another member.
     const found = await group.outcome('a record', behind.catchUp.gap.find(wanted));
     expect(found?.jobId).toBe(wanted);
     await group.until('a whole history', () => !behind.catchUp.gap.isOpen);
@@ -333,7 +333,7 @@ describe('checkpoint and snapshots (N=3)', () => {
   });
 });
 
-/** A record of this job as if it had run. */
+/** Returns the job's record as if the job had succeeded. */
 function finished(node: TestNode, jobId: JobId) {
   const job = node.replication.state.view.job(jobId);
   if (job === undefined) throw new Error(`${jobId} is unknown`);

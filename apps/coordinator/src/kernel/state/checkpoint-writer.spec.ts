@@ -4,7 +4,7 @@ import { VirtualClock } from '@synod/testkit';
 import { advance, quiet, settled } from '../../testing/basics.spec-support.js';
 import { CheckpointWriter } from './checkpoint-writer.js';
 
-/** A state of numbered records, and a store whose writes end when told. */
+/** A fake state of numbered records, and a store whose writes the test can delay. */
 class Harness {
   readonly clock = new VirtualClock();
   readonly written: CheckpointBatch[] = [];

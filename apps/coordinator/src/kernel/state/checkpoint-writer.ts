@@ -6,15 +6,15 @@ import type { Pacer } from '../pacing.js';
 
 export interface CheckpointWriterOptions {
   /**
-   * Rows to write that make a batch at once: the changed ones, and those that share a record with them. More write less:
-   * most jobs that have ended by then are never written.
+   * A batch is written as soon as this many rows are dirty, counting rows that share a record with a changed row. A
+   * higher value writes less in total, because most jobs that finish within one batch are never written.
    */
   readonly maxChanges: number;
-  /** Otherwise a batch is cut this long after the first change. It bounds what a restart replays. */
+  /** A smaller batch is written this long after its first change. This bounds how much a restart replays. */
   readonly maxDelayMs: number;
-  /** Records, most of up to 32 rows, that are encoded before others get their turn. */
+  /** How many records are encoded between two pauses. Most records hold up to 32 rows. */
   readonly encodeSlice: number;
-  /** Changed rows that are hashed before others get their turn, at about 4 µs each. */
+  /** How many changed rows are hashed between two pauses. A row takes about 4 µs. */
   readonly hashSlice: number;
 }
 
@@ -25,12 +25,15 @@ export const DEFAULT_CHECKPOINT_WRITER_OPTIONS: CheckpointWriterOptions = {
   hashSlice: 250,
 };
 
-/** The part of the state machine that an image is made of. */
+/** The part of the state machine that the checkpoint writer reads. */
 export interface CheckpointSource {
   readonly appliedSlot: Slot;
-  /** Records that changed since changes were last taken. */
+  /** An upper bound on the number of changes that `takeChanges` would return now. */
   readonly changedCount: number;
-  /** Prepares the state hash and the changes, for about this many rows; true when nothing is left. */
+  /**
+   * Does the work for `stateHash` and `takeChanges` in advance, for about `rowCount` rows. Returns true when none are
+   * left.
+   */
   prepareChanges(rowCount: number): boolean;
   takeChanges(): readonly StateChange[];
   stateHash(): string;
@@ -41,30 +44,32 @@ export interface CheckpointWriterModules {
   readonly store: Pick<CheckpointStore, 'write'>;
   readonly encode: (change: StateChange) => CheckpointChange;
   /**
-   * Resolves when what an image of this slot builds on is on the disk: the records of jobs that left the state, and the log's own
-   * word that its slots through this one are chosen, without which a restart takes the image for a snapshot that the log doesn't
-   * belong to, and trims it.
+   * Resolves when the prerequisites of a checkpoint at `slot` are on disk: the history of the jobs that left the state,
+   * and the log's mark that the slots through `slot` are chosen. Without that mark, a restart would mistake the
+   * checkpoint for an installed snapshot and trim the log.
    */
   readonly prepared: (slot: Slot) => Promise<void>;
-  /** False while the disk has no room: a write would fail, which is fatal (P15). The image then stays behind. */
+  /** False while the disk is full, because a failed write is fatal (P15). The checkpoint then lags behind. */
   readonly mayWrite: () => boolean;
-  /** The image of this slot is durable. */
+  /** Called when the checkpoint at `slot` is durable. */
   readonly flushed: (slot: Slot) => void;
-  /** Made for each batch. Its rests give others their turn, also other processes of this host. */
+  /**
+   * Creates the pacer for one batch. Its pauses leave CPU time to other work, including other processes on this host.
+   */
   readonly newPacer: () => Pacer;
-  /** A write failed: what is on the disk is not known. */
+  /** Called when a write has failed, which leaves the checkpoint on disk in an unknown state. */
   readonly failed: (error: unknown) => void;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** How the writer does, for metrics. */
+/** Counters of the checkpoint writer, for metrics. */
 export interface CheckpointWriterStats {
   readonly batches: number;
   readonly records: number;
   readonly lastBatchRecords: number;
-  /** Longest that a cut held the event loop. */
+  /** The longest time that cutting a batch (taking its hash and changes from the state) has blocked the event loop. */
   readonly longestCutMs: number;
 }
 
@@ -73,8 +78,9 @@ const SLICE_GROWTH = 0.02;
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
 /**
- * The write-behind image: what changed in the state goes to the disk in batches, each of one applied slot. One batch is under way
- * at a time; meanwhile changes gather, and what changes twice is written once, so a slow disk costs lag and no memory.
+ * Writes changes of the state to the checkpoint in the background. Each batch brings the checkpoint to one applied
+ * slot, and only one batch is written at a time. Meanwhile changes accumulate, and a row that changes twice is written
+ * once, so a slow disk causes lag but no growing queue.
  */
 export class CheckpointWriter {
   private phase: Phase = 'idle';
@@ -97,7 +103,10 @@ export class CheckpointWriter {
     return { batches, records, lastBatchRecords, longestCutMs };
   }
 
-  /** An entry was applied. Nothing is cut before the turn of the event loop is over: what is sent for the entry goes first. */
+  /**
+   * Called after each applied entry. A batch starts only after this turn of the event loop, so that replies go out
+   * first.
+   */
   applied(): void {
     if (this.phase === 'paused' || this.phase === 'stopped' || this.scheduled) return;
     if (this.modules.source().changedCount >= this.options.maxChanges) this.due = true;
@@ -109,12 +118,12 @@ export class CheckpointWriter {
     });
   }
 
-  /** Resolves when no batch is under way. */
+  /** Resolves when the batch in progress, if any, has been written. */
   async written(): Promise<void> {
     await this.underWay;
   }
 
-  /** Cuts a batch now, unless there is nothing to write. Resolves when it is on the disk, and what was under way before. */
+  /** Waits for the batch in progress, and then writes any remaining changes. Resolves when they are on disk. */
   async flush(): Promise<void> {
     await this.underWay;
     this.due = true;
@@ -122,7 +131,7 @@ export class CheckpointWriter {
     await this.underWay;
   }
 
-  /** No batch is cut any more until `resume`. Resolves when none is under way. */
+  /** Starts no more batches until `resume`. Resolves when the batch in progress has finished. */
   async pause(): Promise<void> {
     if (this.phase === 'stopped') return this.underWay;
     const { underWay } = this;
@@ -137,7 +146,7 @@ export class CheckpointWriter {
     this.applied();
   }
 
-  /** Writes a last batch, of all that is applied by now. Not while paused: the state is being replaced then. */
+  /** Writes a final batch with all applied changes. Skips it while paused, because the state is then being replaced. */
   async stop(): Promise<void> {
     if (this.phase === 'stopped') return this.underWay;
     const wasPaused = this.phase === 'paused';
@@ -172,7 +181,7 @@ export class CheckpointWriter {
     this.underWay = this.write().then(() => {
       if (this.phase !== 'writing') return;
       this.phase = 'idle';
-      // What gathered meanwhile.
+      // Schedule the changes that accumulated during the write.
       if (this.modules.source().changedCount > 0) this.applied();
     });
   }
@@ -186,7 +195,7 @@ export class CheckpointWriter {
     const slot = state.appliedSlot;
     const stateHash = state.stateHash();
     const taken = state.takeChanges();
-    // What made this batch due is in it.
+    // This batch includes any changes that set `due` while it was being prepared.
     this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
@@ -205,13 +214,16 @@ export class CheckpointWriter {
     flushed(slot);
   }
 
-  /** Also rows that come meanwhile: in a burst they are most. Slices grow, so that this ends however quickly rows come. */
+  /**
+   * Hashes the changed rows in slices, including rows that change meanwhile, which are the majority during a burst. The
+   * slices grow, so the loop ends however fast rows change.
+   */
   private async prepare(pacer: Pacer): Promise<void> {
     const { source } = this.modules;
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      // A few rows as well: waiting jobs are packed as they are prepared.
+      // Call `prepareChanges` even for a few rows, because it also packs waiting jobs.
       const isFew = source().changedCount <= slice;
       if (source().prepareChanges(slice) || isFew) return;
       await pacer.rest();

@@ -2,13 +2,13 @@ import type { Timers } from '@synod/base';
 import type { AppliedEntry, JobId, JobsView } from '@synod/jobs';
 import { isFinal } from './job-lookup.js';
 
-/** Wakes who waits for a change of one job. An entry costs nothing to those who wait for other jobs. */
+/** Lets callers wait for a change of one job. An applied entry wakes only the callers whose jobs it changed. */
 export class JobChanges {
   private readonly waiting = new Map<JobId, Set<() => void>>();
 
   constructor(private readonly timers: Timers) {}
 
-  /** Jobs that somebody waits for. */
+  /** How many jobs have a waiting caller. */
   get count(): number {
     return this.waiting.size;
   }
@@ -22,7 +22,7 @@ export class JobChanges {
     }
   }
 
-  /** Any job may have changed. */
+  /** Called when the state was replaced. Wakes every caller, because any job may have changed. */
   replaced(): void {
     for (const waiting of [...this.waiting.values()]) for (const wake of [...waiting]) wake();
   }

@@ -9,15 +9,15 @@ import type { ReplicatedState } from './replicated-state.js';
 import type { RestoreModules } from './restore-state.js';
 
 export interface LoadedState {
-  /** Undefined without an image: the state begins empty. */
+  /** The restored state; undefined if there is no usable checkpoint. */
   readonly machine: JobsStateMachine | undefined;
-  /** 0 without an image. */
+  /** The slot of the checkpoint; 0 if there is none. */
   readonly imageSlot: Slot;
 }
 
 /**
- * The state that the image holds. One that is damaged is dropped: the log is replayed from its beginning, or, when it was trimmed, a
- * snapshot of another member takes its place.
+ * Loads the state from the checkpoint. A damaged checkpoint is discarded. The state is then rebuilt by replaying the
+ * whole log or, if the log was trimmed, from another member's snapshot.
  */
 export async function loadState(
   checkpoint: Pick<CheckpointStore, 'state' | 'absence' | 'records' | 'discard' | 'replace'>,
@@ -58,15 +58,15 @@ export interface RecoverModules {
   readonly restoring: RestoreModules;
   readonly log: Pick<LogStore, 'identity' | 'recover' | 'read'>;
   readonly checkpoint: Parameters<typeof loadState>[0];
-  /** What the image holds, where that is in memory already. */
+  /** The checkpoint's state, if it is already in memory and need not be loaded. */
   readonly checkpointed?: JobsStateMachine | undefined;
   readonly state: Pick<ReplicatedState, 'replace' | 'apply'>;
   readonly logger: Logger;
-  /** Resolves when what applying sets off is on the disk. */
+  /** Resolves when the history and checkpoint writes caused by the applied entries are on disk. */
   readonly written: () => Promise<void>;
 }
 
-/** Brings the state to where the disk has it: the image, and what the log has chosen behind it. For `Replication.start`. */
+/** Loads the checkpoint and replays the chosen entries after it. Pass the result to `Replication.start`. */
 export async function recoverState(modules: RecoverModules): Promise<RecoveredLog> {
   const { log, checkpoint, checkpointed, state, logger, written } = modules;
   const { clock, begin, decode } = modules.restoring;
@@ -75,7 +75,7 @@ export async function recoverState(modules: RecoverModules): Promise<RecoveredLo
       ? await loadState(checkpoint, { clock, begin, decode, logger })
       : { machine: checkpointed, imageSlot: checkpointed.appliedSlot };
   if (machine !== undefined) state.replace(machine);
-  // Without an image the state is as empty as that of a new group.
+  // Without a checkpoint, the state is empty and starts at the group's base slot.
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;
   const recovered = log.recover(imageSlot);
   const { chosenThroughSlot, trimmedThroughSlot } = recovered;
@@ -93,7 +93,7 @@ export async function recoverState(modules: RecoverModules): Promise<RecoveredLo
   return recovered;
 }
 
-/** Of the store, of the codec, or of the state machine: the image isn't what its manifest says. */
+/** Whether an error from the store, the codec or the state machine means that a checkpoint or snapshot is damaged. */
 export function isDamage(error: unknown): boolean {
   const code = (error as { facts?: { code?: unknown } } | undefined)?.facts?.code;
   return code === 'imageDamaged' || code === 'snapshotDamaged' || code === 'damagedRecord';

@@ -3,21 +3,21 @@ import { commandsOf } from '@synod/consensus';
 import type { Entry, Slot } from '@synod/consensus';
 import type { AppliedEntry, CommandEnvelope, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
 
-/** Told of every applied entry, after the state holds it. Synchronous: what it sees is the state right behind this entry. */
+/** Called synchronously after each entry is applied, so the listener sees the state as of exactly that entry. */
 export type AppliedListener = (applied: AppliedEntry, envelopes: readonly CommandEnvelope[]) => void;
 
 /**
- * Told when a state of `slot` took the place of the one before, from an image or a snapshot: what was applied in between is not
- * told of by entries. Synchronous, after the view shows it.
+ * Called synchronously after a checkpoint or snapshot of `slot` has replaced the state. The entries that it skips are
+ * never reported to `AppliedListener`s.
  */
 export type ReplacedListener = (slot: Slot) => void;
 
 /**
- * The state machine of this replica with those who wait for it. Everything on a coordinator that must know what happened
- * listens here; nothing else applies.
+ * This replica's state machine and its listeners. Only this class applies entries. Every component that reacts to
+ * changes of the state subscribes here.
  */
 export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine> {
-  /** The same object for good, also when the state behind it is replaced. */
+  /** A read-only view of the state. The reference stays valid when the state is replaced. */
   readonly view: JobsView;
   private readonly listeners: AppliedListener[] = [];
   private readonly replacedListeners: ReplacedListener[] = [];
@@ -46,7 +46,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
     this.replacedListeners.push(listener);
   }
 
-  /** A later state takes the place of this one. */
+  /** Replaces the state with a newer one, from a checkpoint or a snapshot. */
   replace(machine: Machine): void {
     this.machine.become(machine);
     for (const listener of this.replacedListeners) listener(machine.appliedSlot);
@@ -79,7 +79,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
   }
 }
 
-/** The replies of the commands that came from one client session, with their sequences. */
+/** Returns the sequence numbers and replies of the entry's commands that came from the given client session. */
 export function repliesTo(
   nodeId: string,
   incarnation: number,

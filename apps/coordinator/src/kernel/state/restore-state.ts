@@ -8,12 +8,12 @@ export interface RestoreModules<Record = CheckpointRecord> {
   readonly decode: (record: Record) => StateRecord;
 }
 
-/** How long the event loop is held at once: heartbeats and polls of this node must go on meanwhile. */
+/** The longest that restoring blocks the event loop, because this node's heartbeats and polls must continue. */
 const SLICE_MS = 4;
 
 /**
- * A state machine from the records of an image or a snapshot, in slices. Rejects with `imageDamaged` when they are not those of the
- * state with that hash.
+ * Builds a state machine from the records of a checkpoint or a snapshot, in slices. Rejects with `imageDamaged` if the
+ * result doesn't match the expected state hash.
  */
 export async function restoreState<Record>(
   of: { readonly slot: number; readonly stateHash: string | undefined },

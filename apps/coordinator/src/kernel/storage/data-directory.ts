@@ -23,39 +23,45 @@ import { takeOverHistory } from './released/take-over-history.js';
 export interface DurableOptions {
   readonly directory: string;
   readonly id: string;
-  /** Address of this member when it starts alone. */
+  /** This member's address, used when it founds a group of one. */
   readonly address: string;
   readonly clusterName: string;
   readonly initialMembers: readonly Member[] | undefined;
-  /** What a new directory is formatted with. Default: a group of `initialMembers`, or of this one alone, that counts from 0. */
+  /**
+   * The identity to format a new directory with. Default: a group of `initialMembers`, or of this member alone, with
+   * base slot 0.
+   */
   readonly identityIfNew?: LogIdentity | undefined;
-  /** What is kept of finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
+  /** Retention limits for finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
   readonly history?: HistoryLimits | undefined;
 }
 
 export interface Durable {
   readonly log: LogStore;
-  /** The write-behind image of the state. */
+  /** The checkpoint of the state, which is written in the background. */
   readonly checkpoint: CheckpointStore;
-  /** Snapshots of the image for other members, and one of another member while it comes. */
+  /** Stores outgoing snapshots for other members, and an incoming snapshot during its download. */
   readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
   readonly history: History;
   readonly roster: Roster;
-  /** The state that the image holds, where a restore or a recovery has just written it: it need not be read again. */
+  /** The checkpoint's state, if a restore or recovery has just written it. This saves reading it back. */
   readonly checkpointed?: JobsStateMachine;
 }
 
-/** Groups of one process; there is one today. */
+/** The id of the consensus group. A process runs only one group. */
 export const GROUP_ID = 0;
 const LOG_FORMAT_VERSION = 1;
-/** The log must still go back to a snapshot that is handed out again: in so short a time it isn't trimmed that far. */
+/**
+ * How long a snapshot may be served again. The log must still reach back to it, and isn't trimmed that far in this
+ * time.
+ */
 const SNAPSHOT_REUSE_MS = 5_000;
 
 export function logOf(directory: string): string {
   return join(directory, 'log');
 }
 
-/** Whose image of the state it is: one of another member fits no log but its own. */
+/** Identifies the owner of a checkpoint. A checkpoint is valid only with the log of the member that wrote it. */
 export function ownerOf({ clusterId, groupId, storageId }: LogIdentity): string {
   return `${clusterId}/${String(groupId)}/${storageId}`;
 }
@@ -65,7 +71,10 @@ export function isMember(directory: string): boolean {
   return isFormatted(logOf(directory));
 }
 
-/** Opens, or formats, the data directory. Refuses one of another node, and members other than it was formatted with; they may have moved. */
+/**
+ * Opens the data directory, formatting it if it is new. Refuses a directory of another node, and initial member ids
+ * that differ from those it was formatted with. Their addresses may differ.
+ */
 export async function openDurable(
   options: DurableOptions,
   modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
@@ -115,7 +124,10 @@ export async function openDurable(
   }
 }
 
-/** The cluster id follows from what every member is told alike: members of another group, or another name, never mix. */
+/**
+ * Derives the cluster id from the cluster name and the initial members. All founders get the same id, and clusters with
+ * different names or members never mix.
+ */
 function newIdentity(options: DurableOptions, members: readonly Member[]): LogIdentity {
   const text = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const digest = createHash('sha256').update(`${options.clusterName}\n${text}`).digest('hex').slice(0, 12);
@@ -147,7 +159,10 @@ function checkIdentity(identity: LogIdentity, options: DurableOptions): void {
   );
 }
 
-/** Those with another address than at the first start: they have moved, maybe all at once, and nobody else could say where. */
+/**
+ * Returns the other members whose address in `--initial-members` has changed since the first start. If all members move
+ * at once, this option is the only source of their new addresses.
+ */
 function movedTo(identity: LogIdentity, { id: own, initialMembers = [] }: DurableOptions): readonly Member[] {
   const first = membersOf(identity).members;
   return initialMembers.filter(

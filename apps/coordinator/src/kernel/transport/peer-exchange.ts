@@ -11,8 +11,8 @@ export interface ExchangeCall {
   write(request: { messages: WirePaxosMessageInput[] }): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
   on(event: 'end' | 'drain', listener: () => void): unknown;
-  /** `metadata`: the peer has taken the call. */
   on(event: 'data', listener: (response: WireExchangeResponse) => void): unknown;
+  /** The `metadata` event means that the peer has accepted the call. */
   on(event: 'metadata', listener: () => void): unknown;
   cancel(): void;
 }
@@ -23,28 +23,31 @@ export interface PeerSenderModules {
   readonly timers: Timers;
   readonly logger: Logger;
   /**
-   * A stream that stood has broken, or the first try found nobody. Told once for each: an absent peer that is tried again and again
-   * is no news, and each piece of news starts an election round.
+   * Called once when an established stream breaks or the first connection attempt fails. Failed reconnects are not
+   * reported, because each report starts an election round.
    */
   readonly disconnected: (peer: NodeId) => void;
-  /** The peer is in a group that has taken the place of this one. */
+  /** Called when the peer belongs to a restored or recovered group that has replaced this node's group. */
   readonly superseded: (reason: string) => void;
-  /** What a peer answers that has no stream to this node. */
+  /** Called with a message that the peer sent back on this stream, because it has no stream of its own to this node. */
   readonly received: (message: Message) => void;
 }
 
-/** The reason with which a stream is refused. */
+/** The error reason with which a member refuses a stream from a group that its own group has replaced. */
 export const GROUP_SUPERSEDED = 'GROUP_SUPERSEDED';
-/** While the transport can't take more, messages up to so many wait; further ones are dropped: the core sends them again. */
+/**
+ * The most messages queued while the stream is blocked. Further messages are dropped, and the consensus core resends
+ * them.
+ */
 const MAX_QUEUED_MESSAGES = 4_096;
-/** Messages are gathered into requests of about this size at most; the transport's own limit is 8 MiB. */
+/** Messages are batched into requests of up to about this size. The transport's own limit is 8 MiB. */
 const MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const REFUSALS: readonly string[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED'];
 const RECONNECT_DELAY_MS = 100;
 
 /**
- * One outgoing stream to one peer. Paxos needs neither order nor delivery, so a full queue or a broken stream only drops;
- * what matters is that a broken one is noticed at once.
+ * The outgoing stream to one peer. Paxos tolerates lost and reordered messages, so a full queue or a broken stream
+ * simply drops them. What matters is that a broken stream is reported at once.
  */
 export class PeerSender {
   private queue: Message[] = [];
@@ -104,7 +107,7 @@ export class PeerSender {
     });
   }
 
-  /** That doesn't pass by itself, so people are told, once. */
+  /** Logs an authentication or certificate failure once, because it needs an operator and retrying won't fix it. */
   private refused(reason: string): void {
     if (reason === this.refusal) return;
     this.refusal = reason;

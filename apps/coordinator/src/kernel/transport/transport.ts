@@ -17,17 +17,20 @@ import type { ForwardCall } from '../leadership/leader-link.js';
 import type { Roster } from '../members/roster.js';
 import { PeerSender } from './peer-exchange.js';
 
-/** How a node is answered that has no stream of this one: by what it reads on its own. */
+/** Sends a message to a node that is not in the roster, as a response on the stream that the node opened. */
 export type AnswerStranger = (message: Message) => void;
 
 export interface Transport {
   send(message: Message): void;
-  /** A node sends messages here, until what this gives is called. */
+  /** Registers an incoming stream from a node as a way to answer it. Returns a function that unregisters the stream. */
   heard(from: NodeId, answer: AnswerStranger): () => void;
-  /** Undefined: no member. One that was being removed may have led to the last. */
+  /** Opens a stream to the leader. Undefined if the leader is not in the roster, as when it is removing itself. */
   openForward(leader: NodeId): ForwardCall | undefined;
   jobClient(coordinatorId: NodeId): InstanceType<(typeof services)['JobService']> | undefined;
-  /** A member's answer to GetJobLogs, on a connection of its own: its reader may be slow. Undefined: no member. */
+  /**
+   * Calls GetJobLogs on a member, over a separate connection because the reader may be slow. Undefined for a
+   * non-member.
+   */
   jobLogs(
     from: NodeId,
     request: WireGetJobLogsRequestInput,
@@ -36,7 +39,7 @@ export interface Transport {
   clusterClient(coordinatorId: NodeId): InstanceType<(typeof services)['ClusterService']>;
   accessClient(coordinatorId: NodeId): InstanceType<(typeof services)['AccessService']>;
   paxosClient(coordinatorId: NodeId): InstanceType<(typeof services)['PaxosService']>;
-  /** The chunks that a member sends, on a connection of their own; ends when `signal` aborts. */
+  /** Streams a member's snapshot chunks over the connection for bulk transfers. Ends when `signal` aborts. */
   fetchSnapshot(
     from: NodeId,
     request: WireFetchSnapshotRequestInput,
@@ -53,10 +56,13 @@ export interface TransportListener {
   superseded(reason: string): void;
 }
 
-/** The header in which a coordinator says where it is: the others may know it elsewhere. */
+/** The header in which a coordinator sends its current address, in case its peers know an outdated one. */
 export const ADDRESS_HEADER = 'synod-address';
 
-/** Channels to the other members, as they come and go. Paxos has a connection of its own, so that nothing large delays it. */
+/**
+ * Maintains connections to the other members as the roster changes. Paxos has its own connection, so that large
+ * transfers don't delay it.
+ */
 export function buildTransport(
   roster: Roster,
   address: string,
@@ -144,7 +150,7 @@ function clientPools(security: RpcSecurity) {
   };
 }
 
-/** To whoever asks it, a member that has left is one that doesn't answer. */
+/** Reports a removed member as unreachable, so that callers treat it like any member that doesn't answer. */
 function noMember(id: NodeId): never {
   throw unavailable('UNREACHABLE', `${id} is no member of this cluster any more.`);
 }
@@ -155,7 +161,7 @@ function whereabouts(address: string): Metadata {
   return metadata;
 }
 
-/** The messages of a call, which is cancelled when `signal` aborts. */
+/** Yields the messages of a streaming call, and cancels the call when `signal` aborts. */
 export async function* untilAborted<Message>(
   call: ClientReadableStream<Message>,
   signal: AbortSignal,

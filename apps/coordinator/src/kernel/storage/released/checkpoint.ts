@@ -5,15 +5,16 @@ import type { CheckpointRecord, CheckpointStore } from '@synod/storage';
 import { restoreState } from '../../state/restore-state.js';
 import type { RestoreModules } from '../../state/restore-state.js';
 
-/** Whether the first release wrote this image. All of its records are of one format. */
+/** Whether version 0.1 wrote this checkpoint. All records have the same format, so the first chunk decides. */
 export async function isReleasedCheckpoint(checkpoint: Pick<CheckpointStore, 'records'>): Promise<boolean> {
   for await (const chunk of checkpoint.records()) return chunk.some(isReleasedCheckpointRecord);
   return false;
 }
 
 /**
- * The state of an image that the first release wrote. The image is written anew before anything else happens, beside the old one, which stays until
- * that is durable. Its state hash is of another kind and can't be compared; what the store's checksums say has held.
+ * Loads a checkpoint that version 0.1 wrote, and rewrites it in the current format. The old checkpoint stays until the
+ * new one is durable. Its state hash uses another algorithm and can't be verified, so only the store's checksums
+ * protect it.
  */
 export async function takeOverCheckpoint(
   checkpoint: Pick<CheckpointStore, 'records' | 'replace'>,

@@ -13,7 +13,8 @@ import { openDurable } from '../data-directory.js';
 import type { Durable } from '../data-directory.js';
 import { newMachine } from '../../replica/replication.js';
 
-// Version 0.1 wrote it until it was killed: an image of the state, and a log that goes on behind it. Its command line submitted the jobs.
+// A data directory that version 0.1 wrote until it was killed: a checkpoint, and a log that continues after it. The
+// jobs were submitted with the CLI of that version.
 const FILES = {
   'log/identity': 'identity.gz',
   'log/log/data.mdb': 'log.mdb.gz',

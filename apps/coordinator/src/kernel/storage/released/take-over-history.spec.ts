@@ -9,8 +9,8 @@ import { quiet } from '../../../testing/basics.spec-support.js';
 import { History } from '../../history/history.js';
 import { takeOverHistory } from './take-over-history.js';
 
-// Version 0.1 wrote it: four log entries submitted ten jobs each, which ended one after the other, the last of each entry first; of each
-// ten the third to end failed with status 7 and the fifth was cancelled.
+// A history that version 0.1 wrote. Four log entries submitted ten jobs each, and each ten finished in reverse order.
+// Of each ten, the third to finish failed with status 7 and the fifth was cancelled.
 const RELEASED = gunzipSync(readFileSync(join(__dirname, 'history-0.1.mdb.gz')));
 const JOBS = 40;
 const ALL = { states: [], queue: '' };

@@ -9,9 +9,10 @@ const JOBS_AT_ONCE = 5_000;
 const JOBS_PER_LINE = 100_000;
 
 /**
- * Brings the finished jobs that version 0.1 kept in `directory` into blocks, at the first start after it; all others have nothing to do.
- * Their blocks are those of slot 0, before all of the log. What it has left lies there until all is taken over, so who is killed
- * meanwhile begins again. `throughSlot`: that of the image of the state, behind which the log brings the rest.
+ * Migrates the finished jobs that version 0.1 kept in `directory` into blocks. Does nothing if there is no old file.
+ *
+ * The blocks get slot 0, which precedes the whole log. The old file is deleted last, so an interrupted migration starts
+ * over. `throughSlot` is the checkpoint's slot: replaying the log adds the jobs that left the state after it.
  */
 export async function takeOverHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
   if (!existsSync(join(directory, 'data.mdb'))) return;
