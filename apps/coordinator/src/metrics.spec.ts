@@ -1,7 +1,7 @@
 import { createMetrics } from '@synod/observability';
 import { VirtualClock } from '@synod/testkit';
 import { timedProposals } from './api/command-metrics.js';
-import type { BackupKnowledge } from './features/backup/backup-manager.js';
+import type { LocalBackupStatus } from './features/backup/backup-manager.js';
 import { addBackupMetrics } from './features/backup/backup-metrics.js';
 import { addJobMetrics } from './features/jobs/job-metrics.js';
 import { plannerMetrics } from './features/placement/placement-metrics.js';
@@ -16,7 +16,7 @@ class Scraped {
   readonly state = new TestState();
   readonly clock = new VirtualClock();
   readonly metrics = createMetrics({ processMetrics: false });
-  backups: BackupKnowledge | undefined;
+  backups: LocalBackupStatus | undefined;
   own: Partial<OwnStatus> = { role: 'follower', leader: 'c2', disk: 'ok', appliedSlot: 3, stores: [], nowMs: 10_000 };
 
   constructor() {

@@ -5,7 +5,7 @@ import { foundedWithTokens } from './api/access/access-options.js';
 import type { FoundingAccess } from './api/access/access-options.js';
 import { loneIdentity, recoverGroup } from './features/backup/recover-group.js';
 import { BackupReader } from './features/backup/restore-backup.js';
-import { checkEmpty, restoreWhole, undoUnfinished } from './features/backup/unfinished.js';
+import { checkEmpty, restoreAtomically, undoUnfinished } from './features/backup/unfinished.js';
 import { foundGroup } from './features/join/found-group.js';
 import type { FoundingModules } from './features/join/found-group.js';
 import { joinGroup } from './features/join/join-group.js';
@@ -79,7 +79,7 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
   const backup = await BackupReader.open(file, options.backupKey ?? '');
   const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
   const storage = storageOf(options);
-  const checkpointed = await restoreWhole(directory, async () => {
+  const checkpointed = await restoreAtomically(directory, async () => {
     const wallMs = clock.wallMs();
     const { storageId } = await firstStart(directory, wallMs);
     const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);

@@ -4,41 +4,41 @@ import { join } from 'node:path';
 import { VirtualClock } from '@synod/testkit';
 import { BackupCommand } from './backup-command.js';
 
-const PART = Buffer.alloc(100_000, 'backup ');
+const CHUNK = Buffer.alloc(100_000, 'backup ');
 
-describe('a command that takes backups', () => {
+describe('a backup command', () => {
   let directory = '';
   const time = new VirtualClock();
-  const breakOff = () => new AbortController();
+  const newController = () => new AbortController();
 
   beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'synod-backups-'))));
   afterEach(() => rmSync(directory, { recursive: true }));
 
   const file = (name: string): string => join(directory, name);
-  const run = (command: string, chunks = parted(PART, PART), signal = breakOff().signal) =>
+  const run = (command: string, chunks = streamOf(CHUNK, CHUNK), signal = newController().signal) =>
     new BackupCommand(`cd ${directory}; ${command}`, time).store('NAME', chunks, signal);
 
   /** Resolves when the command has written its process id into the file. */
   const pidIn = (name: string): Promise<number> =>
     new Promise((resolve) => {
-      const watcher = watch(directory, look);
-      function look(): void {
+      const watcher = watch(directory, check);
+      function check(): void {
         const text = existsSync(file(name)) ? readFileSync(file(name), 'utf8') : '';
         if (!text.endsWith('\n')) return;
         watcher.close();
         resolve(Number(text));
       }
-      look();
+      check();
     });
 
-  it('has all of it on its standard input, and its name, but not the passphrase', async () => {
+  it('receives the backup on stdin and its name in the environment, but not the passphrase', async () => {
     process.env['SYNOD_BACKUP_KEY'] = 'a passphrase';
     try {
-      await expect(run('cat > "$SYNOD_BACKUP_NAME"; echo "$SYNOD_BACKUP_KEY" > key')).resolves.toBe(2 * PART.length);
+      await expect(run('cat > "$SYNOD_BACKUP_NAME"; echo "$SYNOD_BACKUP_KEY" > key')).resolves.toBe(2 * CHUNK.length);
     } finally {
       delete process.env['SYNOD_BACKUP_KEY'];
     }
-    expect(readFileSync(file('NAME'))).toEqual(Buffer.concat([PART, PART]));
+    expect(readFileSync(file('NAME'))).toEqual(Buffer.concat([CHUNK, CHUNK]));
     expect(readFileSync(file('key'), 'utf8')).toBe('\n');
   });
 
@@ -46,21 +46,21 @@ describe('a command that takes backups', () => {
     ['fails', 'cat > /dev/null; echo the store is closed >&2; exit 3', /ended with status 3: the store is closed$/],
     ['fails before it reads', 'exit 3', /ended with status 3$/],
     ['is not there', 'no-such-program', /ended with status 127: .*not found/],
-    ['reads nothing, and is content', 'true', /did not read all of its standard input/],
-    ['reads the beginning, and is content', 'head -c 10 > /dev/null', /did not read all of its standard input/],
-  ])('one that %s has failed', async (_what, command, message) => {
+    ['reads nothing, and exits with 0', 'true', /did not read all of its standard input/],
+    ['reads the beginning, and exits with 0', 'head -c 10 > /dev/null', /did not read all of its standard input/],
+  ])('the backup fails if the command %s', async (_what, command, message) => {
     await expect(run(command)).rejects.toThrow(message);
   });
 
-  it('one that reads nothing of a small backup has failed, too', async () => {
-    await expect(run('true', parted(Buffer.from('small')))).rejects.toThrow(/did not read all/);
+  it('a small backup also fails if the command reads nothing', async () => {
+    await expect(run('true', streamOf(Buffer.from('small')))).rejects.toThrow(/did not read all/);
   });
 
-  it('one that hangs is ended when its time is over, though it ignores SIGTERM, with all that it started', async () => {
+  it('is killed with all its children on abort, even if it ignores SIGTERM', async () => {
     const { signal, abort } = abortable();
     const running = run(
       `trap '' TERM; (trap '' TERM; while :; do sleep 1; done) & echo $! > pid; wait`,
-      parted(PART),
+      streamOf(CHUNK),
       signal,
     );
     running.catch(() => undefined);
@@ -72,14 +72,14 @@ describe('a command that takes backups', () => {
     await ended(pid);
   });
 
-  it('what it leaves running when it ends well is ended', async () => {
+  it('has its leftover processes killed after it succeeds', async () => {
     await run('sleep 600 & echo $! > pid; cat > /dev/null');
     await ended(await pidIn('pid'));
   });
 
-  it('a source that breaks off is never taken for a whole backup', async () => {
+  it('never mistakes a failed source for a complete backup', async () => {
     async function* broken(): AsyncGenerator<Buffer> {
-      yield PART;
+      yield CHUNK;
       throw new Error('no leader');
     }
     await expect(run('cat > /dev/null && touch stored', broken())).rejects.toThrow('no leader');
@@ -87,7 +87,7 @@ describe('a command that takes backups', () => {
   });
 });
 
-async function* parted(...chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
+async function* streamOf(...chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
   yield* chunks;
 }
 

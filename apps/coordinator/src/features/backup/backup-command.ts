@@ -26,11 +26,11 @@ exit "$status"
 `;
 
 /** Between SIGTERM and SIGKILL. When the lead changes, the next leader begins 5 s later: two commands never run at once. */
-const GRACE_MS = 2_000;
+const KILL_GRACE_MS = 2_000;
 /** Something that has left the process group may keep its standard error open; nobody waits longer for that. */
-const CLOSE_MS = 500;
+const CLOSE_TIMEOUT_MS = 500;
 /** What is kept of its standard error, to say why it failed. */
-const TOLD_CHARACTERS = 1_000;
+const STDERR_TAIL_CHARACTERS = 1_000;
 
 export class BackupCommandError extends TypedError<{
   readonly code: 'backupCommandFailed';
@@ -49,7 +49,7 @@ export class BackupCommand implements BackupStore {
     return Promise.resolve(undefined);
   }
 
-  lacks(): Promise<boolean> {
+  needsCopy(): Promise<boolean> {
     return Promise.resolve(false);
   }
 
@@ -69,11 +69,11 @@ export class BackupCommand implements BackupStore {
     let cancelKill: CancelTimer = () => undefined;
     const end = (): void => {
       signalGroup(child, 'SIGTERM');
-      cancelKill = this.timers.after(GRACE_MS, () => signalGroup(child, 'SIGKILL'));
+      cancelKill = this.timers.after(KILL_GRACE_MS, () => signalGroup(child, 'SIGKILL'));
     };
     signal.addEventListener('abort', end);
     try {
-      const [size] = await Promise.all([feed(child, chunks), this.ended(child)]);
+      const [size] = await Promise.all([feed(child, chunks), this.waitForExit(child)]);
       return size;
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
@@ -84,18 +84,20 @@ export class BackupCommand implements BackupStore {
   }
 
   /** Resolves when the command has ended well and nothing of it is left. */
-  private async ended(child: ChildProcess): Promise<void> {
-    let told = '';
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => (told = (told + text).slice(-TOLD_CHARACTERS)));
+  private async waitForExit(child: ChildProcess): Promise<void> {
+    let stderrTail = '';
+    child.stderr
+      ?.setEncoding('utf8')
+      .on('data', (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_TAIL_CHARACTERS)));
     const closed = once(child, 'close');
     closed.catch(() => undefined);
     await once(child, 'exit');
     signalGroup(child, 'SIGKILL');
-    await Promise.race([closed, new Promise<void>((resolve) => void this.timers.after(CLOSE_MS, resolve))]);
+    await Promise.race([closed, new Promise<void>((resolve) => void this.timers.after(CLOSE_TIMEOUT_MS, resolve))]);
     const ending = child.signalCode ?? child.exitCode ?? 0;
     if (ending === 0) return;
     const how = typeof ending === 'number' ? `with status ${ending}` : `by ${ending}`;
-    const why = told.trim() === '' ? '' : `: ${told.trim()}`;
+    const why = stderrTail.trim() === '' ? '' : `: ${stderrTail.trim()}`;
     throw new BackupCommandError({ code: 'backupCommandFailed', ending }, `the command ended ${how}${why}`);
   }
 }

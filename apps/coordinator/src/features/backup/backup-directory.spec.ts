@@ -29,7 +29,7 @@ describe('a directory of backups', () => {
   const put = (directory: BackupDirectory, atMs = clock.wallMs()) =>
     directory.store(backupName(CLUSTER, atMs), of(start, Buffer.from('rest')), never);
 
-  it('names have their time in front, so that they sort by it', () => {
+  it('names start with the time, so they sort by age', () => {
     const name = backupName(CLUSTER, START_MS);
     expect(name).toBe('20261222T023000Z-synod-0123456789ab.backup');
     expect(timeInName(CLUSTER, name)).toBe(START_MS);
@@ -37,21 +37,21 @@ describe('a directory of backups', () => {
     expect(timeInName(CLUSTER, name.replace('1222', '1232'))).toBeUndefined();
   });
 
-  it('has a backup under its name when it is whole, for its owner alone', async () => {
+  it('stores a complete backup under its name, readable only by its owner', async () => {
     const directory = directoryOf(3);
     await expect(put(directory)).resolves.toBe(start.length + 4);
     const [name = ''] = readdirSync(path);
     expect(name).toBe(backupName(CLUSTER, START_MS));
     expect(statSync(join(path, name)).mode & 0o777).toBe(0o600);
-    const made = { name, madeAtMs: START_MS, sizeBytes: start.length + 4, durationMs: 0 };
-    await expect(directory.newest()).resolves.toEqual(made);
-    await expect(directory.lacks(made)).resolves.toBe(false);
-    await expect(directory.lacks({ ...made, sizeBytes: 7 })).resolves.toBe(true);
+    const backup = { name, madeAtMs: START_MS, sizeBytes: start.length + 4, durationMs: 0 };
+    await expect(directory.newest()).resolves.toEqual(backup);
+    await expect(directory.needsCopy(backup)).resolves.toBe(false);
+    await expect(directory.needsCopy({ ...backup, sizeBytes: 7 })).resolves.toBe(true);
   });
 
   it.each([
-    ['is closed to others', 'by-hand.backup', 0o700],
-    ['stays as it is with files of others in it', 'dpkg.status', 0o755],
+    ['is restricted to its owner', 'by-hand.backup', 0o700],
+    ['keeps its permissions if it holds unrelated files', 'dpkg.status', 0o755],
   ])('%s', async (_, name, mode) => {
     chmodSync(path, 0o755);
     writeFileSync(join(path, name), '');
@@ -59,21 +59,21 @@ describe('a directory of backups', () => {
     expect(statSync(path).mode & 0o777).toBe(mode);
   });
 
-  it('has nothing of one that breaks off, or that another process of this coordinator left behind', async () => {
+  it('removes partial files after a failure, including those of an earlier process of this coordinator', async () => {
     const left = backupName(CLUSTER, START_MS - 1_000);
     for (const name of [`${left}.c1.part`, `${left}.c2.part`]) writeFileSync(join(path, name), start);
     const directory = directoryOf(3);
     const broken = directory.store(backupName(CLUSTER, START_MS), failing(start), never);
     await expect(broken).rejects.toThrow('the source is gone');
-    const breakOff = new AbortController();
-    breakOff.abort(new Error('too long'));
-    const late = directory.store(backupName(CLUSTER, START_MS), of(start), breakOff.signal);
+    const controller = new AbortController();
+    controller.abort(new Error('too long'));
+    const late = directory.store(backupName(CLUSTER, START_MS), of(start), controller.signal);
     await expect(late).rejects.toThrow('too long');
     // The other coordinator may still be writing.
     expect(readdirSync(path)).toEqual([`${left}.c2.part`]);
   });
 
-  it('keeps the newest ones, and deletes nothing that it did not make', async () => {
+  it('keeps the newest backups, and deletes nothing that it did not create', async () => {
     const foreign = ['notes.txt', backupName('synod-another', START_MS), backupName(CLUSTER, START_MS - HOUR_MS)];
     for (const name of foreign) writeFileSync(join(path, name), 'not a backup of this cluster');
     const directory = directoryOf(2);
@@ -104,10 +104,10 @@ describe('a directory of backups', () => {
       { path: join(path, 'gone'), clusterId: CLUSTER, coordinatorId: 'c1', keep: 1, keepForMs: undefined },
       { clock, logger: quiet },
     );
-    await expect(put(gone)).rejects.toThrow(/can't take the backup \(ENOENT.*see that it is there/);
+    await expect(put(gone)).rejects.toThrow(/can't take the backup \(ENOENT.*check that it exists/);
   });
 
-  it('gives what it has, and nothing beside it', async () => {
+  it('serves its backups and no other files', async () => {
     const directory = directoryOf(3);
     await put(directory);
     const chunks: Uint8Array[] = [];

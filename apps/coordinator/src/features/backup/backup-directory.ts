@@ -6,7 +6,7 @@ import { restrictDirectory } from '@synod/config';
 import { renameDurably } from '@synod/storage';
 import { beginsAsBackup, BACKUP_START_BYTES } from './backup-file.js';
 import { timeInName } from './backup-store.js';
-import type { BackupStore, MadeBackup } from './backup-store.js';
+import type { BackupStore, StoredBackup } from './backup-store.js';
 
 export interface BackupDirectoryOptions {
   readonly path: string;
@@ -23,7 +23,7 @@ export class BackupDirectoryError extends TypedError<{
 }> {}
 
 /** What one message between members holds. */
-const PIECE_BYTES = 256 * 1024;
+const READ_CHUNK_BYTES = 256 * 1024;
 
 /**
  * Backups as files. One is written under another name, which says who writes it, and gets its own when it is whole and flushed. Nothing is ever
@@ -35,7 +35,7 @@ export class BackupDirectory implements BackupStore {
     private readonly modules: { readonly clock: Clock; readonly logger: Logger },
   ) {}
 
-  async newest(): Promise<MadeBackup | undefined> {
+  async newest(): Promise<StoredBackup | undefined> {
     return (await this.backups())[0];
   }
 
@@ -44,7 +44,7 @@ export class BackupDirectory implements BackupStore {
     let size = 0;
     try {
       await this.removeUnfinished();
-      await this.closeToOthers();
+      await this.restrictPermissions();
       const file = await open(unfinished, 'w', 0o600);
       try {
         for await (const chunk of chunks) {
@@ -64,7 +64,7 @@ export class BackupDirectory implements BackupStore {
       if (code === undefined || !/^E[A-Z]+$/.test(code)) throw error;
       throw new BackupDirectoryError(
         { code: 'backupNotWritten', errno: code },
-        `${this.options.path} can't take the backup (${message}): see that it is there, has room, and may be written by this coordinator`,
+        `${this.options.path} can't take the backup (${message}): check that it exists, has free space, and is writable by this coordinator`,
         { cause: error },
       );
     }
@@ -72,7 +72,7 @@ export class BackupDirectory implements BackupStore {
     return size;
   }
 
-  async lacks({ name, sizeBytes }: MadeBackup): Promise<boolean> {
+  async needsCopy({ name, sizeBytes }: StoredBackup): Promise<boolean> {
     const size = await stat(join(this.options.path, name)).then(
       (found) => found.size,
       () => undefined,
@@ -83,7 +83,7 @@ export class BackupDirectory implements BackupStore {
   async read(name: string): Promise<AsyncIterable<Uint8Array> | undefined> {
     if (timeInName(this.options.clusterId, name) === undefined) return undefined;
     const file = await open(join(this.options.path, name), 'r').catch(() => undefined);
-    return file?.createReadStream({ highWaterMark: PIECE_BYTES });
+    return file?.createReadStream({ highWaterMark: READ_CHUNK_BYTES });
   }
 
   private get unfinishedSuffix(): string {
@@ -91,9 +91,9 @@ export class BackupDirectory implements BackupStore {
   }
 
   /** All of this cluster that are whole, the newest first. */
-  private async backups(): Promise<MadeBackup[]> {
+  private async backups(): Promise<StoredBackup[]> {
     const { path, clusterId } = this.options;
-    const found: MadeBackup[] = [];
+    const found: StoredBackup[] = [];
     for (const name of (await readdir(path)).sort().reverse()) {
       const madeAtMs = timeInName(clusterId, name);
       const sizeBytes = madeAtMs === undefined ? undefined : await sizeOfBackup(join(path, name));
@@ -116,19 +116,20 @@ export class BackupDirectory implements BackupStore {
   }
 
   /** Unless other things lie there too, as in /var/backups, which their owners must reach. Each backup is closed by itself anyway. */
-  private async closeToOthers(): Promise<void> {
+  private async restrictPermissions(): Promise<void> {
     const { path } = this.options;
     if (!(await readdir(path)).every((name) => /\.backup(\..+\.part)?$/.test(name))) return;
     const problem = restrictDirectory(path);
-    if (problem !== undefined) this.modules.logger.warn({ problem }, 'the directory of backups is open to others');
+    if (problem !== undefined)
+      this.modules.logger.warn({ problem }, 'the backup directory is accessible to other users');
   }
 
   /** What this coordinator left behind when it was killed. */
   private async removeUnfinished(): Promise<void> {
     const { path, clusterId } = this.options;
     for (const name of await readdir(path)) {
-      const whole = name.endsWith(this.unfinishedSuffix) ? name.slice(0, -this.unfinishedSuffix.length) : '';
-      if (timeInName(clusterId, whole) !== undefined) await rm(join(path, name), { force: true });
+      const finalName = name.endsWith(this.unfinishedSuffix) ? name.slice(0, -this.unfinishedSuffix.length) : '';
+      if (timeInName(clusterId, finalName) !== undefined) await rm(join(path, name), { force: true });
     }
   }
 }

@@ -11,16 +11,16 @@ const header: BackupHeader = {
   madeAtMs: 5,
   version: '1',
 };
-const PARTS: readonly BackupChunk[] = [
+const CHUNKS: readonly BackupChunk[] = [
   { kind: 'header', header },
   { kind: 'state', data: Buffer.from('state '.repeat(1_000)) },
   { kind: 'history', slot: 2 ** 40, part: 3, data: Buffer.from('finished') },
 ];
 
-async function written(passphrase: string, parts = PARTS): Promise<Buffer> {
+async function written(passphrase: string, chunks = CHUNKS): Promise<Buffer> {
   const encoder = await BackupEncoder.create(passphrase);
   const pieces = [encoder.start];
-  for (const part of parts) pieces.push(await encoder.part(part));
+  for (const chunk of chunks) pieces.push(await encoder.chunk(chunk));
   return Buffer.concat([...pieces, await encoder.end()]);
 }
 
@@ -29,14 +29,14 @@ async function read(bytes: Buffer, passphrase = ''): Promise<BackupChunk[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (let at = 0; at < bytes.length; at += 13) yield await Promise.resolve(bytes.subarray(at, at + 13));
   }
-  const parts: BackupChunk[] = [];
-  for await (const part of decodeBackup(pieces(), passphrase)) parts.push(part);
-  return parts;
+  const chunks: BackupChunk[] = [];
+  for await (const chunk of decodeBackup(pieces(), passphrase)) chunks.push(chunk);
+  return chunks;
 }
 
-describe('a backup as a file', () => {
+describe('a backup file', () => {
   it.each(['', 'a passphrase'])('is read as it was written, with the key "%s"', async (passphrase) => {
-    expect(await read(await written(passphrase), passphrase)).toEqual(PARTS);
+    expect(await read(await written(passphrase), passphrase)).toEqual(CHUNKS);
   });
 
   it('shows nothing of what it holds when it is encrypted', async () => {
@@ -62,7 +62,7 @@ describe('a backup as a file', () => {
     }
   });
 
-  it('that is something else, or of a later version, says so', async () => {
+  it('with another format or a later version is refused with the reason', async () => {
     await expect(read(Buffer.from('{"jobs": []}'.repeat(9)))).rejects.toThrow('does not begin as a backup does');
     const later = await written('', [{ kind: 'header', header: { ...header, formatVersion: 2 } }]);
     await expect(read(later)).rejects.toThrow('format version 2, and this program reads 1');

@@ -58,7 +58,7 @@ export class BackupError extends TypedError<BackupFacts> {}
 function damaged(what: string): BackupError {
   return new BackupError(
     { code: 'backupDamaged', what },
-    `the backup is damaged or cut short (${what}): take another copy of it, or an older one`,
+    `the backup is damaged or cut short (${what}): use another copy of it, or an older backup`,
   );
 }
 
@@ -80,13 +80,13 @@ export class BackupEncoder {
     return new BackupEncoder(Buffer.concat([ENCRYPTED, salt]), await deriveKey(passphrase, salt, KEY_BYTES));
   }
 
-  part(part: BackupChunk): Promise<Buffer> {
-    if (part.kind === 'header') return this.frame('header', Buffer.from(JSON.stringify(part.header)));
-    if (part.kind === 'state') return this.frame('state', part.data);
-    const place = Buffer.alloc(12);
-    place.writeBigUInt64BE(BigInt(part.slot));
-    place.writeUInt32BE(part.part, 8);
-    return this.frame('history', Buffer.concat([place, part.data]));
+  chunk(chunk: BackupChunk): Promise<Buffer> {
+    if (chunk.kind === 'header') return this.frame('header', Buffer.from(JSON.stringify(chunk.header)));
+    if (chunk.kind === 'state') return this.frame('state', chunk.data);
+    const blockKey = Buffer.alloc(12);
+    blockKey.writeBigUInt64BE(BigInt(chunk.slot));
+    blockKey.writeUInt32BE(chunk.part, 8);
+    return this.frame('history', Buffer.concat([blockKey, chunk.data]));
   }
 
   end(): Promise<Buffer> {
@@ -123,28 +123,28 @@ export async function* decodeBackup(
   const digest = createHash('sha256');
   for (let index = 0; ; index += 1) {
     const length = (await bytes.take(4)).readUInt32BE();
-    if (length > MAX_FRAME_BYTES) throw damaged(`part ${index}`);
+    if (length > MAX_FRAME_BYTES) throw damaged(`chunk ${index}`);
     const content = await open(await bytes.take(length), key, index);
     const kind = KINDS[content[0] ?? KINDS.length];
     const data = content.subarray(1);
     if (kind === 'end') return checkEnd(data, index, digest.digest('hex'));
     digest.update(content);
-    if (kind === undefined || (index === 0) !== (kind === 'header')) throw damaged(`part ${index}`);
-    yield partOf(kind, data);
+    if (kind === undefined || (index === 0) !== (kind === 'header')) throw damaged(`chunk ${index}`);
+    yield parseChunk(kind, data);
   }
 }
 
 async function open(sealed: Buffer, key: Buffer | undefined, index: number): Promise<Buffer> {
   const packed = key === undefined ? sealed : decrypt(key, index, sealed);
-  if (packed === undefined) throw index === 0 ? keyWrong() : damaged(`part ${index}`);
+  if (packed === undefined) throw index === 0 ? keyWrong() : damaged(`chunk ${index}`);
   try {
     return await decompress(packed);
   } catch {
-    throw damaged(`part ${index}`);
+    throw damaged(`chunk ${index}`);
   }
 }
 
-function partOf(kind: 'header' | 'state' | 'history', data: Buffer): BackupChunk {
+function parseChunk(kind: 'header' | 'state' | 'history', data: Buffer): BackupChunk {
   if (kind === 'state') return { kind, data };
   if (kind === 'history') {
     return { kind, slot: Number(data.readBigUInt64BE()), part: data.readUInt32BE(8), data: data.subarray(12) };
@@ -156,9 +156,9 @@ function partOf(kind: 'header' | 'state' | 'history', data: Buffer): BackupChunk
   throw new BackupError({ code: 'backupFormatUnsupported', formatVersion }, message);
 }
 
-function checkEnd(data: Buffer, parts: number, digest: string): void {
+function checkEnd(data: Buffer, chunks: number, digest: string): void {
   const end = JSON.parse(data.toString('utf8')) as { readonly parts: number; readonly digest: string };
-  if (end.parts !== parts || end.digest !== digest) throw damaged('its digest');
+  if (end.parts !== chunks || end.digest !== digest) throw damaged('its digest');
 }
 
 function keyWrong(): BackupError {
@@ -194,22 +194,22 @@ function decrypt(key: Buffer, index: number, sealed: Buffer): Buffer | undefined
 /** Bytes by number, from pieces as they come. */
 class ByteReader {
   private readonly pieces: AsyncIterator<Uint8Array>;
-  private held: Buffer = Buffer.alloc(0);
+  private buffered: Buffer = Buffer.alloc(0);
 
   constructor(source: AsyncIterable<Uint8Array>) {
     this.pieces = source[Symbol.asyncIterator]();
   }
 
   async take(length: number): Promise<Buffer> {
-    const parts: Buffer[] = [this.held];
-    for (let have = this.held.length; have < length;) {
+    const buffers: Buffer[] = [this.buffered];
+    for (let have = this.buffered.length; have < length;) {
       const next = await this.pieces.next();
       if (next.done === true) throw damaged('it ends too soon');
-      parts.push(Buffer.from(next.value.buffer, next.value.byteOffset, next.value.byteLength));
+      buffers.push(Buffer.from(next.value.buffer, next.value.byteOffset, next.value.byteLength));
       have += next.value.byteLength;
     }
-    const all = parts.length === 1 ? this.held : Buffer.concat(parts);
-    this.held = all.subarray(length);
+    const all = buffers.length === 1 ? this.buffered : Buffer.concat(buffers);
+    this.buffered = all.subarray(length);
     return all.subarray(0, length);
   }
 }

@@ -2,8 +2,8 @@ import type { Logger } from '@synod/base';
 import { nominalTimes } from '@synod/cron';
 import { VirtualClock } from '@synod/testkit';
 import { advance, quiet } from '../../testing/basics.spec-support.js';
-import { BackupManager, LOOK_INTERVAL_MS, RETRY_MS } from './backup-manager.js';
-import type { BackupStore, MadeBackup } from './backup-store.js';
+import { BackupManager, CHECK_INTERVAL_MS, RETRY_MS } from './backup-manager.js';
+import type { BackupStore, StoredBackup } from './backup-store.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -19,7 +19,7 @@ class Files implements BackupStore {
   writing = 0;
   mostAtOnce = 0;
 
-  newest(): Promise<MadeBackup | undefined> {
+  newest(): Promise<StoredBackup | undefined> {
     return Promise.resolve(undefined);
   }
 
@@ -39,7 +39,7 @@ class Files implements BackupStore {
     }
   }
 
-  lacks({ name }: MadeBackup): Promise<boolean> {
+  needsCopy({ name }: StoredBackup): Promise<boolean> {
     return Promise.resolve(!this.sizes.has(name));
   }
 
@@ -54,7 +54,7 @@ class Group {
   readonly files: readonly Files[];
   readonly managers: readonly BackupManager[];
   readonly errors: string[] = [];
-  readonly away = new Set<number>();
+  readonly unreachable = new Set<number>();
   held = false;
 
   constructor(size: number, shared = false) {
@@ -67,7 +67,7 @@ class Group {
   private managerOf(store: Files, index: number): BackupManager {
     const error: Logger['error'] = (fields) => this.errors.push(`c${index}: ${(fields['error'] as Error).message}`);
     const others = () =>
-      this.managers.flatMap((manager, at) => (at === index || this.away.has(at) ? [] : [{ at, manager }]));
+      this.managers.flatMap((manager, at) => (at === index || this.unreachable.has(at) ? [] : [{ at, manager }]));
     return new BackupManager({
       clusterId: 'k',
       store,
@@ -76,15 +76,15 @@ class Group {
       timers: this.clock,
       logger: { ...quiet, error },
       times: nominalTimes({ kind: 'every', everyMs: HOUR_MS, offsetMs: 0 }),
-      make: () => chunks(7),
-      askOthers: () => Promise.resolve(others().map(({ at, manager }) => ({ id: String(at), ...manager.knowledge }))),
+      create: () => chunks(7),
+      queryPeers: () => Promise.resolve(others().map(({ at, manager }) => ({ id: String(at), ...manager.status }))),
       fetch: (from, name) => chunks(this.files[Number(from)]?.sizes.get(name) ?? 0),
       isHeld: () => this.held,
     });
   }
 
   pass(durationMs: number): Promise<void> {
-    return advance(this.clock, durationMs, LOOK_INTERVAL_MS);
+    return advance(this.clock, durationMs, CHECK_INTERVAL_MS);
   }
 
   lead(index: number): void {
@@ -102,8 +102,8 @@ async function* chunks(size: number): AsyncGenerator<Uint8Array> {
   yield Buffer.alloc(size);
 }
 
-describe('backups by schedule', () => {
-  it('the leader makes the first at once and the others when they are due; each member has a copy', async () => {
+describe('scheduled backups', () => {
+  it('the leader creates the first at once and the others when they are due; each member has a copy', async () => {
     const group = new Group(3);
     await group.pass(MINUTE_MS);
     expect(group.times()).toEqual(['', '', '']);
@@ -113,8 +113,8 @@ describe('backups by schedule', () => {
     await group.pass(HOUR_MS);
     expect(group.times()).toEqual(['023105,030000', '023105,030000', '023105,030000']);
     const last = { madeAtMs: Date.UTC(2026, 11, 22, 3), sizeBytes: 7 };
-    for (const { knowledge } of group.managers) {
-      expect(knowledge).toMatchObject({ last, nextAtMs: Date.UTC(2026, 11, 22, 4), problem: '' });
+    for (const { status } of group.managers) {
+      expect(status).toMatchObject({ last, nextAtMs: Date.UTC(2026, 11, 22, 4), problem: '' });
     }
     expect(group.errors).toEqual([]);
   });
@@ -125,12 +125,10 @@ describe('backups by schedule', () => {
     group.lead(1);
     await group.pass(MINUTE_MS);
     expect(store).toHaveBeenCalledTimes(1);
-    expect(group.managers.map(({ knowledge }) => knowledge.last?.name)).toEqual(
-      Array(3).fill('20261222T023005Z-k.backup'),
-    );
+    expect(group.managers.map(({ status }) => status.last?.name)).toEqual(Array(3).fill('20261222T023005Z-k.backup'));
   });
 
-  it('a leader that loses the lead in the midst of one breaks off, and the next one makes it', async () => {
+  it('a leader that loses leadership aborts its backup, and the next leader creates it', async () => {
     const group = new Group(3);
     const [first] = group.files as [Files];
     first.gate = new Promise(() => undefined);
@@ -146,11 +144,11 @@ describe('backups by schedule', () => {
     expect(group.errors).toEqual([]);
   });
 
-  it('a leader that dies with a backup leaves the next one to the others, when it is due', async () => {
+  it('after the leader dies, the new leader creates the next backup only when it is due', async () => {
     const group = new Group(3);
     group.lead(0);
     await group.pass(MINUTE_MS);
-    group.away.add(0);
+    group.unreachable.add(0);
     await group.managers[0]?.stop();
     group.lead(2);
     await group.pass(20 * MINUTE_MS);
@@ -159,20 +157,20 @@ describe('backups by schedule', () => {
     expect(group.times()).toEqual(['023005', '023005,030000', '023005,030000']);
   });
 
-  it('one that fails is told, and tried again until it succeeds', async () => {
+  it('a failed backup is reported, and retried until it succeeds', async () => {
     const group = new Group(1);
     const [files] = group.files as [Files];
     files.fault = new Error('the disk is full');
     group.lead(0);
     await group.pass(RETRY_MS - MINUTE_MS);
     expect(group.errors).toEqual(['c0: the disk is full']);
-    expect(group.managers[0]?.knowledge).toMatchObject({ last: undefined, problem: 'the disk is full' });
+    expect(group.managers[0]?.status).toMatchObject({ last: undefined, problem: 'the disk is full' });
     files.fault = undefined;
     await group.pass(2 * MINUTE_MS);
-    expect(group.managers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+    expect(group.managers[0]?.status).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
   });
 
-  it('one that hangs has failed when its time is over, and there are never two at once', async () => {
+  it('a hung backup times out, and two never run at once', async () => {
     const group = new Group(1);
     const [files] = group.files as [Files];
     files.gate = new Promise(() => undefined);
@@ -184,21 +182,21 @@ describe('backups by schedule', () => {
     expect(files.mostAtOnce).toBe(1);
   });
 
-  it('a copy that fails is told by the member that lacks it, and holds up no other', async () => {
+  it('a failed copy is reported by the member that lacks it, and delays no other member', async () => {
     const group = new Group(3);
     const third = group.files[2] as Files;
     third.fault = new Error('no such directory');
     group.lead(0);
     await group.pass(MINUTE_MS);
     expect(group.times()).toEqual(['023005', '023005', '']);
-    expect(group.managers.map(({ knowledge }) => knowledge.problem)).toEqual(['', '', 'no such directory']);
+    expect(group.managers.map(({ status }) => status.problem)).toEqual(['', '', 'no such directory']);
     third.fault = undefined;
     await group.pass(RETRY_MS);
     expect(group.times()).toEqual(['023005', '023005', '023005']);
-    expect(group.managers[2]?.knowledge.problem).toBe('');
+    expect(group.managers[2]?.status.problem).toBe('');
   });
 
-  it('a backup that nobody makes, as the leader has no options for it, is overdue', async () => {
+  it('a backup is reported as overdue if the leader has no backup options', async () => {
     const group = new Group(1);
     await group.pass(TIMEOUT_MS);
     expect(group.errors).toEqual([]);
@@ -206,10 +204,10 @@ describe('backups by schedule', () => {
     expect(group.errors).toEqual([expect.stringContaining('no coordinator has made the backup of 2026-12-22T02:30')]);
     group.lead(0);
     await group.pass(RETRY_MS);
-    expect(group.managers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+    expect(group.managers[0]?.status).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
   });
 
-  it('a cluster that was restored makes none before it is released', async () => {
+  it('a restored cluster creates no backups until it is released', async () => {
     const group = new Group(1);
     group.held = true;
     group.lead(0);
@@ -221,7 +219,7 @@ describe('backups by schedule', () => {
     expect(group.times()).toEqual(['033005']);
   });
 
-  it('a stop waits for what breaks off, but not for what hangs', async () => {
+  it('stop waits for a backup to abort, but not forever', async () => {
     const group = new Group(1);
     const [files] = group.files as [Files];
     files.store = () => new Promise(() => undefined);

@@ -3,12 +3,12 @@ import type { CancelTimer, Clock, Logger, NominalTimes, Timers } from '@synod/ba
 import { formatDuration } from '@synod/config';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { backupName } from './backup-store.js';
-import type { BackupStore, MadeBackup } from './backup-store.js';
+import type { BackupStore, StoredBackup } from './backup-store.js';
 
 /** What another member says of backups. */
 export interface PeerBackups {
   readonly id: string;
-  readonly last: MadeBackup | undefined;
+  readonly last: StoredBackup | undefined;
   /** Empty when all is well there. */
   readonly problem: string;
 }
@@ -19,9 +19,9 @@ export interface BackupManagerModules {
   readonly times: NominalTimes;
   readonly timeoutMs: number;
   /** The bytes of a backup as of now. */
-  readonly make: () => AsyncIterable<Uint8Array>;
+  readonly create: () => AsyncIterable<Uint8Array>;
   /** What those say that answer. */
-  readonly askOthers: () => Promise<readonly PeerBackups[]>;
+  readonly queryPeers: () => Promise<readonly PeerBackups[]>;
   /** The bytes of a backup that another member has, until an abort. */
   readonly fetch: (from: string, name: string, signal: AbortSignal) => AsyncIterable<Uint8Array>;
   /** The cluster was restored, and starts nothing before it is released. */
@@ -32,19 +32,19 @@ export interface BackupManagerModules {
 }
 
 /** What this member knows of backups. */
-export interface BackupKnowledge {
-  readonly last: MadeBackup | undefined;
+export interface LocalBackupStatus {
+  readonly last: StoredBackup | undefined;
   readonly nextAtMs: number | undefined;
   readonly problem: string;
 }
 
 /** One that has just begun to lead waits so long, too: the leader before it has noticed by then, and broken off. */
-export const LOOK_INTERVAL_MS = 5_000;
+export const CHECK_INTERVAL_MS = 5_000;
 export const RETRY_MS = 5 * 60_000;
 /** A backup from further ahead was made by a wrong clock, and says nothing of when the next one is due. */
 const MAX_AHEAD_MS = 60_000;
 /** A stop waits so long for what breaks off. */
-const STOP_MS = 3_000;
+const STOP_TIMEOUT_MS = 3_000;
 
 type Code = 'leadChanged' | 'backupTimedOut' | 'backupOverdue' | 'copyIncomplete';
 
@@ -58,111 +58,111 @@ export class BackupManagerError extends TypedError<{ readonly code: Code }> {}
  */
 export class BackupManager implements LeaderTask {
   readonly runsWhileHeld = true;
-  private last: MadeBackup | undefined;
+  private last: StoredBackup | undefined;
   private problem = '';
   private failedAtMs = -Infinity;
-  private leads = false;
+  private isLeader = false;
   private stopped = false;
-  private readonly sinceMs: number;
-  private cancelLook: CancelTimer = () => undefined;
-  private looking: Promise<void> | undefined;
-  private underWay = new AbortController();
+  private readonly startedAtMs: number;
+  private cancelCheck: CancelTimer = () => undefined;
+  private runningCheck: Promise<void> | undefined;
+  private abortController = new AbortController();
 
   constructor(private readonly modules: BackupManagerModules) {
-    this.sinceMs = modules.clock.wallMs();
+    this.startedAtMs = modules.clock.wallMs();
   }
 
-  get knowledge(): BackupKnowledge {
+  get status(): LocalBackupStatus {
     const nextAtMs = this.last === undefined ? undefined : this.modules.times.next(this.last.madeAtMs);
     return { last: this.last, nextAtMs, problem: this.problem };
   }
 
   start(): void {
-    this.lookLater();
+    this.scheduleCheck();
   }
 
   onLeadershipGained(): void {
-    this.leads = true;
-    if (this.looking === undefined) this.lookLater();
+    this.isLeader = true;
+    if (this.runningCheck === undefined) this.scheduleCheck();
   }
 
   onLeadershipLost(): void {
-    this.leads = false;
-    const message = 'another coordinator leads now, and sees to the backup';
-    this.underWay.abort(new BackupManagerError({ code: 'leadChanged' }, message));
+    this.isLeader = false;
+    const message = 'another coordinator is now the leader and takes over the backup';
+    this.abortController.abort(new BackupManagerError({ code: 'leadChanged' }, message));
   }
 
   /** Resolves when nothing is under way any more, or hangs. */
   async stop(): Promise<void> {
     this.stopped = true;
-    this.cancelLook();
+    this.cancelCheck();
     this.onLeadershipLost();
-    const tooLong = new Promise<void>((resolve) => void this.modules.timers.after(STOP_MS, resolve));
-    await Promise.race([this.looking, tooLong]);
+    const timeout = new Promise<void>((resolve) => void this.modules.timers.after(STOP_TIMEOUT_MS, resolve));
+    await Promise.race([this.runningCheck, timeout]);
   }
 
-  private lookLater(): void {
-    this.cancelLook();
+  private scheduleCheck(): void {
+    this.cancelCheck();
     if (this.stopped) return;
-    this.cancelLook = this.modules.timers.after(LOOK_INTERVAL_MS, () => {
-      this.looking = this.look()
-        .catch((error: unknown) => this.failed(error))
+    this.cancelCheck = this.modules.timers.after(CHECK_INTERVAL_MS, () => {
+      this.runningCheck = this.check()
+        .catch((error: unknown) => this.recordFailure(error))
         .then(() => {
-          this.looking = undefined;
-          this.lookLater();
+          this.runningCheck = undefined;
+          this.scheduleCheck();
         });
     });
   }
 
-  private async look(): Promise<void> {
-    const { askOthers, isHeld, clock, store } = this.modules;
-    const { leads } = this;
-    const others = await askOthers();
+  private async check(): Promise<void> {
+    const { queryPeers, isHeld, clock, store } = this.modules;
+    const { isLeader } = this;
+    const others = await queryPeers();
     if (isHeld() || this.stopped) return;
     const nowMs = clock.wallMs();
     this.last ??= newestOf([await store.newest()], nowMs);
     const newest = newestOf([this.last, ...others.map(({ last }) => last)], nowMs);
     const hasFailedSince = (newest?.madeAtMs ?? -Infinity) <= this.failedAtMs;
     if (hasFailedSince && Math.abs(nowMs - this.failedAtMs) < RETRY_MS) return;
-    if (leads && this.leads && this.dueAtMs(newest) <= nowMs) await this.attempt((signal) => this.make(signal));
+    if (isLeader && this.isLeader && this.dueAtMs(newest) <= nowMs) await this.attempt((signal) => this.create(signal));
     else if (newest !== undefined && newest.name !== this.last?.name) {
       const holders = others.filter(({ last }) => last?.name === newest.name).map(({ id }) => id);
       await this.attempt((signal) => this.copy(newest, holders, signal));
     } else if (others.every(({ problem }) => problem === '')) this.checkOverdue(newest, nowMs);
   }
 
-  private dueAtMs(newest: MadeBackup | undefined): number {
-    return newest === undefined ? this.sinceMs : (this.modules.times.next(newest.madeAtMs) ?? Infinity);
+  private dueAtMs(newest: StoredBackup | undefined): number {
+    return newest === undefined ? this.startedAtMs : (this.modules.times.next(newest.madeAtMs) ?? Infinity);
   }
 
   /** The leader has failed, or succeeded, by then. */
-  private checkOverdue(newest: MadeBackup | undefined, nowMs: number): void {
+  private checkOverdue(newest: StoredBackup | undefined, nowMs: number): void {
     const dueAtMs = this.dueAtMs(newest);
-    if (nowMs < dueAtMs + this.modules.timeoutMs + 2 * LOOK_INTERVAL_MS) return;
-    const message = `no coordinator has made the backup of ${new Date(dueAtMs).toISOString()}: give the options of backups to all of them, and see that one leads`;
-    this.failed(new BackupManagerError({ code: 'backupOverdue' }, message));
+    if (nowMs < dueAtMs + this.modules.timeoutMs + 2 * CHECK_INTERVAL_MS) return;
+    const message = `no coordinator has made the backup of ${new Date(dueAtMs).toISOString()}: set the backup options on every coordinator, and check that there is a leader`;
+    this.recordFailure(new BackupManagerError({ code: 'backupOverdue' }, message));
   }
 
-  private async make(signal: AbortSignal): Promise<MadeBackup> {
-    const { clock, clusterId, store, make, logger } = this.modules;
+  private async create(signal: AbortSignal): Promise<StoredBackup> {
+    const { clock, clusterId, store, create, logger } = this.modules;
     const madeAtMs = Math.floor(clock.wallMs() / 1_000) * 1_000;
     const startedMs = clock.monotonicMs();
     const name = backupName(clusterId, madeAtMs);
-    const sizeBytes = await store.store(name, make(), signal);
-    const made = { name, madeAtMs, sizeBytes, durationMs: Math.round(clock.monotonicMs() - startedMs) };
-    logger.info({ ...made }, 'a backup was made');
-    return made;
+    const sizeBytes = await store.store(name, create(), signal);
+    const backup = { name, madeAtMs, sizeBytes, durationMs: Math.round(clock.monotonicMs() - startedMs) };
+    logger.info({ ...backup }, 'a backup was made');
+    return backup;
   }
 
-  private async copy(made: MadeBackup, holders: readonly string[], signal: AbortSignal): Promise<MadeBackup> {
+  private async copy(backup: StoredBackup, holders: readonly string[], signal: AbortSignal): Promise<StoredBackup> {
     const { store, fetch, logger } = this.modules;
-    if (!(await store.lacks(made))) return made;
+    if (!(await store.needsCopy(backup))) return backup;
     let failure: unknown;
     for (const from of holders) {
       try {
-        await store.store(made.name, whole(fetch(from, made.name, signal), made.sizeBytes), signal);
-        logger.info({ name: made.name, from }, 'a backup was copied');
-        return made;
+        await store.store(backup.name, checkSize(fetch(from, backup.name, signal), backup.sizeBytes), signal);
+        logger.info({ name: backup.name, from }, 'a backup was copied');
+        return backup;
       } catch (error) {
         signal.throwIfAborted();
         failure = error;
@@ -171,20 +171,20 @@ export class BackupManager implements LeaderTask {
     throw failure;
   }
 
-  private async attempt(work: (signal: AbortSignal) => Promise<MadeBackup>): Promise<void> {
+  private async attempt(work: (signal: AbortSignal) => Promise<StoredBackup>): Promise<void> {
     const { timers, timeoutMs } = this.modules;
-    const underWay = new AbortController();
-    this.underWay = underWay;
+    const abortController = new AbortController();
+    this.abortController = abortController;
     const cancel = timers.after(timeoutMs, () => {
       const message = `it took longer than ${formatDuration(timeoutMs)}: see what hangs, or raise --backup-timeout`;
-      underWay.abort(new BackupManagerError({ code: 'backupTimedOut' }, message));
+      abortController.abort(new BackupManagerError({ code: 'backupTimedOut' }, message));
     });
-    const working = work(underWay.signal);
+    const working = work(abortController.signal);
     try {
-      this.last = await Promise.race([working, abortOf(underWay.signal)]);
+      this.last = await Promise.race([working, rejectOnAbort(abortController.signal)]);
       this.problem = '';
     } catch (error) {
-      this.failed(error);
+      this.recordFailure(error);
     } finally {
       cancel();
       // What hangs keeps its place: there are never two at once.
@@ -192,10 +192,10 @@ export class BackupManager implements LeaderTask {
     }
   }
 
-  private failed(error: unknown): void {
+  private recordFailure(error: unknown): void {
     const { logger, clock } = this.modules;
     if (error instanceof BackupManagerError && error.facts.code === 'leadChanged') {
-      logger.info({ error: error.message }, 'a backup was broken off');
+      logger.info({ error: error.message }, 'a backup was aborted');
       return;
     }
     this.failedAtMs = clock.wallMs();
@@ -204,26 +204,26 @@ export class BackupManager implements LeaderTask {
   }
 }
 
-function newestOf(backups: readonly (MadeBackup | undefined)[], nowMs: number): MadeBackup | undefined {
+function newestOf(backups: readonly (StoredBackup | undefined)[], nowMs: number): StoredBackup | undefined {
   return backups
-    .filter((made) => made !== undefined && made.madeAtMs <= nowMs + MAX_AHEAD_MS)
-    .reduce((newest, made) => ((made?.madeAtMs ?? 0) > (newest?.madeAtMs ?? 0) ? made : newest), undefined);
+    .filter((backup) => backup !== undefined && backup.madeAtMs <= nowMs + MAX_AHEAD_MS)
+    .reduce((newest, backup) => ((backup?.madeAtMs ?? 0) > (newest?.madeAtMs ?? 0) ? backup : newest), undefined);
 }
 
-function abortOf(signal: AbortSignal): Promise<never> {
+function rejectOnAbort(signal: AbortSignal): Promise<never> {
   return new Promise((_resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
 }
 
 /** Throws at the end when these aren't all bytes. */
-async function* whole(chunks: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
+async function* checkSize(chunks: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
     yield chunk;
   }
   if (size === sizeBytes) return;
-  const message = `the copy has ${size} bytes, and the backup ${sizeBytes}: another try gets it whole`;
+  const message = `the copy has ${size} bytes, but the backup has ${sizeBytes}: the copy will be retried`;
   throw new BackupManagerError({ code: 'copyIncomplete' }, message);
 }

@@ -1,27 +1,27 @@
 import type { ExposedMetrics } from '@synod/observability';
-import type { BackupKnowledge } from './backup-manager.js';
+import type { LocalBackupStatus } from './backup-manager.js';
 
 /** All members know of the same backup a moment after it was made. */
-export function addBackupMetrics(metrics: ExposedMetrics, backups: () => BackupKnowledge | undefined): void {
-  const single = (name: string, help: string, read: (known: BackupKnowledge) => number | undefined): void => {
+export function addBackupMetrics(metrics: ExposedMetrics, backups: () => LocalBackupStatus | undefined): void {
+  const addGauge = (name: string, help: string, read: (status: LocalBackupStatus) => number | undefined): void => {
     metrics.observed(name, help, [], () => {
-      const known = backups();
-      const value = known === undefined ? undefined : read(known);
+      const status = backups();
+      const value = status === undefined ? undefined : read(status);
       return value === undefined ? [] : [{ value }];
     });
   };
-  single(
+  addGauge(
     'synod_backup_last_success_timestamp_seconds',
     'Unix time of the newest backup; absent before the first',
     ({ last }) => (last === undefined ? undefined : last.madeAtMs / 1_000),
   );
-  single('synod_backup_last_duration_seconds', 'How long it took; absent after a restart', ({ last }) =>
+  addGauge('synod_backup_last_duration_seconds', 'Duration of the newest backup; absent after a restart', ({ last }) =>
     last === undefined || last.durationMs === 0 ? undefined : last.durationMs / 1_000,
   );
-  single('synod_backup_last_size_bytes', 'Its size', ({ last }) => last?.sizeBytes);
-  single(
+  addGauge('synod_backup_last_size_bytes', 'Size of the newest backup', ({ last }) => last?.sizeBytes);
+  addGauge(
     'synod_backup_failed',
-    '1 while the last try of this coordinator has failed, or a backup is overdue',
-    (known) => (known.problem === '' ? 0 : 1),
+    '1 if the last backup or copy on this coordinator failed, or a backup is overdue',
+    (status) => (status.problem === '' ? 0 : 1),
   );
 }

@@ -5,7 +5,7 @@ import { COORDINATOR_OPTIONS } from '../../options.js';
 import { backupPlan } from './backup-options.js';
 import type { BackupPlan } from './backup-options.js';
 
-describe('the options of backups', () => {
+describe('backup options', () => {
   let directory = '';
   beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'synod-backups-'))));
   afterEach(() => rmSync(directory, { recursive: true }));
@@ -13,18 +13,18 @@ describe('the options of backups', () => {
   const planOf = (...argv: string[]): BackupPlan | undefined => backupPlan(COORDINATOR_OPTIONS.parse(argv, {}));
   const at = (text: string) => Date.parse(text);
 
-  it('without a place, no backup is made', () => {
+  it('without a destination, no backups are scheduled', () => {
     expect(planOf()).toBeUndefined();
     expect(planOf('--backup-key', 'of a restore')).toBeUndefined();
   });
 
-  it('a place is enough: each midnight UTC, and the last 14 stay', () => {
+  it('a destination is enough: backups run at midnight UTC, and the last 14 are kept', () => {
     const plan = planOf('--backup-dir', directory);
-    expect(plan?.place).toEqual({ kind: 'directory', path: directory, keep: 14, keepForMs: undefined });
+    expect(plan?.destination).toEqual({ kind: 'directory', path: directory, keep: 14, keepForMs: undefined });
     expect(plan?.times.next(at('2026-12-22T10:00:00Z'))).toBe(at('2026-12-23T00:00:00Z'));
   });
 
-  it('a cron expression goes by the clock of its zone', () => {
+  it('a cron expression uses its time zone', () => {
     const plan = planOf(
       '--backup-command',
       'cat',
@@ -33,7 +33,7 @@ describe('the options of backups', () => {
       '--backup-time-zone',
       'Europe/Berlin',
     );
-    expect(plan?.place).toEqual({ kind: 'command', command: 'cat' });
+    expect(plan?.destination).toEqual({ kind: 'command', command: 'cat' });
     expect(plan?.times.next(at('2026-12-22T10:00:00Z'))).toBe(at('2026-12-23T01:30:00Z'));
   });
 
@@ -48,17 +48,17 @@ describe('the options of backups', () => {
   });
 
   it.each([
-    [['--backup-dir', '/no/such/place'], /ENOENT.*make it, or mount it/],
-    [['--backup-dir', '/dev/null'], /it is no directory/],
+    [['--backup-dir', '/no/such/place'], /ENOENT.*create or mount it/],
+    [['--backup-dir', '/dev/null'], /it is not a directory/],
     [['--backup-dir', '/', '--backup-command', 'cat'], /leave one of them out/],
-    [['--backup-every', '1h'], /--backup-every needs a place for the backups: give --backup-dir DIR/],
+    [['--backup-every', '1h'], /--backup-every needs a destination for the backups: give --backup-dir DIR/],
     [['--backup-command', 'cat', '--backup-every', '90500ms'], /whole seconds/],
     [['--backup-command', 'cat', '--backup-cron', '61 2 * * *'], /--backup-cron: The field minute/],
     [['--backup-command', 'cat', '--backup-cron', '0 0 30 2 *'], /is never due/],
     [['--backup-command', 'cat', '--backup-cron', '@daily', '--backup-time-zone', 'Mars'], /"Mars" is not known/],
-    [['--backup-command', 'cat', '--backup-cron', '@daily', '--backup-every', '1h'], /both say when/],
+    [['--backup-command', 'cat', '--backup-cron', '@daily', '--backup-every', '1h'], /both set the schedule/],
     [['--backup-command', 'cat', '--backup-time-zone', 'UTC'], /is for --backup-cron/],
-    [['--backup-command', 'cat', '--backup-keep', '3'], /what --backup-command stores is its own to delete/],
+    [['--backup-command', 'cat', '--backup-keep', '3'], /the command must delete old backups itself/],
   ] as const)('%j is refused, and the message says what to do', (argv, message) => {
     expect(() => planOf(...argv)).toThrow(message);
   });

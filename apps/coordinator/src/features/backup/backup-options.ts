@@ -15,36 +15,36 @@ const DEFAULT_KEEP = 14;
 export const BACKUP_OPTIONS = {
   ...BACKUP_KEY_OPTIONS,
   backupDir: option.string({
-    summary: 'Makes backups by itself, as files in this directory. Give the options of backups to all coordinators',
+    summary: 'Writes scheduled backups as files to this directory. Set the backup options on every coordinator',
     valueName: 'dir',
     group: 'Backup',
   }),
   backupCommand: option.string({
     summary:
-      'Makes backups by itself, into the standard input of this shell command. $SYNOD_BACKUP_NAME is a name for each, with its time in front',
+      'Pipes each scheduled backup into this shell command. $SYNOD_BACKUP_NAME holds a file name that starts with the time of the backup',
     valueName: 'command',
     group: 'Backup',
   }),
   backupEvery: option.durationMs({
-    summary: 'How often a backup is made: a day counts from midnight UTC',
+    summary: 'Interval between backups; a daily backup runs at midnight UTC',
     minMs: 60_000,
     maxMs: 366 * DAY_MS,
     defaultText: '24h',
     group: 'Backup',
   }),
   backupCron: option.string({
-    summary: 'When backups are made, in place of --backup-every, such as "30 2 * * *"',
+    summary: 'Cron schedule for backups, instead of --backup-every, such as "30 2 * * *"',
     valueName: 'expression',
     group: 'Backup',
   }),
   backupTimeZone: option.string({
-    summary: 'Zone of the times of --backup-cron, such as Europe/Berlin',
+    summary: 'Time zone for --backup-cron, such as Europe/Berlin',
     valueName: 'zone',
     defaultText: 'UTC',
     group: 'Backup',
   }),
   backupKeep: option.integer({
-    summary: 'So many of the newest backups stay in the directory',
+    summary: 'How many of the newest backups to keep in --backup-dir',
     unit: 'backups',
     min: 1,
     max: 10_000,
@@ -52,13 +52,13 @@ export const BACKUP_OPTIONS = {
     group: 'Backup',
   }),
   backupKeepFor: option.durationMs({
-    summary: 'Of those, older ones are deleted too; the newest one always stays',
+    summary: 'Also deletes backups older than this; the newest backup is always kept',
     minMs: HOUR_MS,
     maxMs: 3_650 * DAY_MS,
     group: 'Backup',
   }),
   backupTimeout: option.durationMs({
-    summary: 'A backup that takes longer has failed, and its command is ended',
+    summary: 'A backup that takes longer than this fails, and its command is killed',
     minMs: 1_000,
     maxMs: 7 * DAY_MS,
     default: HOUR_MS,
@@ -67,7 +67,7 @@ export const BACKUP_OPTIONS = {
 };
 
 /** Where backups go. */
-export type BackupPlace =
+export type BackupDestination =
   | {
       readonly kind: 'directory';
       readonly path: string;
@@ -78,7 +78,7 @@ export type BackupPlace =
   | { readonly kind: 'command'; readonly command: string };
 
 export interface BackupPlan {
-  readonly place: BackupPlace;
+  readonly destination: BackupDestination;
   readonly times: NominalTimes;
   readonly timeoutMs: number;
   /** Empty: they aren't encrypted. */
@@ -94,30 +94,37 @@ export function backupPlan(values: BackupValues): BackupPlan | undefined {
   if (backupDir === undefined && backupCommand === undefined) {
     const stray = firstGiven(values, ['backupEvery', 'backupCron', 'backupTimeZone', 'backupKeep', 'backupKeepFor']);
     if (stray === undefined) return undefined;
-    throw refused(stray, `--${stray} needs a place for the backups: give --backup-dir DIR or --backup-command COMMAND`);
+    throw refused(
+      stray,
+      `--${stray} needs a destination for the backups: give --backup-dir DIR or --backup-command COMMAND`,
+    );
   }
-  const place = backupCommand === undefined ? directoryOf(values, backupDir ?? '') : commandOf(values, backupCommand);
-  return { place, times: timesOf(values), timeoutMs: values.backupTimeout, passphrase };
+  const destination =
+    backupCommand === undefined ? directoryOf(values, backupDir ?? '') : commandOf(values, backupCommand);
+  return { destination, times: timesOf(values), timeoutMs: values.backupTimeout, passphrase };
 }
 
-function commandOf(values: BackupValues, command: string): BackupPlace {
+function commandOf(values: BackupValues, command: string): BackupDestination {
   if (values.backupDir !== undefined) {
     throw refused('backup-command', 'backups go to --backup-dir or to --backup-command: leave one of them out');
   }
   const stray = firstGiven(values, ['backupKeep', 'backupKeepFor']);
   if (stray === undefined) return { kind: 'command', command };
-  throw refused(stray, `--${stray} is for --backup-dir: what --backup-command stores is its own to delete`);
+  throw refused(
+    stray,
+    `--${stray} is for --backup-dir: with --backup-command, the command must delete old backups itself`,
+  );
 }
 
-function directoryOf({ backupKeep, backupKeepFor }: BackupValues, directory: string): BackupPlace {
+function directoryOf({ backupKeep, backupKeepFor }: BackupValues, directory: string): BackupDestination {
   const path = resolve(directory);
   try {
-    if (!statSync(path).isDirectory()) throw new Error('it is no directory');
+    if (!statSync(path).isDirectory()) throw new Error('it is not a directory');
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
     // It isn't made here: it may be where a disk is to be mounted.
     const why = (error as Error).message;
-    const message = `backups can't be written to --backup-dir ${directory} (${why}): make it, or mount it, for the user of this coordinator`;
+    const message = `backups can't be written to --backup-dir ${directory} (${why}): create or mount it, and make it writable for the user of this coordinator`;
     throw new UsageError({ code: 'invalidValue', option: 'backup-dir' }, message, { cause: error });
   }
   return { kind: 'directory', path, keep: backupKeep ?? DEFAULT_KEEP, keepForMs: backupKeepFor };
@@ -142,7 +149,7 @@ function timingOf({ backupCron, backupTimeZone, backupEvery }: BackupValues): Ti
   if (backupEvery === undefined) {
     return { kind: 'cron', expression: backupCron, timeZone: backupTimeZone ?? 'UTC', dst: 'once' };
   }
-  throw refused('backup-cron', '--backup-cron and --backup-every both say when: leave one of them out');
+  throw refused('backup-cron', '--backup-cron and --backup-every both set the schedule: leave one of them out');
 }
 
 /** The flag of the first of these options that has a value. */

@@ -36,7 +36,7 @@ export function backupRpcs(modules: BackupRpcModules) {
         method: 'POST',
         path: '/v1/cluster:release',
         tag: 'cluster',
-        summary: 'Let a cluster go on that was restored from a backup',
+        summary: 'Release a restored cluster so that it starts jobs again',
         problems: [409],
         example: { dryRun: true },
       },

@@ -1,8 +1,8 @@
 import type { WireBackupStatus, WireBackupStatusInput } from '@synod/wire';
-import type { BackupKnowledge, PeerBackups } from './backup-manager.js';
+import type { LocalBackupStatus, PeerBackups } from './backup-manager.js';
 
 /** What one member knows of backups, as it tells others. */
-export function backupToWire({ last, nextAtMs, problem }: BackupKnowledge): WireBackupStatusInput {
+export function backupToWire({ last, nextAtMs, problem }: LocalBackupStatus): WireBackupStatusInput {
   return {
     problem,
     ...(nextAtMs === undefined ? {} : { nextAtMs: String(nextAtMs) }),
@@ -25,7 +25,7 @@ export function backupFromWire(wire: WireBackupStatus): Omit<PeerBackups, 'id'> 
 }
 
 /** What the members say together: the newest backup, and what is wrong where. Null when none has a part in backups. */
-export function joinedBackups(
+export function mergeBackupStatuses(
   members: readonly { readonly id: string; readonly backup: WireBackupStatusInput | null }[],
 ): WireBackupStatusInput | null {
   const known = members.flatMap(({ id, backup }) => (backup === null ? [] : [{ id, backup }]));

@@ -1,5 +1,5 @@
 /** A backup that is whole, where it belongs. */
-export interface MadeBackup {
+export interface StoredBackup {
   /** Its time and the cluster, such as `20261222T023000Z-synod-0123456789ab.backup`: names sort by time. */
   readonly name: string;
   /** It holds what the cluster knew at this time; in whole seconds, as the name has it. */
@@ -12,14 +12,14 @@ export interface MadeBackup {
 /** Where the backups of one cluster go. */
 export interface BackupStore {
   /** The newest one that is here; undefined where that can't be known. */
-  newest(): Promise<MadeBackup | undefined>;
+  newest(): Promise<StoredBackup | undefined>;
   /**
    * Takes the parts of a backup, and gives its size. All of it is there afterwards under its name, or, when this rejects, nothing. An abort ends it
    * soon, with the signal's reason.
    */
   store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
   /** Another member has this one: whether a copy of it belongs here, and isn't here yet. */
-  lacks(made: MadeBackup): Promise<boolean>;
+  needsCopy(backup: StoredBackup): Promise<boolean>;
   /** The bytes of one that is here; undefined: it isn't. */
   read(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
 }

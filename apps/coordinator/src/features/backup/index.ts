@@ -20,7 +20,7 @@ import { backupFromWire, backupToWire } from './backup-status.js';
 import type { BackupStore } from './backup-store.js';
 import { makeBackup } from './make-backup.js';
 
-export { joinedBackups } from './backup-status.js';
+export { mergeBackupStatuses } from './backup-status.js';
 export { wireHold } from './release-cluster.js';
 
 export interface BackupOptions {
@@ -34,7 +34,7 @@ export interface BackupOptions {
 }
 
 /** How long another member may take to report on its backups. */
-const ASK_DEADLINE_MS = 1_000;
+const STATUS_DEADLINE_MS = 1_000;
 
 /** Backups on request and on a schedule, and the release of a restored cluster. Restoring and recovering run before the kernel exists. */
 export function backupFeature(kernel: Kernel & KernelInternals, options: BackupOptions) {
@@ -54,8 +54,8 @@ export function backupFeature(kernel: Kernel & KernelInternals, options: BackupO
       note: (call, request, target) => noteRequest({ view, propose }, call, request, target),
     }),
     leaderTasks: manager === undefined ? [] : [manager],
-    metrics: (registry) => addBackupMetrics(registry, () => manager?.knowledge),
-    status: () => ({ backup: manager === undefined ? null : backupToWire(manager.knowledge) }),
+    metrics: (registry) => addBackupMetrics(registry, () => manager?.status),
+    status: () => ({ backup: manager === undefined ? null : backupToWire(manager.status) }),
     start: () => manager?.start(),
     drain: () => manager?.stop(),
   } satisfies Feature;
@@ -76,7 +76,7 @@ function backupSource(kernel: Kernel & KernelInternals, version: string): Backup
       await kernel.reads.pass(READ_PATIENCE_MS);
       return kernel.view.appliedSlot;
     },
-    checkpointReaches: () => kernel.replication.checkpointWriter.flush(),
+    waitForCheckpoint: () => kernel.replication.checkpointWriter.flush(),
     history: kernel.catchUp.serveHistory,
   };
   return (passphrase) => makeBackup(source, passphrase);
@@ -85,22 +85,22 @@ function backupSource(kernel: Kernel & KernelInternals, version: string): Backup
 function scheduledBackups(
   kernel: Kernel,
   { transport, security }: BackupOptions,
-  { place, times, timeoutMs, passphrase }: BackupPlan,
+  { destination, times, timeoutMs, passphrase }: BackupPlan,
   backup: BackupBytes,
 ): { readonly store: BackupStore; readonly manager: BackupManager } {
   const { view, members, clock, timers, logger } = kernel;
   const { clusterId, nodeId, storageId } = kernel.identity;
   const store =
-    place.kind === 'command'
-      ? new BackupCommand(place.command, timers)
-      : new BackupDirectory({ ...place, clusterId, coordinatorId: nodeId }, { clock, logger });
-  const ask = async (id: string): Promise<readonly PeerBackups[]> => {
+    destination.kind === 'command'
+      ? new BackupCommand(destination.command, timers)
+      : new BackupDirectory({ ...destination, clusterId, coordinatorId: nodeId }, { clock, logger });
+  const queryPeer = async (id: string): Promise<readonly PeerBackups[]> => {
     try {
       const status = await callUnary(
         transport.clusterClient(id),
         'getMemberStatus',
         {},
-        { deadlineMs: ASK_DEADLINE_MS },
+        { deadlineMs: STATUS_DEADLINE_MS },
       );
       return status.backup === null ? [] : [{ id, ...backupFromWire(status.backup) }];
     } catch {
@@ -115,8 +115,8 @@ function scheduledBackups(
     clock,
     timers,
     logger,
-    make: () => backup(passphrase),
-    askOthers: async () => (await Promise.all(members.otherIds.map(ask))).flat(),
+    create: () => backup(passphrase),
+    queryPeers: async () => (await Promise.all(members.otherIds.map(queryPeer))).flat(),
     fetch: async function* (from, name, signal) {
       const request = { clusterId, groupId: GROUP_ID, nodeId, storageId, name };
       const address = members.get(from)?.address ?? '';

@@ -17,7 +17,7 @@ export interface BackupModules {
   /** Resolves when this coordinator has applied all that was acknowledged before; gives the slot. */
   readonly readPoint: () => Promise<Slot>;
   /** Resolves when the image on the disk is of this slot, or a later one. */
-  readonly checkpointReaches: (slot: Slot) => Promise<void>;
+  readonly waitForCheckpoint: (slot: Slot) => Promise<void>;
   readonly snapshots: Pick<SnapshotSource, 'latest'>;
   readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
@@ -32,19 +32,28 @@ const PAUSE_MS = 5;
 export async function* makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
   const { clusterId, formerClusterIds, groupId, version, clock } = modules;
   const slot = await modules.readPoint();
-  await modules.checkpointReaches(slot);
+  await modules.waitForCheckpoint(slot);
   const snapshot = await modules.snapshots.latest({ aboveSlot: slot - 1 });
   if (snapshot === undefined)
     throw unavailable('NO_CHECKPOINT', 'This coordinator has no checkpoint of its state yet: try again in a moment.');
   try {
     const encoder = await BackupEncoder.create(passphrase);
-    const encode = (part: BackupChunk) => encoder.part(passphrase === '' ? plainChunk(part) : part);
+    const encode = (chunk: BackupChunk) => encoder.chunk(passphrase === '' ? plainChunk(chunk) : chunk);
     yield encoder.start;
     const { info } = snapshot;
     const { stateHash, records, chunks } = info;
-    const of = { clusterId, formerClusterIds, groupId };
-    const made = { formatVersion: BACKUP_FORMAT_VERSION, ...of, madeAtMs: clock.wallMs(), version };
-    yield await encode({ kind: 'header', header: { ...made, slot: info.slot, stateHash, records } });
+    const header = {
+      formatVersion: BACKUP_FORMAT_VERSION,
+      clusterId,
+      formerClusterIds,
+      groupId,
+      madeAtMs: clock.wallMs(),
+      version,
+      slot: info.slot,
+      stateHash,
+      records,
+    };
+    yield await encode({ kind: 'header', header });
     for (let index = 0; index < chunks; index += 1) {
       yield await encode({ kind: 'state', data: (await snapshot.chunk(index)).data });
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));

@@ -17,12 +17,13 @@ import { recoverState } from '../../kernel/state/load-state.js';
 import { ReplicatedState } from '../../kernel/state/replicated-state.js';
 import { closeDurable, isMember, openDurable } from '../../kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
-import { beginWith } from './restore-backup.js';
-import { applyAll, inOrder, withSurvivors } from './survivors.js';
+import { seedGroup } from './restore-backup.js';
+import { applyAll, orderSurvivors, withSurvivors } from './survivors.js';
 import type { Survivor } from './survivors.js';
-import { recoverWhole } from './unfinished.js';
+import { recoverAtomically } from './unfinished.js';
 
-export interface RecoverOptions extends DurableOptions, Pick<FoundingAccess, 'access'> {
+export interface RecoverOptions
+  extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew'>, Pick<FoundingAccess, 'access'> {
   /** Data directories of others that are left. */
   readonly survivors: readonly string[];
   /** Goes on without what was accepted and can't be read. */
@@ -49,28 +50,34 @@ export async function recoverGroup(options: RecoverOptions, modules: RecoverModu
   if (!isMember(directory)) {
     throw new UsageError(
       { code: 'invalidValue', option: 'data' },
-      `--data ${directory} belongs to no member of a group: name that of the survivor`,
+      `--data ${directory} belongs to no member of a group: give the data directory of a surviving member`,
     );
   }
   const { state, identity } = await withSurvivors(options.survivors, directory, (others) =>
-    readFormer(options, others, modules),
+    readFormerState(options, others, modules),
   );
   const { clusterId, formerClusterIds = [] } = identity;
-  const durableOptions = { ...options, initialMembers: undefined };
-  const newId = await recoverWhole(directory, async () => {
+  const newId = await recoverAtomically(directory, async () => {
     const wallMs = modules.clock.wallMs();
     const { storageId } = await firstStart(directory, wallMs);
     const former = { clusterId, formerClusterIds, slot: state.appliedSlot, atMs: wallMs };
     const identityIfNew = loneIdentity(options, storageId, former, wallMs);
-    const durable = await openDurable({ ...durableOptions, identityIfNew }, modules);
-    await beginWith(durable, state.machine).finally(() => closeDurable(durable));
+    const durable = await openDurable(durableOptions(options, identityIfNew), modules);
+    await seedGroup(durable, state.machine).finally(() => closeDurable(durable));
     return identityIfNew.clusterId;
   });
   modules.logger.warn(
     { former: clusterId, clusterId: newId },
-    'the group was made anew of this member alone: let others join, and never start its former members again',
+    'the group was recreated with only this member: let others join, and never start its former members again',
   );
-  return { ...(await openDurable(durableOptions, modules)), checkpointed: state.machine };
+  return { ...(await openDurable(durableOptions(options), modules)), checkpointed: state.machine };
+}
+
+function durableOptions(
+  { directory, id, address, clusterName, history }: RecoverOptions,
+  identityIfNew?: LogIdentity,
+): DurableOptions {
+  return { directory, id, address, clusterName, history, initialMembers: undefined, identityIfNew };
 }
 
 /** A group of one that goes on with the state of another group, under a name that no other has. */
@@ -99,12 +106,12 @@ export function loneIdentity(
 }
 
 /** The state at the end of all that this member and the others have accepted, and whose it was. */
-async function readFormer(
+async function readFormerState(
   options: RecoverOptions,
   others: readonly Survivor[],
   modules: RecoverModules,
 ): Promise<{ readonly state: ReplicatedState; readonly identity: LogIdentity }> {
-  const durable = await openDurable({ ...options, initialMembers: undefined }, modules);
+  const durable = await openDurable(durableOptions(options), modules);
   const { log, checkpoint, history } = durable;
   const { identity } = log;
   try {
@@ -118,8 +125,8 @@ async function readFormer(
       throw new UsageError({ code: 'invalidValue', option: 'data' }, message);
     }
     const own = { directory: options.directory, log, found };
-    const ordered = inOrder(own, others, { acceptLoss: options.acceptLoss, logger: modules.logger });
-    await checkLost(identity, state.view.members ?? membersOf(identity), modules.security);
+    const ordered = orderSurvivors(own, others, { acceptLoss: options.acceptLoss, logger: modules.logger });
+    await checkMajorityLost(identity, state.view.members ?? membersOf(identity), modules.security);
     await applyAll(state, own, ordered, written);
     return { state, identity };
   } finally {
@@ -128,14 +135,14 @@ async function readFormer(
 }
 
 /** A group with a majority needs no recovery: one that was made anew beside it would end its members, and lose what they have. */
-async function checkLost(
+async function checkMajorityLost(
   { nodeId, clusterId }: LogIdentity,
   { members }: Pick<MemberSet, 'members'>,
   security: RpcSecurity,
 ): Promise<void> {
   const voters = members.filter(({ votes }) => votes);
   const clients = new ClientPool(services.PaxosService, security);
-  const isThere = async (member: (typeof voters)[number]): Promise<boolean> => {
+  const isReachable = async (member: (typeof voters)[number]): Promise<boolean> => {
     if (member.nodeId === nodeId) return true;
     try {
       const client = clients.get(member.address);
@@ -145,9 +152,9 @@ async function checkLost(
       return false;
     }
   };
-  const there = await Promise.all(voters.map(isThere));
+  const reachable = await Promise.all(voters.map(isReachable));
   clients.close();
-  const answering = voters.filter((_, index) => there[index]).map((member) => member.nodeId);
+  const answering = voters.filter((_, index) => reachable[index]).map((member) => member.nodeId);
   if (answering.length * 2 <= voters.length) return;
   const message = `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. Start without --recover`;
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);

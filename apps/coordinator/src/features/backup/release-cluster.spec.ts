@@ -3,8 +3,8 @@ import { aFinishedJob, aSpec } from '../../testing/basics.spec-support.js';
 import { releaseCluster } from './release-cluster.js';
 import type { ReleaseModules } from './release-cluster.js';
 
-describe('what a release would do', () => {
-  it('counts a job that fails among those that fail alone', async () => {
+describe('a dry run of a release', () => {
+  it('counts a job that would fail as failed only, not also as ready', async () => {
     const jobs = (['ready', 'ready', 'waiting'] as const).map((state, index) =>
       aFinishedJob(index + 1, { state, spec: aSpec({ mode: index === 0 ? 'oneLiveHolder' : 'atMostOnce' }) }),
     );

@@ -11,7 +11,7 @@ export interface ReleaseModules {
 }
 
 /** Jobs that are looked at before others get their turn. */
-const PAGE = 500;
+const PAGE_SIZE = 500;
 
 /** Lets a cluster go on that was restored from a backup, or says what that would do. */
 export async function releaseCluster(
@@ -24,9 +24,9 @@ export async function releaseCluster(
   if (hold === undefined) return { wasHeld: false };
   const held = { wasHeld: true, ...wireHold(hold) };
   if (dryRun) {
-    const lost = await maybeStarted(view);
+    const lost = await countMaybeStarted(view);
     const readyJobs = view.counts().ready - lost.ready;
-    return { ...held, readyJobs, failedJobs: lost.ready + lost.waiting, schedules: running(view) };
+    return { ...held, readyJobs, failedJobs: lost.ready + lost.waiting, schedules: countActiveSchedules(view) };
   }
   const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
   const { failedJobs, schedules } = expectReply(reply, 'released');
@@ -42,22 +42,22 @@ export function wireHold(hold: Hold | undefined): WireHoldInput | null {
 }
 
 /** Jobs that may run at most once, and that no worker had when the backup was made: a release fails them. */
-async function maybeStarted(
+async function countMaybeStarted(
   view: ReleaseModules['view'],
 ): Promise<{ readonly waiting: number; readonly ready: number }> {
   const filter = { states: ['waiting', 'ready'], queue: '', labels: {} } as const;
   const found = { waiting: 0, ready: 0 };
   let before: JobId | undefined;
   for (;;) {
-    const jobs = view.listJobs(filter, before, PAGE);
+    const jobs = view.listJobs(filter, before, PAGE_SIZE);
     for (const { state, spec } of jobs)
       if (spec.mode === 'atMostOnce') found[state === 'ready' ? 'ready' : 'waiting'] += 1;
     before = jobs.at(-1)?.jobId;
-    if (jobs.length < PAGE) return found;
+    if (jobs.length < PAGE_SIZE) return found;
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
-function running(view: ReleaseModules['view']): number {
+function countActiveSchedules(view: ReleaseModules['view']): number {
   return [...view.scheduleIds()].filter((id) => view.schedule(id)?.paused === false).length;
 }

@@ -12,10 +12,10 @@ import { BackupError, decodeBackup } from './backup-file.js';
 import type { BackupHeader, BackupChunk } from './backup-file.js';
 
 /** Finished jobs that are written at once, in bytes. */
-const WRITTEN_BYTES = 4 * 2 ** 20;
+const WRITE_BATCH_BYTES = 4 * 2 ** 20;
 
 /** The finished jobs of a backup on their way into history. */
-class FinishedJobs {
+class HistoryWriter {
   private blocks: { readonly slot: number; readonly part: number; readonly records: Uint8Array }[] = [];
   private bytes = 0;
 
@@ -24,7 +24,7 @@ class FinishedJobs {
   async add({ slot, part, data }: Extract<BackupChunk, { kind: 'history' }>): Promise<void> {
     this.blocks.push({ slot, part, records: data });
     this.bytes += data.length;
-    if (this.bytes >= WRITTEN_BYTES) await this.write();
+    if (this.bytes >= WRITE_BATCH_BYTES) await this.write();
   }
 
   async write(): Promise<void> {
@@ -43,19 +43,19 @@ export class BackupReader {
   private constructor(
     private readonly path: string,
     readonly header: BackupHeader,
-    private readonly parts: AsyncGenerator<BackupChunk>,
+    private readonly chunks: AsyncGenerator<BackupChunk>,
   ) {}
 
   /** `path` `-`: standard input. Throws UsageError for what is no backup, or needs another key. */
   static async open(path: string, passphrase: string): Promise<BackupReader> {
     const source = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 });
     try {
-      const parts = decodeBackup(source as AsyncIterable<Buffer>, passphrase);
-      const first = await parts.next();
+      const chunks = decodeBackup(source as AsyncIterable<Buffer>, passphrase);
+      const first = await chunks.next();
       if (first.done === true || first.value.kind !== 'header') throw new Error('a backup has a header');
-      return new BackupReader(path, first.value.header, parts);
+      return new BackupReader(path, first.value.header, chunks);
     } catch (error) {
-      throw ofFile(path, error);
+      throw asUsageError(path, error);
     }
   }
 
@@ -67,19 +67,19 @@ export class BackupReader {
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
     modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
   ): Promise<JobsStateMachine> {
-    const { header, parts } = this;
-    const finished = new FinishedJobs(history);
+    const { header, chunks } = this;
+    const finished = new HistoryWriter(history);
     async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
-      for await (const part of parts) {
-        if (part.kind === 'state') yield decodeSnapshotChunk(Buffer.from(part.data)) ?? [];
-        else if (part.kind === 'history') await finished.add(part);
+      for await (const chunk of chunks) {
+        if (chunk.kind === 'state') yield decodeSnapshotChunk(Buffer.from(chunk.data)) ?? [];
+        else if (chunk.kind === 'history') await finished.add(chunk);
       }
       await finished.write();
     }
     const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
-      throw ofFile(this.path, error);
+      throw asUsageError(this.path, error);
     });
-    await beginWith({ checkpoint, log }, machine, modules.clock.wallMs());
+    await seedGroup({ checkpoint, log }, machine, modules.clock.wallMs());
     modules.logger.info(
       { clusterId: header.clusterId, madeAtMs: header.madeAtMs, slot: header.slot },
       'the backup is restored: the cluster is held, and starts nothing before `synod cluster release`',
@@ -89,7 +89,7 @@ export class BackupReader {
 }
 
 /** What is wrong with the file is for who named it; anything else stays what it is. */
-function ofFile(path: string, error: unknown): unknown {
+function asUsageError(path: string, error: unknown): unknown {
   if (!(error instanceof BackupError) && (error as NodeJS.ErrnoException).code === undefined) return error;
   return new UsageError({ code: 'invalidValue', option: 'restore' }, `--restore ${path}: ${(error as Error).message}`);
 }
@@ -98,7 +98,7 @@ function ofFile(path: string, error: unknown): unknown {
  * Has a group that was just founded begin with this state, in place of an empty one. It is that of the slot after the group's `base`, and the log
  * begins behind it: who joins, or loses its image, gets a snapshot. The directory has to be opened again then.
  */
-export async function beginWith(
+export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
   machine: JobsStateMachine,
   restoredAtMs?: number,

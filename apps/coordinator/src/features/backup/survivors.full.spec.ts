@@ -16,7 +16,7 @@ import { closeDurable, openDurable } from '../../kernel/storage/data-directory.j
 import type { DurableOptions } from '../../kernel/storage/data-directory.js';
 import { aSpec, ballot, quiet } from '../../testing/basics.spec-support.js';
 import { recoverGroup } from './recover-group.js';
-import { beginWith } from './restore-backup.js';
+import { seedGroup } from './restore-backup.js';
 
 const time = { clock: systemClock, timers: systemTimers };
 const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
@@ -115,7 +115,7 @@ describe('recovery of a group of five with several survivors', () => {
     Accepted,
   ];
 
-  it('keeps a job that was acknowledged and lies on the second one alone, whose directory stays as it was', async () => {
+  it('keeps an acknowledged job that only the second survivor has, and leaves that directory unchanged', async () => {
     await member('c1', [first], 1);
     const other = await member('c2', [first, second, third], 1);
     const before = filesOf(other);
@@ -124,7 +124,7 @@ describe('recovery of a group of five with several survivors', () => {
     expect(readdirSync(join(root, 'c1')).filter((name) => name.startsWith('survivors'))).toEqual([]);
   });
 
-  it('keeps the higher ballot for each slot, and what another one knows chosen', async () => {
+  it('keeps the higher ballot for each slot, and entries that another survivor knows to be chosen', async () => {
     await member('c1', [first, { ...second, queue: 'older' }, { ...third, round: 3 }]);
     const others = [
       await member('c2', [first, { ...second, round: 2 }, { ...third, queue: 'older', round: 2 }]),
@@ -136,11 +136,11 @@ describe('recovery of a group of five with several survivors', () => {
     expect(await recover('c1', others)).toEqual(['first', 'second', 'third', 'fourth']);
   });
 
-  it('says which member to recover where another one is too far ahead, and that works', async () => {
+  it('says which member to recover if another survivor is too far ahead, and that works', async () => {
     const behind = await member('c1', [first], 1);
     const options = optionsOf('c2');
     const durable = await openDurable(options, { ...time, logger: quiet });
-    await beginWith(durable, newMachine(MAX_FEATURE_LEVEL));
+    await seedGroup(durable, newMachine(MAX_FEATURE_LEVEL));
     await durable.log.append([{ kind: 'trimmed', throughSlot: 1 }]);
     await closeDurable(durable);
     const ahead = options.directory;
@@ -151,7 +151,7 @@ describe('recovery of a group of five with several survivors', () => {
     expect(await recover('c2', [behind, fresh])).toEqual([]);
   });
 
-  it('refuses what it can not use, and leaves the member as it was', async () => {
+  it('refuses unusable survivors, and leaves the member as it was', async () => {
     const own = await member('c1', [first], 1);
     const good = await member('c2', [first]);
     const foreign = await member('c3', [first], 0, 'synod-b');
@@ -160,9 +160,9 @@ describe('recovery of a group of five with several survivors', () => {
     const copy = join(root, 'copy');
     cpSync(good, copy, { recursive: true });
     for (const [survivors, reason] of [
-      [[foreign], /is of cluster synod-b/],
-      [[good, copy], /is of member c2, which is there already/],
-      [[own], /is of member c1, which is there already/],
+      [[foreign], /belongs to cluster synod-b/],
+      [[good, copy], /belongs to member c2, which was already given/],
+      [[own], /belongs to member c1, which was already given/],
       [[join(root, 'none')], /belongs to no member/],
       [[blank], /can't be read \(the log is gone/],
     ] as const) {
@@ -174,7 +174,7 @@ describe('recovery of a group of five with several survivors', () => {
     expect(await recover('c1', [good])).toEqual(['first']);
   });
 
-  it('refuses to take what any of them can not read for nothing, unless told to', async () => {
+  it('refuses to skip unreadable entries unless the loss is accepted', async () => {
     const own = await member('c1', [first, second], 1);
     const other = await member('c2', [first, second, third], 1);
     damage(own, 'second');
@@ -184,7 +184,7 @@ describe('recovery of a group of five with several survivors', () => {
     expect(await recover('c1', [other], true)).toEqual(['first', 'second']);
   });
 
-  it('needs nobody told where another one knows chosen what is damaged here', async () => {
+  it('needs no --accept-loss if another survivor has the damaged entry as chosen', async () => {
     damage(await member('c1', [first, second], 1), 'second');
     const other = await member('c2', [first, second], 2);
     expect(await recover('c1', [other])).toEqual(['first', 'second']);

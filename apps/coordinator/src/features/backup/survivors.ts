@@ -34,9 +34,9 @@ export async function withSurvivors<T>(
   try {
     const survivors: Survivor[] = [];
     for (const directory of directories) {
-      const { log, imageSlot } = await openCopy(directory, join(scratch, `${logs.length + 1}`));
+      const { log, checkpointSlot } = await openCopy(directory, join(scratch, `${logs.length + 1}`));
       logs.push(log);
-      survivors.push({ directory, log, found: log.recover(imageSlot) });
+      survivors.push({ directory, log, found: log.recover(checkpointSlot) });
     }
     return await use(survivors);
   } finally {
@@ -48,7 +48,7 @@ export async function withSurvivors<T>(
 async function openCopy(
   directory: string,
   copy: string,
-): Promise<{ readonly log: LogStore; readonly imageSlot: Slot }> {
+): Promise<{ readonly log: LogStore; readonly checkpointSlot: Slot }> {
   if (!isMember(directory)) throw refuse(directory, 'belongs to no member of a group');
   try {
     const lock = lockToRead(logOf(directory));
@@ -65,9 +65,9 @@ async function openCopy(
     };
     const log = await openLogStore({ directory: logOf(copy), identityIfNew });
     const checkpoint = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
-    const imageSlot = checkpoint.state?.slot ?? 0;
+    const checkpointSlot = checkpoint.state?.slot ?? 0;
     await checkpoint.close();
-    return { log, imageSlot };
+    return { log, checkpointSlot };
   } catch (error) {
     throw refuse(directory, reasonOf(error), error);
   }
@@ -91,7 +91,7 @@ function refuse(directory: string, reason: string, cause?: unknown): UsageError 
  * The others in the order in which the state can follow them, from `own.found.chosenThroughSlot` on. Throws UsageError where they don't belong
  * together, where one is too far ahead, and, unless `acceptLoss`, where any of them has accepted what it can't read: that is unknown, never empty.
  */
-export function inOrder(
+export function orderSurvivors(
   own: Survivor,
   others: readonly Survivor[],
   { acceptLoss, logger }: { readonly acceptLoss: boolean; readonly logger: Logger },
@@ -100,14 +100,15 @@ export function inOrder(
   for (const { directory, log } of others) {
     const { clusterId, nodeId } = log.identity;
     const { clusterId: ownId } = own.log.identity;
-    if (clusterId !== ownId) throw refuse(directory, `is of cluster ${clusterId}, and --data of ${ownId}`);
-    if (nodeIds.has(nodeId)) throw refuse(directory, `is of member ${nodeId}, which is there already: name each once`);
+    if (clusterId !== ownId) throw refuse(directory, `belongs to cluster ${clusterId}, but --data belongs to ${ownId}`);
+    if (nodeIds.has(nodeId))
+      throw refuse(directory, `belongs to member ${nodeId}, which was already given: name each member once`);
     nodeIds.add(nodeId);
   }
-  const ordered = others.toSorted((a, b) => beginOf(a) - beginOf(b));
+  const ordered = others.toSorted((a, b) => intactAfterSlot(a) - intactAfterSlot(b));
   let throughSlot = own.found.chosenThroughSlot;
   for (const other of ordered) {
-    if (beginOf(other) > throughSlot) throw tooFarAhead(other, own);
+    if (intactAfterSlot(other) > throughSlot) throw tooFarAhead(other, own);
     throughSlot = Math.max(throughSlot, other.found.chosenThroughSlot);
   }
   for (const { directory, found } of [own, ...others]) {
@@ -115,7 +116,7 @@ export function inOrder(
     if (slots.length === 0) continue;
     const message = `${slots.length} of the log entries that ${directory} has accepted can't be read any more, and may have been acknowledged`;
     if (!acceptLoss) {
-      const advice = 'name others that are left with --survivor, look for a better copy, or give --accept-loss';
+      const advice = 'add other surviving members with --survivor, look for a better copy, or give --accept-loss';
       throw new UsageError({ code: 'invalidCombination', option: 'accept-loss' }, `${message}: ${advice}`);
     }
     logger.warn({ directory, slots: slots.slice(0, 100) }, `${message}: the recovery goes on without them`);
@@ -133,7 +134,7 @@ function tooFarAhead({ directory, log, found }: Survivor, own: Survivor): UsageE
 }
 
 /** Above this slot the log has all that its member knows. */
-function beginOf({ found }: Survivor): Slot {
+function intactAfterSlot({ found }: Survivor): Slot {
   return Math.max(found.trimmedThroughSlot, found.damagedSlots.at(-1) ?? 0);
 }
 

@@ -2,9 +2,9 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { codeOf } from '../../testing/basics.spec-support.js';
-import { recoverWhole, restoreWhole, undoUnfinished } from './unfinished.js';
+import { recoverAtomically, restoreAtomically, undoUnfinished } from './unfinished.js';
 
-describe('a directory in which a new group is being made', () => {
+describe('a directory in which a new group is being created', () => {
   let root: string;
   let directory: string;
   /** The directory as a kill would have left it. */
@@ -30,9 +30,9 @@ describe('a directory in which a new group is being made', () => {
     return Promise.resolve();
   };
 
-  it('is that of the former member again after a recovery was killed, and keeps it aside after a whole one', async () => {
+  it('is rolled back after a killed recovery, and keeps the former files after a completed recovery', async () => {
     for (const name of ['log', 'image', 'history']) write(name, 'old');
-    await recoverWhole(directory, writeLogAndDie);
+    await recoverAtomically(directory, writeLogAndDie);
     expect(await undoUnfinished(killed, false)).toBe('recovery');
     expect(namesIn(killed).map((name) => `${name} ${read(killed, name)}`)).toEqual([
       'history old',
@@ -46,29 +46,29 @@ describe('a directory in which a new group is being made', () => {
   it('is as before when the work fails', async () => {
     write('log', 'old');
     const failing = () => writeLogAndDie().then(() => Promise.reject(new Error('no room')));
-    await expect(recoverWhole(directory, failing)).rejects.toThrow('no room');
+    await expect(recoverAtomically(directory, failing)).rejects.toThrow('no room');
     expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'old']);
   });
 
-  it('after a restore was killed refuses other starts, and deletes nothing for them, until a restore is whole', async () => {
-    await restoreWhole(directory, writeLogAndDie);
+  it('after a restore was killed refuses other starts, and deletes nothing for them, until a restore completes', async () => {
+    await restoreAtomically(directory, writeLogAndDie);
     const otherStart = () => undoUnfinished(killed, false).catch(codeOf);
     expect([await otherStart(), read(killed, 'log')]).toEqual(['invalidCombination', 'new']);
     expect([await undoUnfinished(killed, true), namesIn(killed)]).toEqual(['restore', ['unfinished.json']]);
-    await expect(restoreWhole(killed, () => Promise.reject(new Error('cut short')))).rejects.toThrow('cut short');
+    await expect(restoreAtomically(killed, () => Promise.reject(new Error('cut short')))).rejects.toThrow('cut short');
     expect(await otherStart()).toBe('invalidCombination');
-    await restoreWhole(killed, () => Promise.resolve());
+    await restoreAtomically(killed, () => Promise.resolve());
     expect(await otherStart()).toBeUndefined();
   });
 
   it('keeps the files of a coordinator that started there while a restore waited for its backup', async () => {
     write('log', 'of another');
-    expect(await restoreWhole(directory, writeLogAndDie).catch(codeOf)).toBe('invalidCombination');
+    expect(await restoreAtomically(directory, writeLogAndDie).catch(codeOf)).toBe('invalidCombination');
     expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'of another']);
   });
 
   it('is left alone by a second start while the first still works', async () => {
-    await restoreWhole(directory, async () => {
+    await restoreAtomically(directory, async () => {
       write('log', 'new');
       expect(await undoUnfinished(directory, true).catch(codeOf)).toBe('directoryLocked');
     });

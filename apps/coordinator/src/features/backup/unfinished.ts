@@ -10,19 +10,19 @@ import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 /** `aside`: the folder to which a recovery moves the files of the former group. */
 type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
 
-const NOTE = 'unfinished.json';
+const MARKER_FILE = 'unfinished.json';
 /** What a coordinator has in its directory once it is in a group. */
-const OF_A_MEMBER = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
+const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
 /** What ties a directory to a group; finished jobs and their output don't. */
-const OF_A_GROUP = ['first-start.json', 'log', 'image', 'snapshots'];
+const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
 
 /** Does the work of a restore, whole or not at all. Throws UsageError unless the directory is empty. */
-export function restoreWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
-  return wholeOrNot(directory, { what: 'restore' }, work);
+export function restoreAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+  return runAtomically(directory, { what: 'restore' }, work);
 }
 
 export function checkEmpty(directory: string): void {
-  const left = OF_A_MEMBER.filter((name) => existsSync(join(directory, name)));
+  const left = MEMBER_FILES.filter((name) => existsSync(join(directory, name)));
   if (left.length === 0) return;
   throw refused(
     `--data ${directory} has ${left.join(', ')} of an earlier coordinator: a backup is restored into an empty directory`,
@@ -30,11 +30,11 @@ export function checkEmpty(directory: string): void {
 }
 
 /** Does the work of a recovery, whole or not at all. The files of the former group are put aside first: should it be a mistake, they are still there. */
-export function recoverWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+export function recoverAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   let number = 1;
   while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
   const aside = `before-recovery-${number}`;
-  return wholeOrNot(directory, { what: 'recovery', aside }, async () => {
+  return runAtomically(directory, { what: 'recovery', aside }, async () => {
     await mkdir(join(directory, aside));
     await moveGroup(directory, join(directory, aside));
     return work();
@@ -47,51 +47,55 @@ export function recoverWhole<Result>(directory: string, work: () => Promise<Resu
  * until a restore is whole: without it, the empty directory could found an empty group.
  */
 export async function undoUnfinished(directory: string, restores: boolean): Promise<Unfinished['what'] | undefined> {
-  if (!existsSync(join(directory, NOTE))) return undefined;
+  if (!existsSync(join(directory, MARKER_FILE))) return undefined;
   const lock = lockDirectory(directory);
   try {
-    const note = JSON.parse(await readFile(join(directory, NOTE), 'utf8')) as Unfinished;
-    if (note.what === 'restore' && !restores) {
+    const marker = JSON.parse(await readFile(join(directory, MARKER_FILE), 'utf8')) as Unfinished;
+    if (marker.what === 'restore' && !restores) {
       throw refused(
         `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or remove the directory`,
       );
     }
-    await undo(directory, note);
-    if (note.what === 'recovery') await removeNote(directory);
-    return note.what;
+    await undo(directory, marker);
+    if (marker.what === 'recovery') await removeMarker(directory);
+    return marker.what;
   } finally {
     lock.release();
   }
 }
 
 /** `work` closes all that it has opened, also when it rejects. */
-async function wholeOrNot<Result>(directory: string, note: Unfinished, work: () => Promise<Result>): Promise<Result> {
+async function runAtomically<Result>(
+  directory: string,
+  marker: Unfinished,
+  work: () => Promise<Result>,
+): Promise<Result> {
   const lock = lockDirectory(directory);
-  const file = join(directory, NOTE);
-  const wasNoted = existsSync(file);
+  const file = join(directory, MARKER_FILE);
+  const hadMarker = existsSync(file);
   try {
     // Only now: while the backup was awaited, another coordinator may have started here. A failure would delete its files.
-    if (note.what === 'restore') checkEmpty(directory);
-    await writeFile(`${file}.new`, `${JSON.stringify(note)}\n`, { flush: true });
+    if (marker.what === 'restore') checkEmpty(directory);
+    await writeFile(`${file}.new`, `${JSON.stringify(marker)}\n`, { flush: true });
     await renameDurably(`${file}.new`, file);
     const result = await work().catch(async (error: unknown) => {
-      await undo(directory, note);
-      if (!wasNoted) await removeNote(directory);
+      await undo(directory, marker);
+      if (!hadMarker) await removeMarker(directory);
       throw error;
     });
-    await removeNote(directory);
+    await removeMarker(directory);
     return result;
   } finally {
     lock.release();
   }
 }
 
-async function undo(directory: string, note: Unfinished): Promise<void> {
-  if (note.what === 'restore') {
-    for (const name of OF_A_MEMBER) await rm(join(directory, name), { recursive: true, force: true });
+async function undo(directory: string, marker: Unfinished): Promise<void> {
+  if (marker.what === 'restore') {
+    for (const name of MEMBER_FILES) await rm(join(directory, name), { recursive: true, force: true });
     return;
   }
-  const aside = join(directory, note.aside);
+  const aside = join(directory, marker.aside);
   if (!existsSync(aside)) return;
   await moveGroup(aside, directory);
   await rm(aside, { recursive: true });
@@ -99,15 +103,15 @@ async function undo(directory: string, note: Unfinished): Promise<void> {
 
 /** What `from` has of a group takes the place of the same in `to`. */
 async function moveGroup(from: string, to: string): Promise<void> {
-  for (const name of OF_A_GROUP.filter((it) => existsSync(join(from, it)))) {
+  for (const name of GROUP_FILES.filter((it) => existsSync(join(from, it)))) {
     await rm(join(to, name), { recursive: true, force: true });
     await rename(join(from, name), join(to, name));
   }
   await Promise.all([flushDirectory(to), flushDirectory(from)]);
 }
 
-async function removeNote(directory: string): Promise<void> {
-  await rm(join(directory, NOTE));
+async function removeMarker(directory: string): Promise<void> {
+  await rm(join(directory, MARKER_FILE));
   await flushDirectory(directory);
 }
 

@@ -13,7 +13,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { hearsMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
-import { joinedBackups, wireHold } from '../backup/index.js';
+import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
@@ -66,7 +66,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           .map((member) => (learners.includes(member.id ?? '') ? { ...member, learner: true } : member))
           .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
         const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
-        const backup = joinedBackups([ownBackups, ...others]);
+        const backup = mergeBackupStatuses([ownBackups, ...others]);
         return {
           clusterId: modules.clusterId,
           leaderId,

@@ -16,9 +16,9 @@ export interface Authority {
 /** As the files are now, so that they can be replaced while the coordinator runs. Throws UsageError. */
 export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<Authority> {
   try {
-    if (((await stat(keyFile)).mode & 0o077) !== 0) throw new Error('others may read it; chmod 600 closes it');
+    if (((await stat(keyFile)).mode & 0o077) !== 0) throw new Error('other users can access it; run chmod 600 on it');
     const key = createPrivateKey(await readFile(keyFile));
-    if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('it is no P-256 key');
+    if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('it is not a P-256 key');
     const all = certificatesIn(await readFile(caFile));
     const own = all.find((it) => it.ca && it.checkPrivateKey(key));
     if (own === undefined) throw new Error(`it belongs to no authority in ${caFile}`);

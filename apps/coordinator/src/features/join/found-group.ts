@@ -21,7 +21,7 @@ import { EXIT_STATUS, howToReplace } from '../../kernel/death.js';
 import type { FirstStart } from '../../kernel/members/first-start.js';
 import type { Member } from '../../kernel/members/member.js';
 import { foundingGuard } from './founding-guard.js';
-import { refuseAll } from './not-yet.js';
+import { refuseAll } from './refuse-all.js';
 
 export interface FoundingModules {
   readonly id: string;
@@ -40,7 +40,7 @@ export interface FoundingModules {
 const GROUP_ID = 0;
 const GREET_INTERVAL_MS = 100;
 const GREET_DEADLINE_MS = 1_000;
-const TELL_INTERVAL_MS = 5_000;
+const LOG_INTERVAL_MS = 5_000;
 
 /**
  * The first start of a group: each member asks all others with which directory they take part. Only when all have said so, and all are empty, is
@@ -53,18 +53,18 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
   const answers = new Map<string, FirstStart>([[id, first]]);
   if (members.length === 1) return foundedBy(modules, answers);
   const missing = (): Member[] => members.filter((member) => !answers.has(member.id));
-  const server = await answerOthers(modules, missing);
+  const server = await startFoundingServer(modules, missing);
   const clients = new ClientPool(services.PaxosService, modules.security);
   /** Why a member hasn't answered. */
   const reasons = new Map<string, string>();
   try {
-    for (let toldAgoMs = 0; ; toldAgoMs += GREET_INTERVAL_MS) {
+    for (let waitedMs = 0; ; waitedMs += GREET_INTERVAL_MS) {
       for (const answer of await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)))) {
-        if (answer?.group) return admitted(modules, answer.group);
+        if (answer?.group) return adoptExistingGroup(modules, answer.group);
         if (answer !== undefined) answers.set(answer.from, { storageId: answer.storageId, base: Number(answer.base) });
       }
       if (missing().length === 0) return foundedBy(modules, answers);
-      if (toldAgoMs % TELL_INTERVAL_MS === 0) {
+      if (waitedMs % LOG_INTERVAL_MS === 0) {
         modules.logger.info(
           { waitsFor: missing().map((member) => ({ ...member, reason: reasons.get(member.id) })) },
           'a new group is founded by all of its members together: waiting for the others',
@@ -80,7 +80,7 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
 }
 
 /** Tells the others with which directory this one takes part, until there is a group; clients are told to wait. */
-async function answerOthers(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
+async function startFoundingServer(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
   const { security, logger, first, listen } = modules;
   const server = createRpcServer({ security, logger, reflection: false, guard: foundingGuard(security) });
   const why = (): string =>
@@ -90,7 +90,7 @@ async function answerOthers(modules: FoundingModules, missing: () => readonly Me
   refuseAll(server, why, {
     greet: unary((request: WireGreetRequest, call) => {
       checkCallerName(request.nodeId, call);
-      checkSame(modules, request);
+      checkSameOptions(modules, request);
       return { storageId: first.storageId, base: first.base };
     }),
   });
@@ -98,21 +98,21 @@ async function answerOthers(modules: FoundingModules, missing: () => readonly Me
   return server;
 }
 
-function checkSame({ id, clusterName, members, needsTokens }: FoundingModules, asker: WireGreetRequest): void {
-  const own = textOf(clusterName, needsTokens, members);
-  const others = textOf(
-    asker.clusterName,
-    asker.needsTokens,
-    asker.members.map(({ nodeId, address }) => ({ id: nodeId, address })),
+function checkSameOptions({ id, clusterName, members, needsTokens }: FoundingModules, caller: WireGreetRequest): void {
+  const own = describeOptions(clusterName, needsTokens, members);
+  const others = describeOptions(
+    caller.clusterName,
+    caller.needsTokens,
+    caller.members.map(({ nodeId, address }) => ({ id: nodeId, address })),
   );
   if (own === others) return;
   throw failedPrecondition(
     'OTHER_GROUP',
-    `${id} was told of ${own}, and ${asker.nodeId} of ${others}: start all with the same`,
+    `${id} was started with ${own}, but ${caller.nodeId} with ${others}: start all with the same options`,
   );
 }
 
-function textOf(clusterName: string, needsTokens: boolean, members: readonly Member[]): string {
+function describeOptions(clusterName: string, needsTokens: boolean, members: readonly Member[]): string {
   return `--access ${needsTokens ? 'tokens' : 'open'} --cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
 }
 
@@ -131,22 +131,22 @@ async function greet(
       from: to.id,
     };
   } catch (error) {
-    if (error instanceof RpcError && error.reason === 'OTHER_GROUP') throw unusable('initial-members', error.message);
+    if (error instanceof RpcError && error.reason === 'OTHER_GROUP') throw usageError('initial-members', error.message);
     if (error instanceof RpcError && error.status === 'UNIMPLEMENTED') {
-      throw unusable(
+      throw usageError(
         'initial-members',
         `${to.id} at ${to.address} runs a version of synod that can't found a group with this one`,
       );
     }
     if (error instanceof RpcError && ['UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.status))
-      throw unusable('tls-cert', `${to.id} at ${to.address} refuses this coordinator: ${error.message}`);
+      throw usageError('tls-cert', `${to.id} at ${to.address} refuses this coordinator: ${error.message}`);
     reasons.set(to.id, (error as Error).message);
     return undefined;
   }
 }
 
 /** Another member has founded the group already, and counts this directory in; or there was one before this directory. */
-function admitted(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
+function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
   const { id, first, members } = modules;
   const set = memberSetFromWire(group.members);
   const own = set.members.find(({ nodeId }) => nodeId === id);
@@ -154,7 +154,7 @@ function admitted(modules: FoundingModules, group: WireGroupIdentity): LogIdenti
     return identityOf({ id, first, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
   const others = members.filter((member) => member.id !== id).map(({ address }) => address);
   if (own === undefined) {
-    throw unusable(
+    throw usageError(
       'initial-members',
       `the group ${group.clusterId} is there already, without ${id}: ${howToReplace('ID', others)}`,
     );
@@ -201,6 +201,6 @@ function identityOf(
   };
 }
 
-function unusable(option: string, message: string): UsageError {
+function usageError(option: string, message: string): UsageError {
   return new UsageError({ code: 'invalidCombination', option }, message);
 }

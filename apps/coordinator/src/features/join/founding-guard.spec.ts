@@ -8,7 +8,7 @@ import { services } from '@synod/wire';
 import { methodAt } from '../../api/access/permissions.js';
 import { HttpBench } from '../../testing/http.spec-support.js';
 import { foundingGuard } from './founding-guard.js';
-import { refuseAll } from './not-yet.js';
+import { refuseAll } from './refuse-all.js';
 
 /** What only processes of the cluster may call. */
 const INNER = [
@@ -40,7 +40,7 @@ describe('every method of a coordinator', () => {
   });
 
   /** The paths of those that say this to a caller. */
-  async function saying(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
+  async function methodsFailingWith(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
     // Its handlers refuse all that gets so far.
     server = createRpcServer({ security: of, reflection: false, guard: foundingGuard(of) });
     refuseAll(server, () => 'there is no group', {});
@@ -55,22 +55,22 @@ describe('every method of a coordinator', () => {
     return (await Promise.all(answers)).flat().sort();
   }
 
-  it('is for everybody, but for what processes of the cluster say to each other', async () => {
-    expect(await saying('UNIDENTIFIED', security, plain)).toEqual(INNER);
+  it('is open to any caller, except for the internal methods', async () => {
+    expect(await methodsFailingWith('UNIDENTIFIED', security, plain)).toEqual(INNER);
   });
 
-  it('is inner during the founding exactly if its entry says so', async () => {
+  it('is internal during founding exactly if its RPC entry says so', async () => {
     const bench = await HttpBench.start();
     const inner = Object.entries(bench.coordinator.rpcs).filter(([, { permission }]) => permission.inner);
     await bench.stop();
     expect(inner.map(([name]) => name).sort()).toEqual(INNER.map(methodAt).sort());
   });
 
-  it('is open to who has the key, and to all where there is none', async () => {
-    const all = await saying('GROUP_NOT_FOUNDED', security, security);
+  it('is open to callers with the cluster key, and to everyone if there is no key', async () => {
+    const all = await methodsFailingWith('GROUP_NOT_FOUNDED', security, security);
     expect(all).toEqual(expect.arrayContaining([...INNER, '/synod.v1.JobService/SubmitJob']));
     await server?.stop(0);
-    expect(await saying('GROUP_NOT_FOUNDED', plain, plain)).toEqual(all);
+    expect(await methodsFailingWith('GROUP_NOT_FOUNDED', plain, plain)).toEqual(all);
   });
 });
 

@@ -3,7 +3,7 @@ import { failedPrecondition, unavailable } from '@synod/rpc';
 import { joining } from '../../options.js';
 import { inviteWithCertificate } from './invite.js';
 
-const WORD = formatJoinToken({
+const TOKEN = formatJoinToken({
   role: 'coordinator',
   uses: 1,
   address: '[::1]:7601',
@@ -16,19 +16,19 @@ describe('a coordinator without the key of the authority, asked for a join token
   async function ask(other: string) {
     if (other === 'down') throw unavailable('UNREACHABLE', '');
     if (other === 'keyless') throw failedPrecondition('NO_AUTHORITY_KEY', '');
-    return { token: other === 'older' ? 'until.signed' : WORD, expiresAtMs: '1' };
+    return { token: other === 'older' ? 'until.signed' : TOKEN, expiresAtMs: '1' };
   }
   const invite = (others: readonly string[], fields = {}) =>
     inviteWithCertificate(
-      { clock: { wallMs: () => 0 }, signer: undefined, others, ask, intoGroup: () => ask('older') },
+      { clock: { wallMs: () => 0 }, signer: undefined, others, ask, inviteToGroup: () => ask('older') },
       { ttlMs: '0', role: 'coordinator', uses: 0, name: '', ...fields },
     );
 
   it('gets it from the member that has the key', async () => {
-    expect(await invite(['down', 'keyless', 'older', 'signing'])).toMatchObject({ token: WORD });
+    expect(await invite(['down', 'keyless', 'older', 'signing'])).toMatchObject({ token: TOKEN });
   });
 
-  it('says when none has', async () => {
+  it('fails if no member has the key', async () => {
     await expect(invite(['down', 'keyless', 'older'])).rejects.toMatchObject({ reason: 'NO_AUTHORITY_KEY' });
   });
 
@@ -41,6 +41,6 @@ describe('a coordinator without the key of the authority, asked for a join token
 });
 
 it('the join token that brought a coordinator its certificate is its --join-token too', () => {
-  const options = { join: ['a:7401'], joinToken: WORD, replaces: undefined, initialMembers: [] };
+  const options = { join: ['a:7401'], joinToken: TOKEN, replaces: undefined, initialMembers: [] };
   expect(joining(options)).toMatchObject({ token: 'until.signed' });
 });

@@ -15,7 +15,7 @@ export interface InviteModules {
   /** Undefined without `--tls-ca-key`. */
   readonly signer: Pick<Signer, 'invite'> | undefined;
   /** The leader's word with which a coordinator joins the group. */
-  readonly intoGroup: () => Promise<Invitation>;
+  readonly inviteToGroup: () => Promise<Invitation>;
   /** Who may have the key, when this one hasn't. */
   readonly others: readonly string[];
   readonly ask: (other: string) => Promise<Invitation>;
@@ -43,7 +43,7 @@ export async function inviteWithCertificate(
 ): Promise<Invitation> {
   const grant = grantOf(request, modules.clock.wallMs());
   if (modules.signer === undefined) return askOthers(modules);
-  const invitation = grant.role === 'coordinator' ? (await modules.intoGroup()).token : '';
+  const invitation = grant.role === 'coordinator' ? (await modules.inviteToGroup()).token : '';
   return { token: await modules.signer.invite(grant, invitation), expiresAtMs: String(grant.expiresAtMs) };
 }
 
@@ -59,7 +59,7 @@ function grantOf(request: WireInviteMemberRequest, nowMs: number): Grant {
 }
 
 async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
-  const silent: string[] = [];
+  const unreachable: string[] = [];
   for (const other of others) {
     try {
       const invitation = await ask(other);
@@ -69,11 +69,13 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
       if (!(error instanceof RpcError)) throw error;
       if (error.reason === NO_KEY || error.reason === 'NOT_LEADER' || error.status === 'UNIMPLEMENTED') continue;
       if (!isUnanswered(error)) throw error;
-      silent.push(other);
+      unreachable.push(other);
     }
   }
   const who =
-    silent.length === 0 ? 'No coordinator' : `${silent.join(', ')} can't be reached, and no other coordinator`;
-  const message = `${who} has the authority's key: start one with --tls-ca-key, or make the certificate with \`synod tls issue\`.`;
+    unreachable.length === 0
+      ? 'No coordinator'
+      : `${unreachable.join(', ')} can't be reached, and no other coordinator`;
+  const message = `${who} has the authority's key: start one with --tls-ca-key, or create the certificate with \`synod tls issue\`.`;
   throw failedPrecondition(NO_KEY, message);
 }

@@ -24,7 +24,7 @@ export interface JoinModules {
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
 /** What the group says of these, it says again: they end the start. */
-const FINAL = new Set([
+const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',
   'FAILED_PRECONDITION',
@@ -40,13 +40,12 @@ export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
     for (let attempt = 0; ; attempt += 1) {
       const address = join[attempt % join.length] ?? '';
       try {
-        return await ask(modules, clients.get(address));
+        return await requestJoin(modules, clients.get(address));
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        if (FINAL.has(error.status))
+        if (FATAL_STATUSES.has(error.status))
           throw new UsageError({ code: 'invalidCombination', option: 'join' }, `${address}: ${error.message}`);
-        if (attempt % 10 === 0)
-          logger.warn({ address, reason: error.message }, 'can not join the group yet: it is asked again');
+        if (attempt % 10 === 0) logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
       }
       await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
       signal.throwIfAborted();
@@ -56,7 +55,7 @@ export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
   }
 }
 
-async function ask(
+async function requestJoin(
   { id, address, token, replaces = '', first }: JoinModules,
   client: InstanceType<(typeof services)['PaxosService']>,
 ): Promise<LogIdentity> {

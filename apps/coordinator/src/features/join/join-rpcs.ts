@@ -37,7 +37,7 @@ export function joinRpcs(modules: JoinRpcModules) {
         method: 'POST',
         path: '/v1/cluster:invite',
         tag: 'cluster',
-        summary: 'A word with which other coordinators may join',
+        summary: 'Create a join token for new coordinators or other hosts',
         problems: [409],
         example: { ttlMs: 3_600_000 },
       },
@@ -83,14 +83,14 @@ function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest,
     return callUnary(transport.clusterClient(other), 'inviteMember', request, options);
   };
   // The coordinator with the authority's key asks the leader, even if this call was relayed to it.
-  const intoGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
-  return inviteWithCertificate({ clock, signer, others, ask, intoGroup }, request);
+  const inviteToGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
+  return inviteWithCertificate({ clock, signer, others, ask, inviteToGroup }, request);
 }
 
 /** A joining coordinator may call any member, which passes the request on to the leader. */
 function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, call: CallContext): Promise<MemberSet> {
   const { member, token } = request;
-  if (member === null) throw invalidArgument([{ field: 'member', description: 'say who joins' }]);
+  if (member === null) throw invalidArgument([{ field: 'member', description: 'is required' }]);
   const { nodeId, address, storageId, replaces } = member;
   const relayed = isRelayed(call);
   if (!relayed) checkCallerName(nodeId, call);

@@ -55,7 +55,7 @@ export class JoinServer {
       const message = `Can't listen at ${address} (${(cause as Error).message}): give another --join-listen.`;
       throw new RpcSetupError({ code: 'addressUnavailable', address }, message, { cause });
     }
-    this.server.on('error', (error) => this.modules.logger.warn({ error }, 'a connection could not be taken'));
+    this.server.on('error', (error) => this.modules.logger.warn({ error }, 'a connection could not be accepted'));
     return (this.server.address() as AddressInfo).port;
   }
 
@@ -76,7 +76,10 @@ export class JoinServer {
     if (method !== 'POST' || url !== JOIN_PATHS.certificate)
       return [404, { reason: 'NOT_FOUND', detail: 'This port is for `synod tls join` alone.' }];
     if (Number(headers['content-length'] ?? Infinity) > MAX_ORDER_BYTES)
-      return [413, { reason: 'BAD_ORDER', detail: `An order says its length, ${MAX_ORDER_BYTES} bytes at most.` }];
+      return [
+        413,
+        { reason: 'BAD_ORDER', detail: `The request needs a Content-Length of at most ${MAX_ORDER_BYTES} bytes.` },
+      ];
     const body = await text(request).catch(() => '');
     return [200, await this.modules.sign(readOrder(body), from)];
   }

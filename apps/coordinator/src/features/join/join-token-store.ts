@@ -22,13 +22,13 @@ interface Entry extends Grant {
 }
 
 const FORMAT_VERSION = 1;
-const MAX_OPEN_JOIN_TOKENS = 10_000;
+const MAX_VALID_JOIN_TOKENS = 10_000;
 
 /** The join words that this coordinator has given, as hashes in a file of its own: no backup has them, so no restore brings a used one back. */
 export class JoinTokenStore {
   private readonly file: string;
   private entries: readonly Entry[] = [];
-  private written: Promise<unknown> = Promise.resolve();
+  private lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(
     directory: string,
@@ -42,7 +42,7 @@ export class JoinTokenStore {
     try {
       const { version, words } = JSON.parse(await readFile(this.file, 'utf8')) as { version: number; words: Entry[] };
       if (version !== FORMAT_VERSION) throw new Error(`its format is ${version}`);
-      this.entries = this.open(words);
+      this.entries = this.validOnly(words);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
       this.modules.logger.warn({ file: this.file, error }, 'join tokens that were issued earlier are no longer valid');
@@ -51,41 +51,41 @@ export class JoinTokenStore {
 
   /** Gives the secret of a new word, once that is on the disk. */
   async add(grant: Grant, fingerprint: string): Promise<string> {
-    if (this.open(this.entries).length >= MAX_OPEN_JOIN_TOKENS)
+    if (this.validOnly(this.entries).length >= MAX_VALID_JOIN_TOKENS)
       throw failedPrecondition(
         'TOO_MANY_WORDS',
-        `${MAX_OPEN_JOIN_TOKENS} join tokens are open: use some, or let them end.`,
+        `${MAX_VALID_JOIN_TOKENS} join tokens are still valid: use some, or let them expire.`,
       );
     const secret = randomBytes(32).toString('base64url');
-    await this.keep([...this.entries, { ...grant, fingerprint, secretHash: hashOf(secret) }]);
+    await this.save([...this.entries, { ...grant, fingerprint, secretHash: hashOf(secret) }]);
     return secret;
   }
 
   /** Throws NOT_INVITED. */
   find(secret: string, fingerprint: string): Grant {
     const hash = hashOf(secret);
-    const found = this.open(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
+    const found = this.validOnly(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
     if (found !== undefined) return found;
     const message =
-      'The join token is used up, has expired, or was not given here: `synod cluster invite --role` prints a new one.';
+      'The join token is used up, has expired, or was not issued here: `synod cluster invite --role` prints a new one.';
     throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
   }
 
   /** Takes one use at once, and resolves when that is on the disk. Rejects with NOT_INVITED. */
   async use(secret: string, fingerprint: string): Promise<void> {
     const found = this.find(secret, fingerprint);
-    await this.keep(this.entries.map((it) => (it === found ? { ...it, uses: it.uses - 1 } : it)));
+    await this.save(this.entries.map((it) => (it === found ? { ...it, uses: it.uses - 1 } : it)));
   }
 
-  private open(entries: readonly Entry[]): Entry[] {
+  private validOnly(entries: readonly Entry[]): Entry[] {
     const nowMs = this.modules.clock.wallMs();
     return entries.filter(({ uses, expiresAtMs }) => uses > 0 && expiresAtMs >= nowMs);
   }
 
-  private keep(entries: readonly Entry[]): Promise<void> {
-    this.entries = this.open(entries);
-    const writing = this.written.then(() => this.write());
-    this.written = writing.catch(() => undefined);
+  private save(entries: readonly Entry[]): Promise<void> {
+    this.entries = this.validOnly(entries);
+    const writing = this.lastWrite.then(() => this.write());
+    this.lastWrite = writing.catch(() => undefined);
     return writing;
   }
 

@@ -11,7 +11,7 @@ const MAX_HOSTS = 32;
 export function readOrder(body: string): CertificateOrder {
   const { secret, name, hosts, publicKey } = fieldsOf(body);
   if (typeof secret !== 'string' || typeof name !== 'string' || typeof publicKey !== 'string')
-    throw badOrder('An order is JSON with secret, name, hosts and publicKey.');
+    throw badOrder('The request must be JSON with secret, name, hosts and publicKey.');
   if (!Array.isArray(hosts) || hosts.length > MAX_HOSTS || !hosts.every(isHost))
     throw badOrder(`Hosts are up to ${MAX_HOSTS} names and IP addresses, without a port.`);
   return { secret, name, hosts, publicKey };
@@ -30,7 +30,7 @@ export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: 
     throw badOrder(
       `The join token is for the role ${role}: coordinators and registries name their hosts, and no others do.`,
     );
-  if (curveOf(publicKey) !== 'prime256v1') throw badOrder('The public key has to be one of P-256, as PEM.');
+  if (curveOf(publicKey) !== 'prime256v1') throw badOrder('The public key must be a P-256 key in PEM format.');
 }
 
 function fieldsOf(body: string): Readonly<Record<string, unknown>> {

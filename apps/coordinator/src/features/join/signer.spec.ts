@@ -72,7 +72,7 @@ describe('a coordinator with the key of the authority', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('signs the caller’s key for the role of the join token, and keeps no secret of it', async () => {
+  it('signs the caller’s key for the role of the join token, and does not store the secret', async () => {
     const token = await invite({ uses: 2 });
     const cert = new X509Certificate((await order(token, { role: 'coordinator' })).cert);
     expect(cert.subjectAltName).toBe('URI:synod://agent/w1');
@@ -80,7 +80,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(readFileSync(file('join-words.json'), 'utf8')).not.toContain(token.secret);
   });
 
-  it('signs as often as the join token says, over a restart and for callers at the same time', async () => {
+  it('signs only as often as the join token allows, across a restart and with concurrent callers', async () => {
     const token = await invite({ uses: 3 });
     await order(token);
     await signer.stop();
@@ -89,7 +89,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(answers.map(({ status }) => String(status)).toSorted()).toEqual(['200', '200', '403', '403']);
   });
 
-  it('refuses a join token after its end', async () => {
+  it('refuses an expired join token', async () => {
     const token = await invite();
     nowMs = 1_001;
     expect(await order(token)).toMatchObject({ status: 403, reason: 'NOT_INVITED' });
@@ -98,13 +98,13 @@ describe('a coordinator with the key of the authority', () => {
   it.each([
     ['another secret', '', { secret: 'x' }, 'NOT_INVITED'],
     ['another name', 'w1', { name: 'w2' }, 'OTHER_NAME'],
-    ['a star that the word lacks', '', { name: 'w*' }, 'OTHER_NAME'],
-    ['a wider star than the word has', 'w1*', { name: 'w*' }, 'OTHER_NAME'],
-    ['what is no name', '', { name: 'a/b' }, 'BAD_ORDER'],
+    ['a wildcard that the token lacks', '', { name: 'w*' }, 'OTHER_NAME'],
+    ['a wider wildcard than the token has', 'w1*', { name: 'w*' }, 'OTHER_NAME'],
+    ['an invalid name', '', { name: 'a/b' }, 'BAD_ORDER'],
     ['hosts for an agent', '', { hosts: ['a'] }, 'BAD_ORDER'],
-    ['what is no key', '', { publicKey: 'x' }, 'BAD_ORDER'],
+    ['an invalid key', '', { publicKey: 'x' }, 'BAD_ORDER'],
     ['another kind of key', '', { publicKey: generateKeyPairSync('ed25519').publicKey.export(PEM) }, 'BAD_ORDER'],
-  ])('refuses %s, which costs no use', async (_what, name, fields, reason) => {
+  ])('refuses %s, without using up the token', async (_what, name, fields, reason) => {
     const token = await invite({ name });
     expect(await order(token, fields)).toMatchObject({ reason });
     expect(await order(token)).toMatchObject({ status: 200 });
@@ -116,7 +116,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(await post('', JOIN_PATHS.certificate, { 'content-length': 1e9 })).toMatchObject({ status: 413 });
   });
 
-  it('signs with a new authority without a restart; join tokens of the old one end', async () => {
+  it('signs with a new authority without a restart; join tokens of the old authority become invalid', async () => {
     const old = await invite();
     const { publicKey } = new X509Certificate(await addAuthority());
     expect(await order(old)).toMatchObject({ reason: 'NOT_INVITED' });
@@ -125,7 +125,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(answer).toMatchObject({ ca: readFileSync(file('ca.pem'), 'utf8') });
   });
 
-  it('gives no join token with a key that others may read, or that is of no authority', async () => {
+  it('issues no join token if the key is readable by others or belongs to no authority', async () => {
     chmodSync(file('ca.key'), 0o640);
     await expect(invite()).rejects.toMatchObject({ reason: 'AUTHORITY_UNUSABLE' });
     chmodSync(file('ca.key'), 0o600);

@@ -20,7 +20,7 @@ export interface SignerModules {
 
 /** A coordinator with `--tls-ca-key`: gives join words, and signs certificates for those who bring one. See ADR 0019. */
 export class Signer {
-  private readonly book: JoinTokenStore;
+  private readonly tokens: JoinTokenStore;
   private readonly server: JoinServer;
   private fingerprint = '';
   private port = 0;
@@ -29,7 +29,7 @@ export class Signer {
     private readonly plan: SigningPlan,
     private readonly modules: SignerModules,
   ) {
-    this.book = new JoinTokenStore(modules.directory, modules);
+    this.tokens = new JoinTokenStore(modules.directory, modules);
     this.server = new JoinServer({
       clock: modules.clock,
       logger: modules.logger,
@@ -38,7 +38,7 @@ export class Signer {
   }
 
   async start(): Promise<void> {
-    await this.book.load();
+    await this.tokens.load();
     await this.presentAuthority();
     this.port = await this.server.listen(this.plan.listen);
   }
@@ -53,7 +53,7 @@ export class Signer {
     const fingerprint = await this.presentAuthority().catch((error: unknown) => {
       throw failedPrecondition('AUTHORITY_UNUSABLE', `${id}: ${(error as Error).message}`);
     });
-    const secret = await this.book.add(grant, fingerprint);
+    const secret = await this.tokens.add(grant, fingerprint);
     logger.info({ grant }, 'a join token was issued');
     const address = formatAddress({ host: parseAddress(this.modules.address).host, port: this.port });
     return formatJoinToken({ ...grant, address, fingerprint, secret, invitation });
@@ -73,13 +73,13 @@ export class Signer {
   private async sign(order: CertificateOrder, from: string): Promise<CertificateDelivery> {
     const { secret, name, hosts, publicKey } = order;
     // First of all: without a word nobody makes it read or sign anything.
-    const grant = this.book.find(secret, this.fingerprint);
+    const grant = this.tokens.find(secret, this.fingerprint);
     checkOrder(order, grant);
     const authority = await readAuthority(this.plan);
     const { signCertificate } = await import('@synod/certificates');
     const subject = { role: grant.role, name, hosts };
     const signed = await signCertificate(authority, { ...subject, validForMs: CERTIFICATE_LIFETIME_MS }, publicKey);
-    await this.book.use(secret, authority.fingerprint);
+    await this.tokens.use(secret, authority.fingerprint);
     this.modules.logger.info({ subject, from }, 'a certificate was signed for a join token');
     return { ...signed, ca: authority.trusted, coordinators: this.modules.memberAddresses() };
   }

@@ -8,13 +8,13 @@ const JOIN_PORT_OFFSET = 200;
 export const SIGNING_OPTIONS = {
   tlsCaKey: option.string({
     summary:
-      'PEM key of an authority in --tls-ca: this coordinator signs certificates for those who have a join token of `synod cluster invite --role`. ' +
-      'Only its owner may read it',
+      'PEM private key of a CA in --tls-ca. With it, this coordinator signs certificates for hosts that present a join token from `synod cluster invite --role`. ' +
+      'The file must be readable only by its owner',
     valueName: 'file',
     group: 'Security',
   }),
   joinListen: option.address({
-    summary: `Where it does so; default: the host of --listen, and its port + ${JOIN_PORT_OFFSET}`,
+    summary: `Address at which this coordinator signs certificates; default: the host of --listen, and its port + ${JOIN_PORT_OFFSET}`,
     group: 'Security',
   }),
 };

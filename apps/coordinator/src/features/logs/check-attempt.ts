@@ -19,7 +19,7 @@ export async function checkAttempt(
   const last = lastAttempt(job)?.attempt ?? 0;
   if (follow && (attempt < last || !isFinal(job))) return job;
   const known = last === 0 ? 'has not run yet' : `has ${job.attempts.map((it) => it.attempt).join(', ')}`;
-  const description = `is none of job ${jobId}, which ${known}`;
+  const description = `is not an attempt of job ${jobId}, which ${known}`;
   throw new ContractError(
     { code: 'invalidRequest', violations: [{ field: 'attempt', description }] },
     `attempt: ${description}.`,

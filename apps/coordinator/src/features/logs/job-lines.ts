@@ -7,9 +7,9 @@ import { StreamLines } from './stream-lines.js';
 import type { Line } from './stream-lines.js';
 import { openStreams } from './stream-sources.js';
 
-const MAX_ANSWER_BYTES = 2 ** 20;
+const MAX_RESPONSE_BYTES = 2 ** 20;
 /** Last lines are held until the first of them is found. */
-const MAX_HELD_ANSWERS = 64;
+const MAX_BUFFERED_PAGES = 64;
 
 interface StreamLine extends Line {
   readonly stream: StreamName;
@@ -58,14 +58,14 @@ export async function readJobLines(
 }
 
 /** The same as text, from as many answers as it takes to have `count` lines. */
-export async function* wantedLines(
+export async function* linesAsText(
   logs: Pick<JobLogs, 'read'>,
   job: Pick<JobRecord, 'jobId' | 'attempts'>,
   query: LinesQuery,
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
-  const later: Buffer[] = [];
-  for (let { place, count } = query; count > 0 && later.length < MAX_HELD_ANSWERS && !signal.aborted;) {
+  const buffered: Buffer[] = [];
+  for (let { place, count } = query; count > 0 && buffered.length < MAX_BUFFERED_PAGES && !signal.aborted;) {
     const {
       lines = [],
       stdout,
@@ -77,7 +77,7 @@ export async function* wantedLines(
       lines.map((line) => (line.partial && query.search === '' ? line.text : `${line.text}\n`)).join(''),
     );
     if (!query.backwards) yield text;
-    else if (text.length > 0) later.unshift(text);
+    else if (text.length > 0) buffered.unshift(text);
     if (!more) break;
     // Behind a line that may still grow: it is not wanted twice.
     const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
@@ -89,7 +89,7 @@ export async function* wantedLines(
     place = { stdout: next('stdout', stdout), stderr: next('stderr', stderr) };
     count -= lines.length;
   }
-  yield* later;
+  yield* buffered;
 }
 
 const LAST_LINE = { backwards: true, search: '', count: 1 };
@@ -101,7 +101,7 @@ async function mergedLines(
   { count, backwards }: LinesQuery,
 ): Promise<StreamLine[]> {
   const lines: StreamLine[] = [];
-  for (let bytes = 0; lines.length < count && bytes < MAX_ANSWER_BYTES;) {
+  for (let bytes = 0; lines.length < count && bytes < MAX_RESPONSE_BYTES;) {
     const heads: StreamLine[] = [];
     for (const stream of wanted) {
       const line = await readers[stream].peek();

@@ -102,7 +102,7 @@ describe('job logs', () => {
     expect(read.outcome).toBe('jobUnknown');
   });
 
-  it('without follow: what is there now, and no waiting', async () => {
+  it('without follow, returns the output so far and does not wait', async () => {
     const test = new TestLogs();
     test.worker = () => these(chunk('a'), chunk('b', 1));
     const read = test.read({ follow: false, lossless: true });
@@ -128,7 +128,7 @@ describe('job logs', () => {
     expect(read.outcome).toBe('ended');
   });
 
-  it('a stream that breaks is read on where it broke, for each of the two outputs', async () => {
+  it('a stream that breaks resumes where it broke, for both stdout and stderr', async () => {
     const test = new TestLogs();
     let opened = 0;
     test.worker = async function* () {
@@ -165,7 +165,7 @@ describe('job logs', () => {
     expect(test.tails.map(({ stdoutPosition }) => stdoutPosition)).toEqual([0, 0]);
   });
 
-  it('one attempt that was asked for is all there is', async () => {
+  it('a request for one attempt ends with that attempt', async () => {
     const test = new TestLogs();
     test.worker = () => these(chunk('a'));
     const read = test.read({ attempt: 1 });
@@ -173,7 +173,7 @@ describe('job logs', () => {
     expect(read.outcome).toBe('ended');
   });
 
-  it('a worker that is gone: what the record has behind the part that was read', async () => {
+  it('if the worker is gone, the rest comes from the tail in the job record', async () => {
     const test = new TestLogs();
     const tails = {
       stdoutTail: Buffer.from('out').toString('base64'),
@@ -187,7 +187,7 @@ describe('job logs', () => {
     expect([all.texts, all.outcome, rest.texts]).toEqual([['out', 'err'], 'ended', ['t', 'err']]);
   });
 
-  it('a worker that is gone with a part of the output: an error for a reader who wants it whole', async () => {
+  it('if the worker is gone and output is missing, a reader that wants all of it gets an error', async () => {
     const test = new TestLogs();
     const stdoutTail = Buffer.alloc(4_096, 'x').toString('base64');
     test.apply(test.state.finish(test.jobId, 'w1', { stdoutTail }));
@@ -200,7 +200,7 @@ describe('job logs', () => {
     expect(fromStart.outcome).toBe('ended');
   });
 
-  describe('a worker that is gone, and logs that are kept', () => {
+  describe('archived logs of a worker that is gone', () => {
     const stdoutTail = Buffer.from('tail').toString('base64');
     const gone = (end: object = { stdoutTail }) => {
       const test = new TestLogs();
@@ -210,7 +210,7 @@ describe('job logs', () => {
       return test;
     };
 
-    it('one that is kept here is read from the position asked for, and nobody else is asked', async () => {
+    it('a local copy is read from the requested position, and no other member is asked', async () => {
       const test = gone();
       test.archived = (stdout) => [[chunk('whole log'.slice(stdout), stdout)], true];
       const read = test.read({ stdoutPosition: 6 });
@@ -218,7 +218,7 @@ describe('job logs', () => {
       expect([read.texts, read.outcome, test.relays]).toEqual([['log'], 'ended', []]);
     });
 
-    it('of one that is kept elsewhere the first member that has it gives it, behind what is here', async () => {
+    it('a partial local copy is continued by the first member that has the rest', async () => {
       const test = gone();
       test.archived = (stdout) => [stdout === 0 ? [chunk('begun ')] : [], false];
       test.relayed = ({ stdoutPosition }) =>
@@ -228,14 +228,14 @@ describe('job logs', () => {
       expect([read.texts, read.outcome, test.relays]).toEqual([['begun ', 'done'], 'ended', ['c2', 'c3']]);
     });
 
-    it('where nobody has it, the tail of the record is what is left', async () => {
+    it('without any copy, the tail in the job record is returned', async () => {
       const test = gone();
       const read = test.read();
       await settled();
       expect([read.texts, read.outcome, test.relays]).toEqual([['tail'], 'ended', ['c2', 'c3']]);
     });
 
-    it('a lost attempt has no tail, but what was kept of it', async () => {
+    it('a lost attempt has no tail, but its archived output is returned', async () => {
       const test = gone({ outcome: 'lost' });
       test.archived = () => [[chunk('until the host died')], false];
       const read = test.read({ attempt: 1 });
@@ -243,7 +243,7 @@ describe('job logs', () => {
       expect([read.texts, read.outcome]).toEqual([['until the host died'], 'ended']);
     });
 
-    it('a worker that is there and has removed the files is as good as gone', async () => {
+    it('a connected worker that has removed the files counts as gone', async () => {
       const test = gone();
       test.worker = () => these();
       test.archived = () => [[chunk('whole')], true];
@@ -252,7 +252,7 @@ describe('job logs', () => {
       expect([read.texts, read.outcome]).toEqual([['whole'], 'ended']);
     });
 
-    it('who is asked by another member does not pass off a part as the log that the worker has removed', async () => {
+    it('a relayed read does not pass off a partial copy as the log that the worker has removed', async () => {
       const test = gone();
       test.worker = () => these();
       test.archived = (stdout) => [stdout === 0 ? [chunk('part')] : [], false];
@@ -261,7 +261,7 @@ describe('job logs', () => {
       expect([read.texts, read.outcome]).toEqual([['part'], 'LOG_INCOMPLETE']);
     });
 
-    it('who is asked by another member gives what is kept here, asks nobody, and says when that is not all', async () => {
+    it('a relayed read returns the local copy, asks no other member, and fails if the copy is incomplete', async () => {
       const test = gone();
       test.archived = () => [[chunk('part')], false];
       const part = test.read({ relayed: true });
@@ -274,7 +274,7 @@ describe('job logs', () => {
     });
   });
 
-  it('a worker connected elsewhere: that coordinator is asked, but not by one that was asked itself', async () => {
+  it('a read is relayed to the coordinator of the worker, but never relayed twice', async () => {
     const test = new TestLogs();
     test.connected = false;
     test.apply(test.state.applyFrom('c2', { type: 'openAgentSession', worker: aWorker('w1'), held: [] }));

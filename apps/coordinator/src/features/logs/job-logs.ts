@@ -7,7 +7,7 @@ import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { AgentSession } from '../workers/index.js';
 import type { LogArchive } from './log-archive.js';
 import type { LogTails, TailRequest } from './log-tails.js';
-import { logIncomplete, recordedRest } from './recorded-output.js';
+import { logIncomplete, recordedTail } from './recorded-output.js';
 
 export interface JobLogsModules {
   readonly coordinatorId: string;
@@ -37,7 +37,7 @@ export interface JobLogsRequest extends JobLogsQuery {
 }
 
 /** While a worker can't be reached, or nothing happens, so long passes between two looks. */
-const LOOK_AGAIN_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** Follows the output of a job across its attempts, wherever their worker is connected. */
 export class JobLogs {
@@ -75,7 +75,7 @@ export class JobLogs {
         }
       }
       if (!follow || isFinal(job)) return;
-      await this.modules.jobChanged(jobId, signal, LOOK_AGAIN_MS);
+      await this.modules.jobChanged(jobId, signal, POLL_INTERVAL_MS);
     }
   }
 
@@ -87,46 +87,46 @@ export class JobLogs {
     signal: AbortSignal,
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
     try {
-      yield* moving(this.source(attempt.workerId, tail, relayed, signal), position);
+      yield* trackPosition(this.source(attempt.workerId, tail, relayed, signal), position);
       // A worker that has removed the files has nothing to say.
       if (!isMissing(attempt, position)) return 'complete';
       if (relayed) {
-        const isWhole = yield* this.kept(attempt, tail, position);
+        const isComplete = yield* this.readArchive(attempt, tail, position);
         // The member that asks would take a part for all of it.
-        if (!isWhole && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
+        if (!isComplete && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
         return 'complete';
       }
     } catch (error) {
-      if (relayed && (yield* this.kept(attempt, tail, position))) return 'complete';
+      if (relayed && (yield* this.readArchive(attempt, tail, position))) return 'complete';
       if (relayed) throw error;
       if (attempt.end === undefined) {
         if (tail.follow) return 'broken';
         throw error;
       }
     }
-    if (yield* this.keptAnywhere(attempt, tail, position, signal)) return 'complete';
-    if (!(yield* recordedRest(attempt, position)) && whole) throw logIncomplete(tail.jobId);
+    if (yield* this.readAnyArchive(attempt, tail, position, signal)) return 'complete';
+    if (!(yield* recordedTail(attempt, position)) && whole) throw logIncomplete(tail.jobId);
     return 'complete';
   }
 
   /** From this member's archive; true when that was the whole rest. */
-  private async *kept(
+  private async *readArchive(
     attempt: AttemptRecord,
     { jobId, endsOnly }: TailRequest,
     position: { stdout: number; stderr: number },
   ): AsyncGenerator<WireGetJobLogsResponseInput, boolean> {
     const chunks = this.modules.archive?.read(jobId, attempt.attempt, position, endsOnly);
-    return chunks === undefined ? false : yield* moving(chunks, position);
+    return chunks === undefined ? false : yield* trackPosition(chunks, position);
   }
 
   /** The same, here or at another member. */
-  private async *keptAnywhere(
+  private async *readAnyArchive(
     attempt: AttemptRecord,
     tail: TailRequest,
     position: { stdout: number; stderr: number },
     signal: AbortSignal,
   ): AsyncGenerator<WireGetJobLogsResponseInput, boolean> {
-    if (yield* this.kept(attempt, tail, position)) return true;
+    if (yield* this.readArchive(attempt, tail, position)) return true;
     for (const member of this.modules.others?.() ?? []) {
       if (signal.aborted) return false;
       const rest = {
@@ -138,7 +138,7 @@ export class JobLogs {
       };
       const before = position.stdout + position.stderr;
       try {
-        yield* moving(this.modules.relay(member, rest, signal), position);
+        yield* trackPosition(this.modules.relay(member, rest, signal), position);
         // One that has nothing to say may be the worker's, whose files are gone.
         if (position.stdout + position.stderr > before) return true;
       } catch {
@@ -168,7 +168,7 @@ export class JobLogs {
     while (!signal.aborted) {
       const record = (await this.job(jobId)).attempts.find((candidate) => candidate.attempt === attempt);
       if (record === undefined || record.finishedAtMs !== undefined) return true;
-      await this.modules.jobChanged(jobId, signal, LOOK_AGAIN_MS);
+      await this.modules.jobChanged(jobId, signal, POLL_INTERVAL_MS);
     }
     return false;
   }
@@ -181,17 +181,17 @@ export class JobLogs {
 }
 
 /** Passes chunks on and takes down how far they reach. */
-async function* moving<Return>(
+async function* trackPosition<Return>(
   chunks: AsyncIterable<WireGetJobLogsResponse> | AsyncGenerator<WireGetJobLogsResponse, Return>,
   position: { stdout: number; stderr: number },
 ): AsyncGenerator<WireGetJobLogsResponse, Return> {
   const iterator = chunks[Symbol.asyncIterator]();
-  let over = false;
+  let finished = false;
   try {
     for (;;) {
       const next = (await iterator.next()) as IteratorResult<WireGetJobLogsResponse, Return>;
       if (next.done === true) {
-        over = true;
+        finished = true;
         return next.value;
       }
       const end = Number(next.value.position) + next.value.data.length;
@@ -200,11 +200,11 @@ async function* moving<Return>(
       yield next.value;
     }
   } catch (error) {
-    over = true;
+    finished = true;
     throw error;
   } finally {
     // The reader left.
-    if (!over) await iterator.return?.();
+    if (!finished) await iterator.return?.();
   }
 }
 

@@ -57,7 +57,7 @@ describe('log archive', () => {
     return taken;
   }
 
-  it('gives back what was put, in its order and with its times, and says that it is complete', async () => {
+  it('returns the chunks in order with their timestamps, and reports the log as complete', async () => {
     const writer = archive.writer('j1', 1);
     const put = [chunk(0, Buffer.from('out')), chunk(0, Buffer.from('err'), 'STDERR'), chunk(3, Buffer.from('put'))];
     for (const it of put) expect(await writer.add(it)).toBe(true);
@@ -67,7 +67,7 @@ describe('log archive', () => {
     expect(chunks).toMatchObject(put);
   });
 
-  it('keeps the word that the end of a stream is lost, for all who are not behind that', async () => {
+  it('keeps the marker of a gap at the end of a stream, for readers that have not passed it', async () => {
     const writer = archive.writer('j1', 1);
     const gap = { ...chunk(MIB, Buffer.alloc(0)), truncated: true };
     for (const it of [chunk(0, Buffer.from('out')), gap]) await writer.add(it);
@@ -78,7 +78,7 @@ describe('log archive', () => {
     expect((await ends.next()).value).toMatchObject({ data: Buffer.from('out') });
   });
 
-  it('goes on at any position of a log of many pieces', async () => {
+  it('resumes at any position of a log of many pieces', async () => {
     const bytes = 3 * PIECE_BYTES + 1_000;
     expect(await keep('j1', bytes)).toBe(true);
     const whole = await read('j1');
@@ -92,7 +92,7 @@ describe('log archive', () => {
     expect(await read('j1', { stdout: bytes, stderr: 0 })).toEqual({ chunks: [], complete: true });
   });
 
-  it('what was flushed of a log that breaks off is there, and not called complete', async () => {
+  it('keeps what was flushed of an interrupted log, and reports it as incomplete', async () => {
     const writer = archive.writer('j1', 1);
     await writer.add(chunk(0, Buffer.from('begun ')));
     await writer.flush();
@@ -103,14 +103,14 @@ describe('log archive', () => {
     expect([text(chunks).toString(), complete]).toEqual(['begun goes on ', false]);
   });
 
-  it('a log that is copied again replaces the first copy, and one that is not here is nothing', async () => {
+  it('a log that is copied again replaces the first copy, and an unknown log is empty', async () => {
     await keep('j1', 2 * PIECE_BYTES);
     await keep('j1', 100);
     expect(text((await read('j1')).chunks)).toHaveLength(100);
     expect(await read('j2')).toEqual({ chunks: [], complete: false });
   });
 
-  it('one log has a quarter of the room at most: the first part is kept, and not called complete', async () => {
+  it('one log gets at most a quarter of the space: its start is kept, and reported as incomplete', async () => {
     expect(await keep('j1', 11 * MIB)).toBe(false);
     const { chunks, complete } = await read('j1');
     expect(complete).toBe(false);
@@ -118,7 +118,7 @@ describe('log archive', () => {
     expect(text(chunks).length).toBeLessThanOrEqual(10 * MIB);
   });
 
-  it('the oldest jobs’ logs go when all have too many bytes, and what is too old goes', async () => {
+  it('prunes the oldest jobs’ logs when over the size limit, and logs that are too old', async () => {
     for (const jobId of ['j1', 'j2', 'j3', 'j4', 'j5', 'j6']) {
       clock.advance(1_000);
       await keep(jobId, 8 * MIB);

@@ -34,7 +34,7 @@ interface Manifest {
 /** One write to the disk, and all that is in memory of a log that is copied. */
 export const PIECE_BYTES = 2 ** 20;
 /** One log may have so large a part of what all may have. */
-const SHARE_OF_ONE = 4;
+const MIN_LOGS_THAT_FIT = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
 /**
@@ -71,7 +71,7 @@ export class LogArchive {
   /** Begins the log of an attempt anew. */
   writer(jobId: string, attempt: number): LogWriter {
     const { clock, limits } = this.modules;
-    return new LogWriter(this.store, jobId, attempt, () => clock.wallMs(), limits.maxBytes / SHARE_OF_ONE);
+    return new LogWriter(this.store, jobId, attempt, () => clock.wallMs(), limits.maxBytes / MIN_LOGS_THAT_FIT);
   }
 
   /** The chunks from these positions on; ends with whether that is the whole rest of the log. Nothing and false: it isn't here. */

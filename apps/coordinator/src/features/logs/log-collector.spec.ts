@@ -105,7 +105,7 @@ class Bench {
 }
 
 describe('log collector', () => {
-  it('follows the log of an attempt from its start to its end, and has it once', async () => {
+  it('follows the log of an attempt from its start to its end, and copies it once', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
     bench.start(jobId);
@@ -119,7 +119,7 @@ describe('log collector', () => {
     expect(bench.collector.count).toBe(0);
   });
 
-  it('what came is durable after ten seconds, so that it outlives the worker’s host', async () => {
+  it('received output is durable after ten seconds, so that it outlives the worker’s host', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
     bench.start(jobId);
@@ -134,7 +134,7 @@ describe('log collector', () => {
     expect(bench.collector.count).toBe(0);
   });
 
-  it('beyond 96 that are followed a log is copied when its attempt has ended, 8 at a time', async () => {
+  it('with 96 logs followed, further logs are copied after their attempts end, 8 at a time', async () => {
     const bench = new Bench();
     const jobs = Array.from({ length: 106 }, () => bench.assign());
     for (const jobId of jobs) bench.start(jobId);
@@ -149,7 +149,7 @@ describe('log collector', () => {
     expect(bench.tails).toHaveLength(105);
   });
 
-  it('a log that broke off is copied again when the attempt ends', async () => {
+  it('an interrupted log is copied again when the attempt ends', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
     bench.start(jobId);
@@ -161,7 +161,7 @@ describe('log collector', () => {
     expect(bench.tails.map((it) => it.follow)).toEqual([true, false]);
   });
 
-  it('a log that is too long is left, and not called complete', async () => {
+  it('a log that is too long is abandoned, and not marked complete', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
     bench.start(jobId);
@@ -173,7 +173,7 @@ describe('log collector', () => {
     expect(bench.copies).toMatchObject([{ complete: false }]);
   });
 
-  it('leaves logs of workers that are connected elsewhere alone, and lets go of all when it is stopped', async () => {
+  it('ignores workers that are connected elsewhere, and closes all streams when stopped', async () => {
     const bench = new Bench();
     const here = bench.assign();
     const elsewhere = bench.assign();

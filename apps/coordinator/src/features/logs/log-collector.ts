@@ -21,7 +21,7 @@ interface Copy {
 /** Logs that are copied while their attempts run, at most. Of others the copy begins when they have ended. */
 const MAX_FOLLOWED = 96;
 /** Logs of ended attempts that are copied at a time, and that wait for it; beyond that, logs are left to their workers. */
-const MAX_COPIED = 8;
+const MAX_COPYING = 8;
 const MAX_WAITING = 10_000;
 /** What came of a log that is followed is durable after so long. */
 const FLUSH_INTERVAL_MS = 10_000;
@@ -32,22 +32,22 @@ const FLUSH_INTERVAL_MS = 10_000;
  * when the attempt ends and its worker is connected, here or elsewhere.
  */
 export class LogCollector {
-  private readonly underWay = new Set<string>();
+  private readonly inProgress = new Set<string>();
   private readonly waiting = new Map<string, Copy>();
   private readonly stopped = new AbortController();
   private followed = 0;
-  private copied = 0;
+  private copying = 0;
   private skipped = 0;
 
   constructor(private readonly modules: LogCollectorModules) {}
 
   /** Copies that are under way or wait. */
   get count(): number {
-    return this.underWay.size + this.waiting.size;
+    return this.inProgress.size + this.waiting.size;
   }
 
   applied({ events }: AppliedEntry): void {
-    for (const event of events) this.happened(event);
+    for (const event of events) this.onEvent(event);
   }
 
   /** Resolves at once; what is under way ends behind it. */
@@ -56,12 +56,12 @@ export class LogCollector {
     this.waiting.clear();
   }
 
-  private happened(event: JobEvent): void {
+  private onEvent(event: JobEvent): void {
     if (event.type !== 'attemptStarted' && event.type !== 'attemptFinished') return;
     const { jobId, attempt, workerId } = event;
     if (this.stopped.signal.aborted || this.modules.session(workerId) === undefined) return;
     const key = keyOf(event);
-    if (this.underWay.has(key)) return;
+    if (this.inProgress.has(key)) return;
     if (event.type === 'attemptStarted') {
       if (this.followed >= MAX_FOLLOWED) return;
       this.followed += 1;
@@ -71,17 +71,18 @@ export class LogCollector {
       this.copyNext();
     } else {
       this.skipped += 1;
-      if (this.skipped === 1) this.modules.logger.warn({ limit: MAX_WAITING }, 'logs end faster than they can be kept');
+      if (this.skipped === 1)
+        this.modules.logger.warn({ limit: MAX_WAITING }, 'attempts finish faster than their logs can be archived');
     }
   }
 
   private copyNext(): void {
     const [next] = this.waiting;
-    if (next === undefined || this.copied >= MAX_COPIED) return;
+    if (next === undefined || this.copying >= MAX_COPYING) return;
     this.waiting.delete(next[0]);
-    this.copied += 1;
+    this.copying += 1;
     void this.copy(next[1], false).finally(() => {
-      this.copied -= 1;
+      this.copying -= 1;
       this.copyNext();
     });
   }
@@ -92,20 +93,20 @@ export class LogCollector {
     const session = this.modules.session(copy.workerId);
     if (session === undefined) return;
     const { jobId, attempt } = copy;
-    this.underWay.add(keyOf(copy));
+    this.inProgress.add(keyOf(copy));
     const writer = archive.writer(jobId, attempt);
     const failed = (error: unknown): void => {
-      logger.warn({ error, jobId, attempt }, 'a log is not kept to its end');
+      logger.warn({ error, jobId, attempt }, 'a log could not be archived completely');
     };
     const cancelFlush = timers.every(FLUSH_INTERVAL_MS, () => void writer.flush().catch(failed));
-    const leave = new AbortController();
-    const signal = AbortSignal.any([leave.signal, this.stopped.signal]);
+    const cancel = new AbortController();
+    const signal = AbortSignal.any([cancel.signal, this.stopped.signal]);
     try {
       const tail = { jobId, attempt, follow, stdoutPosition: 0, stderrPosition: 0, lossless: false };
       for await (const chunk of tails.read(session, tail, signal)) {
         if (await writer.add(chunk)) continue;
-        logger.warn({ jobId, attempt }, 'a log is too long to be kept whole');
-        leave.abort();
+        logger.warn({ jobId, attempt }, 'a log is too long to archive completely');
+        cancel.abort();
       }
       await writer.flush(!signal.aborted);
       if (!signal.aborted) logger.debug({ jobId, attempt }, 'a log is kept');
@@ -114,7 +115,7 @@ export class LogCollector {
       await writer.flush().catch(failed);
     } finally {
       cancelFlush();
-      this.underWay.delete(keyOf(copy));
+      this.inProgress.delete(keyOf(copy));
     }
   }
 }

@@ -4,8 +4,8 @@ import type { WireGetJobLogsResponseInput } from '@synod/wire';
 import type { JobLogsRequest } from './job-logs.js';
 import { advance, anEnd, aSpec, codeOf, settled } from '../../testing/basics.spec-support.js';
 import { logIncomplete } from './recorded-output.js';
-import { LogFollower, placeFromId, placeToId } from './log-follower.js';
-import type { LogPlace } from './log-follower.js';
+import { LogFollower, cursorFromId, cursorToId } from './log-follower.js';
+import type { LogCursor } from './log-follower.js';
 
 type Chunk = WireGetJobLogsResponseInput;
 
@@ -23,7 +23,7 @@ const tail = (text: string): string => Buffer.from(text).toString('base64');
 /** A job whose record and output the test decides. */
 class TestLog {
   readonly clock = new VirtualClock();
-  readonly asked: JobLogsRequest[] = [];
+  readonly requests: JobLogsRequest[] = [];
   state: JobState = 'running';
   attempts: AttemptRecord[] = [];
   /** What each reading gives, in order; the last one is given again. */
@@ -52,7 +52,7 @@ class TestLog {
     this.attempt(number, { state: 'succeeded', finishedAtMs: 3, end: anEnd({ stdoutTail: tail(stdout) }), ...changes });
   }
 
-  follower(from: Partial<LogPlace> = {}, only?: number): LogFollower {
+  follower(from: Partial<LogCursor> = {}, only?: number): LogFollower {
     const wanted = { attempt: only, lossless: false };
     return new LogFollower('j1', { attempt: 0, stdout: 0, stderr: 0, ...from }, wanted, {
       timers: this.clock,
@@ -65,7 +65,7 @@ class TestLog {
         } as unknown as JobRecord),
       jobLogs: {
         read: (request) => {
-          this.asked.push(request);
+          this.requests.push(request);
           const reading = this.readings.length > 1 ? this.readings.shift() : this.readings[0];
           const { isIncomplete } = this;
           return (async function* () {
@@ -79,41 +79,41 @@ class TestLog {
 
   /** Follows, and says what came: texts with places, and how it ended. */
   async follow(follower: LogFollower, durationMs = 12_000): Promise<string[]> {
-    const came: string[] = [];
+    const received: string[] = [];
     const over = (async () => {
       try {
-        for await (const { chunk: given, behind } of follower.follow(this.abort.signal)) {
-          came.push(`${String(given.data)} ${placeToId(behind)}${given.truncated === true ? ' truncated' : ''}`);
+        for await (const { chunk: given, cursor } of follower.follow(this.abort.signal)) {
+          received.push(`${String(given.data)} ${cursorToId(cursor)}${given.truncated === true ? ' truncated' : ''}`);
         }
-        came.push('over');
+        received.push('over');
       } catch (error) {
-        came.push(codeOf(error));
+        received.push(codeOf(error));
       }
     })();
     await advance(this.clock, durationMs, 100);
     this.abort.abort();
     await settled();
     await over;
-    return came;
+    return received;
   }
 }
 
-describe('followers of a log', () => {
+describe('a log follower', () => {
   let log: TestLog;
   beforeEach(() => {
     log = new TestLog();
   });
 
-  it('each byte once, whatever is given again, across attempts, to the end of the job', async () => {
+  it('gets each byte once despite repeated chunks, across attempts, until the job ends', async () => {
     log.ended(1, 'one', { state: 'failed' });
     log.ended(2, 'two');
     log.state = 'succeeded';
     log.readings = [[chunk('on'), chunk('one'), chunk('e', 2)], [chunk('two', 0, { attempt: 2 })]];
     expect(await log.follow(log.follower({ attempt: 1 }))).toEqual(['on 1-2-0', 'e 1-3-0', 'two 2-3-0', 'over']);
-    expect(log.asked.map(({ attempt }) => attempt)).toEqual([1, 2]);
+    expect(log.requests.map(({ attempt }) => attempt)).toEqual([1, 2]);
   });
 
-  it('goes on behind the place where an earlier reading ended, of either stream', async () => {
+  it('resumes both streams from the cursor of an earlier read', async () => {
     log.ended(1, 'output');
     log.state = 'succeeded';
     log.readings = [[chunk('output'), chunk('errors', 0, { stream: 'LOG_STREAM_STDERR' })]];
@@ -122,27 +122,27 @@ describe('followers of a log', () => {
       'rors 1-6-6',
       'over',
     ]);
-    expect(log.asked[0]).toMatchObject({ stdoutPosition: 4, stderrPosition: 2, follow: true });
+    expect(log.requests[0]).toMatchObject({ stdoutPosition: 4, stderrPosition: 2, follow: true });
   });
 
-  it('an end that can not be had is asked for again until it is there', async () => {
+  it('retries until the end of the output is available', async () => {
     log.ended(1, 'all of it');
     log.state = 'succeeded';
     log.readings = [[chunk('all')], [], [chunk(' of it', 3)]];
-    log.isIncomplete = () => log.asked.length < 3;
+    log.isIncomplete = () => log.requests.length < 3;
     expect(await log.follow(log.follower())).toEqual(['all 1-3-0', ' of it 1-9-0', 'over']);
   });
 
-  it('an end that can not be had at all is an error, also where all that the record has looks like what was read', async () => {
+  it('fails if the end stays unavailable, even if the recorded tail matches what was read', async () => {
     log.ended(1, 'x'.repeat(4_096));
     log.state = 'succeeded';
     log.readings = [[chunk('x'.repeat(5_000))]];
     log.isIncomplete = () => true;
     expect((await log.follow(log.follower())).slice(1)).toEqual(['LOG_INCOMPLETE']);
-    expect(log.asked.length).toBeGreaterThan(10);
+    expect(log.requests.length).toBeGreaterThan(10);
   });
 
-  it('a job that waits for its next try is waited for, and its worker is left alone', async () => {
+  it('waits for the next attempt of a job without polling its worker', async () => {
     log.ended(1, 'one', { state: 'failed' });
     log.state = 'waiting';
     log.readings = [[chunk('one')], [chunk('two', 0, { attempt: 2 })]];
@@ -151,10 +151,10 @@ describe('followers of a log', () => {
       log.state = 'succeeded';
     });
     expect(await log.follow(log.follower())).toEqual(['one 1-3-0', 'two 2-3-0', 'over']);
-    expect(log.asked).toHaveLength(2);
+    expect(log.requests).toHaveLength(2);
   });
 
-  it('of one attempt alone it ends with that; an attempt that the record no longer has is passed over', async () => {
+  it('stops after a requested attempt, and skips an attempt that the record no longer has', async () => {
     log.ended(7, 'seven', { state: 'failed' });
     log.state = 'waiting';
     log.readings = [[chunk('seven', 0, { attempt: 7 })]];
@@ -166,7 +166,7 @@ describe('followers of a log', () => {
     expect(await log.follow(log.follower({ attempt: 2, stdout: 90 }))).toEqual(['seven 7-5-0', 'over']);
   });
 
-  it('a gap is said', async () => {
+  it('reports a gap', async () => {
     log.attempt(1, { state: 'lost', finishedAtMs: 3 });
     log.state = 'failed';
     log.readings = [[chunk('end', 100, { truncated: true })]];
@@ -174,13 +174,16 @@ describe('followers of a log', () => {
   });
 });
 
-describe('places as ids', () => {
+describe('cursors as event ids', () => {
   it('are read as they were written', () => {
-    const place = { attempt: 3, stdout: 1_000_000, stderr: 7 };
-    expect(placeFromId(placeToId(place))).toEqual(place);
+    const cursor = { attempt: 3, stdout: 1_000_000, stderr: 7 };
+    expect(cursorFromId(cursorToId(cursor))).toEqual(cursor);
   });
 
-  it.each(['', '1', '1-2', '0-0-0', '1-2-3-4', '1--2-3', 'a-b-c', '1-9007199254740993-0', ' 1-2-3'])('not %j', (id) => {
-    expect(placeFromId(id)).toBeUndefined();
-  });
+  it.each(['', '1', '1-2', '0-0-0', '1-2-3-4', '1--2-3', 'a-b-c', '1-9007199254740993-0', ' 1-2-3'])(
+    'reject %j',
+    (id) => {
+      expect(cursorFromId(id)).toBeUndefined();
+    },
+  );
 });

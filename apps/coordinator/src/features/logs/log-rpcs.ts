@@ -35,7 +35,7 @@ export function logRpcs(modules: LogRpcModules) {
         method: 'GET',
         path: '/v1/jobs/{jobId}/lines',
         tag: 'jobs',
-        summary: 'Some lines of the output, from any place, and its size',
+        summary: 'Get a range of output lines and the size of the output',
         inPath: ['jobId'],
         inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
         problems: [404],

@@ -68,7 +68,7 @@ class TestReader {
 }
 
 describe('log tails', () => {
-  it('the reader gets what the worker pushes, one chunk at a time, and the worker hears that all was read', async () => {
+  it('the reader gets what the worker pushes, one chunk at a time, and the worker’s call ends as complete', async () => {
     const reader = new TestReader().start();
     await settled();
     expect(reader.asked).toEqual([
@@ -106,7 +106,7 @@ describe('log tails', () => {
     expect([reader.outcome, push.released, reader.tails.count]).toEqual(['ended', false, 0]);
   });
 
-  it('so does one that stops between two chunks', async () => {
+  it('a reader that stops between two chunks also ends the worker’s call', async () => {
     const reader = new TestReader().start(1);
     await settled();
     const push = new TestPush();
@@ -117,7 +117,7 @@ describe('log tails', () => {
     expect([reader.read, push.released, reader.tails.count]).toEqual([['a'], false, 0]);
   });
 
-  it('a reader that leaves before the worker came: the worker’s stream finds nobody', async () => {
+  it('the worker’s stream is rejected if the reader has already left', async () => {
     const reader = new TestReader().start();
     await settled();
     reader.abort.abort();
@@ -126,7 +126,7 @@ describe('log tails', () => {
     expect(reader.tails.attach(reader.tailId, new TestPush().log)).toBe(false);
   });
 
-  it('a worker that does not come in five seconds is silent; one that comes then finds nobody', async () => {
+  it('a read fails if the worker opens no stream in five seconds, and a late stream is rejected', async () => {
     const reader = new TestReader().start();
     await settled();
     reader.clock.advance(5_000);

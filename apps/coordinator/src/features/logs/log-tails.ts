@@ -61,7 +61,7 @@ export class LogTails {
     this.tails += 1;
     try {
       const log = await this.request(session, tail, signal);
-      if (log !== undefined) yield* pulled(log, signal);
+      if (log !== undefined) yield* pullChunks(log, signal);
     } finally {
       this.tails -= 1;
     }
@@ -123,17 +123,20 @@ export class LogTails {
 }
 
 /** Reads until the end. The wait for the next chunk ends with `signal`, too: a silent job may have none for days. */
-async function* pulled({ chunks, release }: PushedLog, signal: AbortSignal): AsyncGenerator<WireGetJobLogsResponse> {
-  let leave: () => void = () => undefined;
+async function* pullChunks(
+  { chunks, release }: PushedLog,
+  signal: AbortSignal,
+): AsyncGenerator<WireGetJobLogsResponse> {
+  let stopWaiting: () => void = () => undefined;
   const abort = (): void => {
-    leave();
+    stopWaiting();
   };
   signal.addEventListener('abort', abort);
   let complete = false;
   try {
     while (!signal.aborted) {
       const next = await new Promise<IteratorResult<WireGetJobLogsResponse, unknown> | undefined>((resolve, reject) => {
-        leave = () => {
+        stopWaiting = () => {
           resolve(undefined);
         };
         chunks.next().then(resolve, reject);

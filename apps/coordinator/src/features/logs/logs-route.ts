@@ -12,10 +12,10 @@ import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RouteTools } from '../../api/rpc.js';
 import { checkAttempt } from './check-attempt.js';
-import { wantedLines } from './job-lines.js';
+import { linesAsText } from './job-lines.js';
 import type { JobLogs } from './job-logs.js';
-import { LogFollower, placeFromId, placeToId } from './log-follower.js';
-import type { LogPlace, LogStreamName, PlacedChunk } from './log-follower.js';
+import { LogFollower, cursorFromId, cursorToId } from './log-follower.js';
+import type { LogCursor, LogStreamName, ChunkWithCursor } from './log-follower.js';
 import { logHasGap } from './recorded-output.js';
 
 export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
@@ -23,7 +23,7 @@ export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> 
   readonly timers: Timers;
 }
 
-const BY_LINES = ['tail', 'limit', 'search'];
+const LINE_PARAMETERS = ['tail', 'limit', 'search'];
 
 /** GetJobLogs as plain bytes or as server-sent events. */
 export function logsRoute(modules: LogsRouteModules, { schemas, problem }: RouteTools): Route {
@@ -34,10 +34,10 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
     path: '/v1/jobs/{jobId}/logs',
     operationId: 'getJobLogs',
     tag: 'jobs',
-    summary: 'Output of a job',
+    summary: 'Get the output of a job',
     description:
-      'As plain bytes; or, with Accept: text/event-stream, as server-sent events `output` whose data is a GetJobLogsResponse in JSON, with a last event ' +
-      '`end`. Their id is the place behind them, attempt-stdout-stderr: with it as Last-Event-ID any coordinator goes on there, without a gap or a repetition.',
+      'Returns plain bytes. With Accept: text/event-stream, returns `output` events whose data is a GetJobLogsResponse in JSON, and a final event ' +
+      '`end`. The id of an event is the position after it, as attempt-stdout-stderr. Send it as Last-Event-ID to resume on any coordinator without gaps or duplicates.',
     pathParameters: { jobId: { schema: { type: 'string' } } },
     query: {
       attempt: parameter('attempt'),
@@ -45,11 +45,13 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
       lossless: parameter('lossless'),
       stream: {
         schema: { type: 'string', enum: ['stdout', 'stderr'] },
-        description: 'Only this one; both when it is left out.',
+        description: 'Return only this stream. Default: both.',
       },
       stdoutPosition: parameter('stdoutPosition'),
       stderrPosition: parameter('stderrPosition'),
-      ...Object.fromEntries(BY_LINES.map((name) => [name, { schema: schemas.property('GetJobLinesRequest', name) }])),
+      ...Object.fromEntries(
+        LINE_PARAMETERS.map((name) => [name, { schema: schemas.property('GetJobLinesRequest', name) }]),
+      ),
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
     responses: {
@@ -57,7 +59,9 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
     },
     problems: [404, 429],
     handle: (input) =>
-      BY_LINES.some((name) => name in input.query) ? readLines(modules, input) : readLogs(modules, input, problem),
+      LINE_PARAMETERS.some((name) => name in input.query)
+        ? readLines(modules, input)
+        : readLogs(modules, input, problem),
   };
 }
 
@@ -71,7 +75,7 @@ async function readLogs(
   const { stream, ...fields } = query;
   const request = wireFromJson('GetJobLogsRequest', { ...fields, ...path }) as unknown as WireGetJobLogsRequest;
   const asked = jobLogsFromWire(request);
-  const from = placeOf(input) ?? {
+  const from = cursorOf(input) ?? {
     attempt: asked.attempt ?? 0,
     stdout: asked.stdoutPosition,
     stderr: asked.stderrPosition,
@@ -80,7 +84,7 @@ async function readLogs(
   // Told with a status, before the stream begins.
   await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const follower = new LogFollower(asked.jobId, from, asked, modules);
-  const chunks = wanted(
+  const chunks = filterStream(
     asked.follow ? follower.follow(signal) : follower.readNow(signal),
     stream as LogStreamName | undefined,
   );
@@ -93,7 +97,7 @@ async function readLogs(
   }
   return {
     status: 200,
-    chunks: await begun(bytesOf(chunks, asked), asked.follow),
+    chunks: await awaitFirstChunk(bytesOf(chunks, asked), asked.follow),
     contentType: 'text/plain; charset=utf-8',
   };
 }
@@ -102,45 +106,48 @@ async function readLines(modules: LogsRouteModules, { path, query, call }: Route
   const { follow, lossless: _, ...fields } = query;
   if (follow === true)
     throw invalid([
-      { field: 'follow', description: 'goes without tail, limit and search: follow from the places that /lines gives' },
+      {
+        field: 'follow',
+        description: 'cannot be combined with tail, limit or search: follow from the positions that /lines returns',
+      },
     ]);
   const request = wireFromJson('GetJobLinesRequest', { ...fields, ...path }) as unknown as WireGetJobLinesRequest;
   const asked = { ...jobLinesFromWire(request), follow: false };
   await modules.reads.pass(patienceMs(call.remainingMs));
   const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const count = 'tail' in query || 'limit' in query ? request.tail + request.limit : Infinity;
-  const lines = wantedLines(modules.jobLogs, job, { ...asked, count }, call.signal);
-  return { status: 200, chunks: await begun(lines, false), contentType: 'text/plain; charset=utf-8' };
+  const lines = linesAsText(modules.jobLogs, job, { ...asked, count }, call.signal);
+  return { status: 200, chunks: await awaitFirstChunk(lines, false), contentType: 'text/plain; charset=utf-8' };
 }
 
-function placeOf({ headers }: RouteInput): LogPlace | undefined {
+function cursorOf({ headers }: RouteInput): LogCursor | undefined {
   const id = headers['Last-Event-ID'];
   if (id === undefined || id === '') return undefined;
-  const place = placeFromId(id);
-  if (place === undefined)
-    throw invalid([{ field: 'Last-Event-ID', description: 'is no id of an event of this stream' }]);
-  return place;
+  const cursor = cursorFromId(id);
+  if (cursor === undefined)
+    throw invalid([{ field: 'Last-Event-ID', description: 'is not an event id of this stream' }]);
+  return cursor;
 }
 
-async function* wanted(
-  chunks: AsyncIterable<PlacedChunk>,
+async function* filterStream(
+  chunks: AsyncIterable<ChunkWithCursor>,
   stream: LogStreamName | undefined,
-): AsyncGenerator<PlacedChunk> {
-  for await (const placed of chunks) if (stream === undefined || placed.stream === stream) yield placed;
+): AsyncGenerator<ChunkWithCursor> {
+  for await (const item of chunks) if (stream === undefined || item.stream === stream) yield item;
 }
 
-async function* outputEvents(chunks: AsyncIterable<PlacedChunk>): AsyncGenerator<SseEvent> {
-  let place: LogPlace | undefined;
-  for await (const { chunk, behind } of chunks) {
-    place = behind;
-    yield { id: placeToId(behind), event: 'output', data: jsonFromWire('GetJobLogsResponse', chunk) };
+async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGenerator<SseEvent> {
+  let last: LogCursor | undefined;
+  for await (const { chunk, cursor } of chunks) {
+    last = cursor;
+    yield { id: cursorToId(cursor), event: 'output', data: jsonFromWire('GetJobLogsResponse', chunk) };
   }
-  yield { ...(place === undefined ? {} : { id: placeToId(place) }), event: 'end', data: {} };
+  yield { ...(last === undefined ? {} : { id: cursorToId(last) }), event: 'end', data: {} };
 }
 
 /** Plain bytes can't mark a gap: for a reader who wants all of them, the answer then breaks off at its end. */
 async function* bytesOf(
-  chunks: AsyncIterable<PlacedChunk>,
+  chunks: AsyncIterable<ChunkWithCursor>,
   { jobId, lossless }: JobLogsQuery,
 ): AsyncGenerator<Uint8Array> {
   let hasGap = false;
@@ -152,7 +159,7 @@ async function* bytesOf(
 }
 
 /** What fails before its first byte is told with a status; not so what waits for it. */
-async function begun(bytes: AsyncGenerator<Uint8Array>, follow: boolean): Promise<AsyncIterable<Uint8Array>> {
+async function awaitFirstChunk(bytes: AsyncGenerator<Uint8Array>, follow: boolean): Promise<AsyncIterable<Uint8Array>> {
   if (follow) return bytes;
   const first = await bytes.next();
   return (async function* () {

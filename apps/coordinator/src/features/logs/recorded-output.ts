@@ -3,13 +3,13 @@ import { failedPrecondition, RpcError, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 
 /** A tail in a job's record is cut at this length: a shorter one is the whole output. */
-const CUT_TAIL_BYTES = 4_096;
+const MAX_TAIL_BYTES = 4_096;
 
 /**
  * What the record of an attempt has behind these positions, when its worker is gone. Ends with false when more may be missing: a cut tail
  * doesn't say what lies between it and the part that was read.
  */
-export function* recordedRest(
+export function* recordedTail(
   { attempt, end }: AttemptRecord,
   { stdout, stderr }: { readonly stdout: number; readonly stderr: number },
 ): Generator<WireGetJobLogsResponseInput, boolean> {
@@ -17,14 +17,14 @@ export function* recordedRest(
     { stream: 'LOG_STREAM_STDOUT', tail: end?.stdoutTail ?? '', from: stdout },
     { stream: 'LOG_STREAM_STDERR', tail: end?.stderrTail ?? '', from: stderr },
   ] as const;
-  let isWhole = true;
+  let isComplete = true;
   for (const { stream, tail, from } of streams) {
     const data = Buffer.from(tail, 'base64');
-    const truncated = data.length >= CUT_TAIL_BYTES;
-    if (truncated && from > 0) isWhole = false;
+    const truncated = data.length >= MAX_TAIL_BYTES;
+    if (truncated && from > 0) isComplete = false;
     else if (data.length > from) yield { attempt, stream, position: from, data: data.subarray(from), truncated };
   }
-  return isWhole;
+  return isComplete;
 }
 
 const REASON = 'LOG_INCOMPLETE';
@@ -36,7 +36,7 @@ export function isLogIncomplete(error: unknown): boolean {
 export function logIncomplete(jobId: string): Error {
   return unavailable(
     REASON,
-    `The end of the output of job ${jobId} can't be had: its worker does not answer. Try again.`,
+    `The end of the output of job ${jobId} is unavailable: its worker does not answer. Try again.`,
   );
 }
 

@@ -37,7 +37,7 @@ const anyPart = fc.oneof(
 );
 
 describe('the lines of a stream', () => {
-  it('are the whole of it, each once and cut alike, from any place backwards and forwards', async () => {
+  it('cover the stream exactly once and are split the same way, from any position in either direction', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(anyPart, { maxLength: 8 }), fc.nat(1_000), async (parts, thousandth) => {
         const source = sourceOf(Buffer.from(parts.join('')));
@@ -51,7 +51,7 @@ describe('the lines of a stream', () => {
     );
   });
 
-  it('are searched beyond what one answer looks at', async () => {
+  it('are searched beyond the scan limit of one response', async () => {
     const source = sourceOf(Buffer.from(`An ERROR\r\n${`${'x'.repeat(999)}\n`.repeat(20_000)}error two`));
     for (const backwards of [false, true]) {
       const found = await paged(source, backwards ? Infinity : 0, backwards, 'error');

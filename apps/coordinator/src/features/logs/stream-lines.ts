@@ -31,7 +31,7 @@ const CHARACTER_BYTES = 4;
 const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
 const FIRST_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 2 ** 20;
-const MAX_LOOKED_AT_BYTES = 16 * 2 ** 20;
+const MAX_SCANNED_BYTES = 16 * 2 ** 20;
 
 /** The lines of one stream from a place on, forwards or backwards. They are read in windows, which grow while more is wanted. */
 export class StreamLines {
@@ -43,14 +43,14 @@ export class StreamLines {
   /** The next one comes last. */
   private pending: Line[] = [];
   private windowBytes = FIRST_WINDOW_BYTES;
-  private lookedAtBytes = 0;
+  private scannedBytes = 0;
 
   constructor(
     private readonly source: StreamSource,
-    place: number,
+    position: number,
     private readonly query: Pick<LinesQuery, 'backwards' | 'search' | 'count'>,
   ) {
-    this.edge = this.start = Math.min(place, source.size);
+    this.edge = this.start = Math.min(position, source.size);
   }
 
   /** Where to go on behind the lines that were taken. */
@@ -67,8 +67,7 @@ export class StreamLines {
 
   /** Undefined at the end, and when enough was looked at for one answer. */
   async peek(): Promise<Line | undefined> {
-    while (this.pending.length === 0 && this.hasMore && this.lookedAtBytes < MAX_LOOKED_AT_BYTES)
-      await this.readWindow();
+    while (this.pending.length === 0 && this.hasMore && this.scannedBytes < MAX_SCANNED_BYTES) await this.readWindow();
     return this.pending.at(-1);
   }
 
@@ -86,7 +85,7 @@ export class StreamLines {
     this.pending = query.backwards ? lines : lines.reverse();
     this.truncated ||= piece.position > from;
     this.edge = query.backwards ? Math.min(to, Math.max(from, piece.position)) : Math.max(to, piece.position);
-    this.lookedAtBytes += windowBytes;
+    this.scannedBytes += windowBytes;
     // Where lines are many, a larger window would hold more than are wanted.
     if (4 * lines.length < query.count) this.windowBytes = Math.min(MAX_WINDOW_BYTES, 4 * windowBytes);
   }

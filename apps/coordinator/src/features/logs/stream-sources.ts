@@ -11,7 +11,7 @@ export interface AttemptStream extends StreamSource {
 }
 
 /** Chunks of one stream, joined; what lies before a gap is dropped. */
-class Gathered {
+class ChunkBuffer {
   end = 0;
   isTailOnly = false;
   private pieces: Piece[] = [];
@@ -50,9 +50,9 @@ export async function openStreams(
   attempt: number,
   signal: AbortSignal,
 ): Promise<Record<StreamName, AttemptStream>> {
-  const chunks = (place: Pick<JobLogsRequest, 'stdoutPosition' | 'stderrPosition' | 'endsOnly'>) =>
-    logs.read({ jobId, attempt, follow: false, whole: false, lossless: false, relayed: false, ...place }, signal);
-  const ends = { stdout: new Gathered(LOG_END_BYTES), stderr: new Gathered(LOG_END_BYTES) };
+  const chunks = (positions: Pick<JobLogsRequest, 'stdoutPosition' | 'stderrPosition' | 'endsOnly'>) =>
+    logs.read({ jobId, attempt, follow: false, whole: false, lossless: false, relayed: false, ...positions }, signal);
+  const ends = { stdout: new ChunkBuffer(LOG_END_BYTES), stderr: new ChunkBuffer(LOG_END_BYTES) };
   for await (const chunk of chunks({ stdoutPosition: 0, stderrPosition: 0, endsOnly: true }))
     ends[streamOf(chunk)].add(chunk);
 
@@ -61,11 +61,11 @@ export async function openStreams(
     const last = ends[stream].piece();
     const read = async (from: number, to: number): Promise<Piece> => {
       if (from >= last.position) return last;
-      const place = { stdout: ends.stdout.end, stderr: ends.stderr.end, [stream]: from };
-      const gathered = new Gathered();
-      for await (const chunk of chunks({ stdoutPosition: place.stdout, stderrPosition: place.stderr })) {
-        if (streamOf(chunk) === stream) gathered.add(chunk);
-        if (gathered.end >= to) return gathered.piece(to);
+      const positions = { stdout: ends.stdout.end, stderr: ends.stderr.end, [stream]: from };
+      const buffer = new ChunkBuffer();
+      for await (const chunk of chunks({ stdoutPosition: positions.stdout, stderrPosition: positions.stderr })) {
+        if (streamOf(chunk) === stream) buffer.add(chunk);
+        if (buffer.end >= to) return buffer.piece(to);
       }
       throw logIncomplete(jobId);
     };

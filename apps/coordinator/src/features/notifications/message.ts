@@ -74,7 +74,7 @@ export function testMessage(notification: string, timeMs: number, { clusterId, c
     status: 'began',
     notification,
     title: `Test of the notification ${notification}`,
-    details: ['Nothing is wrong. When something is, you are told here.'],
+    details: ['Nothing is wrong. Real alerts will arrive here.'],
     timeMs,
     sinceMs: timeMs,
     count: 1,
@@ -94,7 +94,7 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
     case 'member':
       return `The cluster is short of the coordinator ${id}`;
     case 'others':
-      return `More trouble of the kind "${trouble}" than can be told apart`;
+      return `Too many "${trouble}" alerts to report separately`;
   }
 }
 

@@ -18,11 +18,11 @@ export interface NotificationDispatcherModules extends MessageSource {
 }
 
 /** Entries of the log that come within this time are looked at together. */
-const GATHER_MS = 100;
-const LOOK_AGAIN_MS = 1_000;
-const MAX_UNDER_WAY = 128;
+const BATCH_DELAY_MS = 100;
+const POLL_INTERVAL_MS = 1_000;
+const MAX_IN_FLIGHT = 128;
 /** A receiver that hangs leaves room for the others. */
-const MAX_FOR_ONE_RECEIVER = 4;
+const MAX_IN_FLIGHT_PER_RECEIVER = 4;
 
 /**
  * On the leader: sends what lies in the outbox, and tells the log how that went. A leader that dies between the two leaves the message to the
@@ -32,23 +32,23 @@ export class NotificationDispatcher implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
   /** Receivers, by the order of their message. */
-  private readonly underWay = new Map<number, string>();
+  private readonly inFlight = new Map<number, string>();
 
   constructor(private readonly modules: NotificationDispatcherModules) {
-    this.loop = new LeaderLoop(() => this.look(), modules);
+    this.loop = new LeaderLoop(() => this.dispatch(), modules);
     this.loops = [this.loop];
   }
 
   /** An entry was applied. */
   wake(): void {
-    this.loop.wake(GATHER_MS);
+    this.loop.wake(BATCH_DELAY_MS);
   }
 
-  private look(): number {
+  private dispatch(): number {
     const { view, clock } = this.modules;
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const busy = new Map<string, number>();
-    for (const to of this.underWay.values()) busy.set(to, (busy.get(to) ?? 0) + 1);
+    for (const to of this.inFlight.values()) busy.set(to, (busy.get(to) ?? 0) + 1);
     const lanes = new Set<string>();
     for (const message of view.notifications.outbox()) {
       const { order, to, incident, nextTryMs } = message;
@@ -56,12 +56,12 @@ export class NotificationDispatcher implements LeaderTask {
       if (nextTryMs === undefined || lanes.has(lane)) continue;
       lanes.add(lane);
       const toSame = busy.get(to) ?? 0;
-      const hasRoom = this.underWay.size < MAX_UNDER_WAY && toSame < MAX_FOR_ONE_RECEIVER;
-      if (!hasRoom || nextTryMs > nowMs || this.underWay.has(order)) continue;
+      const hasRoom = this.inFlight.size < MAX_IN_FLIGHT && toSame < MAX_IN_FLIGHT_PER_RECEIVER;
+      if (!hasRoom || nextTryMs > nowMs || this.inFlight.has(order)) continue;
       busy.set(to, toSame + 1);
       void this.deliver(message);
     }
-    return lanes.size === 0 ? Infinity : LOOK_AGAIN_MS;
+    return lanes.size === 0 ? Infinity : POLL_INTERVAL_MS;
   }
 
   private async deliver(message: OutboxMessage): Promise<void> {
@@ -71,7 +71,7 @@ export class NotificationDispatcher implements LeaderTask {
       to,
       incident: { notification },
     } = message;
-    this.underWay.set(order, to);
+    this.inFlight.set(order, to);
     try {
       const outcome = await send(
         messageOf(message, this.modules),
@@ -82,9 +82,9 @@ export class NotificationDispatcher implements LeaderTask {
         logger.warn({ notification, to: shownReceiver(to), why: outcome.error }, 'a notification did not arrive');
       await propose({ type: 'reportMessage', order, ...outcome });
     } catch (error) {
-      logger.info({ error, notification }, 'the log was not told of a notification: it may be sent again');
+      logger.info({ error, notification }, 'the outcome of a notification was not recorded: it may be sent again');
     } finally {
-      this.underWay.delete(order);
+      this.inFlight.delete(order);
     }
   }
 }

@@ -7,7 +7,7 @@ export function addNotificationMetrics(
 ): void {
   metrics.observed(
     'synod_notification_unsent_messages',
-    'Messages that are still tried (waiting), or no longer (dead)',
+    'Undelivered messages that are still being retried (waiting) or were given up on (dead)',
     ['notification', 'state'],
     () => {
       const outbox = notifications.outbox();

@@ -40,7 +40,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
         method: 'PUT',
         path: '/v1/notifications/{name}',
         tag: 'notifications',
-        summary: 'Make a notification, or replace it',
+        summary: 'Create or replace a notification',
         inPath: ['name'],
         problems: [404, 409],
         bodyRequired: true,
@@ -76,7 +76,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
         method: 'POST',
         path: '/v1/notifications/{name}:redrive',
         tag: 'notifications',
-        summary: 'Send again what did not arrive',
+        summary: 'Resend undelivered messages',
         inPath: ['name'],
         problems: [404, 409],
       },
@@ -96,7 +96,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
         method: 'GET',
         path: '/v1/notifications',
         tag: 'notifications',
-        summary: 'Notifications, with their incidents',
+        summary: 'List notifications with their incidents',
       },
       handler: unary(async (_, call) => {
         await reads.pass(patienceMs(call.remainingMs));
@@ -143,9 +143,9 @@ async function set(
 ): Promise<WireSetNotificationResponseInput> {
   const has = (kind: string): boolean => spec.to.some((to) => parseReceiver(to)?.kind === kind);
   const hasUrl = has('webhook') || has('slack');
-  const made = has('webhook') ? `whsec_${randomBytes(KEY_BYTES).toString('base64')}` : '';
+  const newKey = has('webhook') ? `whsec_${randomBytes(KEY_BYTES).toString('base64')}` : '';
   const keepsKey = hasUrl && spec.signingKey === undefined;
-  const notification = keepsKey ? { ...spec, signingKey: made } : spec;
+  const notification = keepsKey ? { ...spec, signingKey: newKey } : spec;
   const { change } = expectReply(
     await propose(modules, { type: 'setNotification', name, notification, keepsKey }, call),
     'notificationChanged',
@@ -156,7 +156,11 @@ async function set(
     warnings.push(
       'its URLs are secret, so backups fail from now on unless they are encrypted: start every coordinator with --backup-key-file',
     );
-  return { change, warnings, signingKey: modules.view.notifications.get(name)?.spec.signingKey === made ? made : '' };
+  return {
+    change,
+    warnings,
+    signingKey: modules.view.notifications.get(name)?.spec.signingKey === newKey ? newKey : '',
+  };
 }
 
 function list(modules: NotificationRpcModules): WireNotificationInput[] {

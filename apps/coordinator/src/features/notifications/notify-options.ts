@@ -7,14 +7,14 @@ const group = 'Notifications and traces';
 export const NOTIFY_OPTIONS = {
   smtp: option.string({
     summary:
-      'Mail server for notifications: smtp://host:587, or smtps://host:465, with user:password@ before the host where it asks for them. ' +
-      'The same on every coordinator',
+      'Mail server for notifications: smtp://host:587, or smtps://host:465, with user:password@ before the host if the server requires a login. ' +
+      'Use the same value on every coordinator',
     valueName: 'url',
     secret: true,
     group,
   }),
   mailFrom: option.string({
-    summary: 'Sender of those mails; default: synod@ and the name of this host',
+    summary: 'Sender address of notification mails; default: synod@ and the name of this host',
     valueName: 'address',
     pattern: /^[^\n\r]+@[^\s@]+$/,
     patternText: 'a mail address, such as synod@example.org',
@@ -22,13 +22,13 @@ export const NOTIFY_OPTIONS = {
   }),
   consoleUrl: option.string({
     summary:
-      'Where people open the console, for the links in notifications; default: the HTTP address of the coordinator that sends',
+      'Public URL of the console, for links in notifications; default: the HTTP address of the sending coordinator',
     valueName: 'url',
     group,
   }),
   otlpEndpoint: option.string({
     summary:
-      'Collector of OpenTelemetry that gets a trace of each job that ends, by OTLP over HTTP, such as http://127.0.0.1:4318',
+      'OpenTelemetry collector that receives a trace of each finished job over OTLP/HTTP, such as http://127.0.0.1:4318',
     valueName: 'url',
     group,
   }),
@@ -47,7 +47,7 @@ export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): 
     'smtp',
     values.smtp,
     /^smtps?:\/\/./,
-    'smtp://mail.example.org:587; signs such as / # ? in a password are written %2F %23 %3F',
+    'smtp://mail.example.org:587; characters such as / # ? in a password are written %2F %23 %3F',
   );
   return {
     smtp: url === undefined ? undefined : { url, from: values.mailFrom ?? `synod@${hostname()}` },

@@ -18,9 +18,9 @@ export type Send = (message: Message, to: string, signingKey: string | undefined
 
 export const NO_MAIL_SERVER = 'no mail server is set: start every coordinator with --smtp smtp://HOST:PORT';
 const TIMEOUT_MS = 10_000;
-const ARRIVED: Outcome = { error: '', isRefused: false };
+const DELIVERED: Outcome = { error: '', isRefused: false };
 /** Proxies answer 404, 401 and 403 too while the receiver behind them is deployed: those are tried again. */
-const REFUSALS: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
+const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
 const MAX_ERROR_CHARACTERS = 300;
 /** Slack takes 3,000 in a block. */
 const MAX_SLACK_CHARACTERS = 2_900;
@@ -29,7 +29,8 @@ export function sender(smtp: NotifySettings['smtp'], wallMs: () => number): Send
   return async (message, to, signingKey = '') => {
     const receiver = parseReceiver(to);
     try {
-      if (receiver === undefined) return { error: 'this program knows no such receiver', isRefused: true };
+      if (receiver === undefined)
+        return { error: 'this version does not support this kind of receiver', isRefused: true };
       if (receiver.kind === 'mail') return await mail(smtp, receiver.address, message);
       if (receiver.kind === 'slack') return await post(receiver.url, JSON.stringify(forSlack(message)), {});
       const body = JSON.stringify(message);
@@ -48,10 +49,10 @@ interface SendError extends Error {
 }
 
 function failure({ name, message, cause, responseCode = 0, code }: SendError): Outcome {
-  const said =
+  const reason =
     name === 'TimeoutError' ? `no answer within ${TIMEOUT_MS / 1_000} s` : cause?.message || cause?.code || message;
   // A wrong password is this coordinator's, and no fault of the message.
-  return { error: (said || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
+  return { error: (reason || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
 }
 
 /** As Standard Webhooks has it, so that its libraries check it. */
@@ -79,9 +80,9 @@ async function post(url: URL, body: string, headers: Record<string, string>): Pr
   });
   await response.body?.cancel();
   const { ok, status } = response;
-  if (ok) return ARRIVED;
+  if (ok) return DELIVERED;
   const hint = status < 400 ? ', and redirects are not followed: give the final URL' : '';
-  return { error: `it answered with status ${status}${hint}`, isRefused: REFUSALS.has(status) };
+  return { error: `it answered with status ${status}${hint}`, isRefused: PERMANENT_FAILURE_STATUSES.has(status) };
 }
 
 /** What users wrote stands in plain text, where it can mention nobody and link nowhere. */
@@ -143,5 +144,5 @@ async function mail(smtp: NotifySettings['smtp'], address: string, message: Mess
     headers: { 'Auto-Submitted': 'auto-generated', 'X-Synod-Incident-Key': incidentKey },
     text: `${[title, details.join('\n'), output.join('\n'), link].filter((part) => part !== '').join('\n\n')}\n`,
   });
-  return ARRIVED;
+  return DELIVERED;
 }

@@ -8,7 +8,7 @@ import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 import { SharedHistory } from './shared-history.js';
-import { StayingJobs } from './staying-jobs.js';
+import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
 export interface TaskStoreOptions {
@@ -42,13 +42,13 @@ export function taskStoreFeature(
   const redis = openRedisTaskStore({ url, name, keptForMs, maxRecordBytes: MAX_RECORD_BYTES });
   const cached = recordCache === undefined ? undefined : cacheRecords(redis, { url: recordCache, name });
   const store = cached ?? redis;
-  const staying = new StayingJobs(view);
+  const retained = new RetainedJobs(view);
   const place = describeRedis(parseRedisUrl(url));
   const feed = new TaskStoreFeed({
     store,
     place,
     history,
-    staying,
+    retained,
     keptForMs,
     appliedSlot: () => view.appliedSlot,
     clock,
@@ -57,8 +57,8 @@ export function taskStoreFeature(
   });
   history.reader = feed;
   kernel.onApplied((applied) => {
-    staying.applied(applied);
-    if (applied.retired.length > 0 || !staying.isEmpty) feed.wake();
+    retained.applied(applied);
+    if (applied.retired.length > 0 || !retained.isEmpty) feed.wake();
   });
 
   const shared = new SharedHistory({ own: history, store, logger });

@@ -12,11 +12,11 @@ const pagesOf = (slots: readonly number[]) => {
     records.filter(({ jobId }) => before === undefined || jobId < before).slice(0, limit);
 };
 
-const sharing = (own: readonly number[], stored: readonly number[], away = false): SharedHistory => {
+const sharing = (own: readonly number[], stored: readonly number[], unreachable = false): SharedHistory => {
   const ownPages = pagesOf(own);
   const storedPages = pagesOf(stored);
   const answer = <Value>(value: Value): Promise<Value> =>
-    away ? Promise.reject(new Error('away')) : Promise.resolve(value);
+    unreachable ? Promise.reject(new Error('unreachable')) : Promise.resolve(value);
   return new SharedHistory({
     logger: quiet,
     own: {
@@ -64,7 +64,7 @@ describe('history that is shared through a task store', () => {
     expect(await all(sharing([], []), limit)).toEqual([]);
   });
 
-  it('gives those alone that a filter wants', async () => {
+  it('returns only jobs that match the filter', async () => {
     const shared = sharing([9, 8, 3], [8, 7, 6, 5, 3, 2, 1]);
     expect(await all(shared, 2, { states: ['failed'] })).toEqual([]);
     const { submittedAtMs } = aFinishedJob(7);
@@ -72,7 +72,7 @@ describe('history that is shared through a task store', () => {
     expect(await all(shared, 2, { untilMs: submittedAtMs })).toEqual(ids(...wanted));
   });
 
-  it('looks through many jobs for one page, and no further than the filter goes back', async () => {
+  it('scans many jobs for one page, and no further than the filter goes back', async () => {
     const shared = sharing(
       [],
       Array.from({ length: 1_200 }, (_none, index) => index + 1),
@@ -88,8 +88,8 @@ describe('history that is shared through a task store', () => {
     expect(await sharing([], [4]).find(jobId)).toBeUndefined();
   });
 
-  it('has its own jobs while the store is away', async () => {
-    const away = sharing([3, 1], [3, 2, 1], true);
-    expect([await all(away, 10), await away.find(ids(2)[0] ?? '')]).toEqual([ids(3, 1), undefined]);
+  it('returns local jobs while the store is unreachable', async () => {
+    const unreachable = sharing([3, 1], [3, 2, 1], true);
+    expect([await all(unreachable, 10), await unreachable.find(ids(2)[0] ?? '')]).toEqual([ids(3, 1), undefined]);
   });
 });

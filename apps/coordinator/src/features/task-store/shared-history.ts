@@ -14,10 +14,10 @@ export interface SharedHistoryModules {
 }
 
 /** Records looked at for one page, at most. */
-const MAX_LOOKED_AT = 10_000;
+const MAX_SCANNED_RECORDS = 10_000;
 /** Few, as all of them are decoded in one go. */
-const LISTED_AT_ONCE = 100;
-const NOTHING: HistoryPage = { records: [], nextBeforeJobId: undefined };
+const LIST_BATCH_SIZE = 100;
+const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
 
 /**
  * Finished jobs as a task store outside the cluster has them: those too that this coordinator no longer keeps itself. While the store can't be
@@ -43,7 +43,7 @@ export class SharedHistory {
       this.modules.own.list(filter, beforeJobId, limit),
       this.listStored(filter, beforeJobId, limit),
     ]);
-    return joined(own, stored, limit);
+    return mergePages(own, stored, limit);
   }
 
   /** The store has no index: jobs are looked at one after the other, and a page may be short and not the last. */
@@ -51,25 +51,25 @@ export class SharedHistory {
     try {
       const records: JobRecord[] = [];
       let from = beforeJobId;
-      for (let looked = 0; looked < MAX_LOOKED_AT && records.length < limit; looked += LISTED_AT_ONCE) {
+      for (let scanned = 0; scanned < MAX_SCANNED_RECORDS && records.length < limit; scanned += LIST_BATCH_SIZE) {
         const before = from === undefined ? {} : { beforeJobId: from };
-        const listed = await this.modules.store.listRecords({ ...before, limit: LISTED_AT_ONCE });
+        const listed = await this.modules.store.listRecords({ ...before, limit: LIST_BATCH_SIZE });
         const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
         records.push(...decoded.filter((record) => matchesFilter(record, filter)));
         const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
-        from = isPast || listed.length < LISTED_AT_ONCE ? undefined : listed.at(-1)?.jobId;
+        from = isPast || listed.length < LIST_BATCH_SIZE ? undefined : listed.at(-1)?.jobId;
         if (from === undefined) break;
       }
       return { records, nextBeforeJobId: from };
     } catch (error) {
       this.modules.logger.warn({ error }, 'finished jobs of the task store could not be listed');
-      return NOTHING;
+      return EMPTY_PAGE;
     }
   }
 }
 
 /** Two pages from the same place on as one, newest first; of a job that is in both, the own record. */
-export function joined(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
+export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
   // Below the end of one page, jobs are still to come that belong between those of the other.

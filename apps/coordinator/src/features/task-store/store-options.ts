@@ -5,20 +5,20 @@ import { MEMCACHED_URL_FORM, parseMemcachedUrl, parseRedisUrl, REDIS_URL_FORM } 
 export const STORE_OPTIONS = {
   taskStore: option.string({
     summary:
-      'Redis or Valkey that gets the records of all finished jobs, for --history-for, and where coordinators find those that they no longer keep ' +
-      `themselves: ${REDIS_URL_FORM}. The same on every coordinator`,
+      'Redis or Valkey that stores all finished jobs for --history-for. Coordinators look there for jobs that they no longer keep ' +
+      `themselves: ${REDIS_URL_FORM}. Use the same value on every coordinator`,
     valueName: 'url',
     secret: true,
     group: 'Stores',
   }),
   taskStoreLogs: option.boolean({
     summary:
-      'Keeps whole logs there too, in place of the data directory; how many is said by --keep-logs-mib, for all coordinators together',
+      'Archives job logs in the task store instead of the data directory; --keep-logs-mib then limits the total for all coordinators',
     group: 'Stores',
   }),
   recordCache: option.string({
     summary:
-      'memcached in front of the task store, for records that are read again; the same servers in the same order on every coordinator',
+      'memcached servers that cache records read from the task store; list the same servers in the same order on every coordinator',
     valueName: 'memcached://host:port,…',
     group: 'Stores',
   }),

@@ -7,14 +7,14 @@ import { VirtualClock } from '@synod/testkit';
 import { History } from '../../kernel/history/history.js';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
-import { StayingJobs } from './staying-jobs.js';
+import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
 /** A task store that keeps what it is fed, and may be away. */
 class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'evictions'> {
   at = '';
   readonly jobs = new Map<string, Uint8Array>();
-  away = false;
+  unreachable = false;
   evictedKeys = 0;
   /** Called before the records are taken. */
   beforeFeed: () => void = () => undefined;
@@ -34,7 +34,7 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
 
   private async answer<Value>(value: () => Value): Promise<Value> {
     await Promise.resolve();
-    if (this.away) throw new Error('nobody answers');
+    if (this.unreachable) throw new Error('nobody answers');
     return value();
   }
 }
@@ -50,12 +50,12 @@ function setUp(maxRecords = 1e9) {
   });
   let slot = 0;
   const deadLetters: JobRecord[] = [];
-  const staying = new StayingJobs({
+  const retained = new RetainedJobs({
     job: (id) => deadLetters.find(({ jobId }) => jobId === id),
     listJobs: () => deadLetters,
   });
   const feedOf = () =>
-    new TaskStoreFeed({ ...time, store, staying, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
+    new TaskStoreFeed({ ...time, store, retained, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
   const feed = feedOf();
   /** Jobs that end with one entry each. */
   const end = (count: number, changes: { principal?: string } = {}): string[] =>
@@ -69,7 +69,7 @@ function setUp(maxRecords = 1e9) {
 }
 
 describe('the feed of a task store', () => {
-  it('brings dead letters too, which are in no history, and again to a store that has lost all', async () => {
+  it('sends dead letters, which are not in the history, and resends them if the store loses everything', async () => {
     const { clock, store, feed, end, deadLetters } = setUp();
     deadLetters.push(aFinishedJob(99, { state: 'failed' }));
     const ids = [...end(1), mintJobId(0, 99, 0)];
@@ -82,18 +82,18 @@ describe('the feed of a task store', () => {
     expect([...store.jobs.keys()]).toEqual(ids);
   });
 
-  it('has a short history keep what the store lacks, on a follower too, and let go of it afterwards', async () => {
+  it('makes a short history keep jobs until the store has them, on a follower too', async () => {
     const { clock, store, history, feed, end } = setUp(1);
     history.reader = feed;
     history.start();
-    store.away = true;
+    store.unreachable = true;
     const ids: string[] = [];
     for (let minute = 0; minute < 4; minute += 1) {
       ids.push(...end(2));
       await history.written();
       await advance(clock, 60_000);
     }
-    store.away = false;
+    store.unreachable = false;
     startLeaderTask(feed);
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
@@ -101,7 +101,7 @@ describe('the feed of a task store', () => {
     expect(ids.filter((id) => history.find(id))).toEqual(ids.slice(-2));
   });
 
-  it('brings each finished job, whole, soon after it ended, and only while this coordinator leads', async () => {
+  it('sends each finished job in full soon after it ended, and only while this coordinator leads', async () => {
     const { clock, store, feed, end } = setUp();
     const ids = end(3);
     await advance(clock, 1_000);
@@ -121,19 +121,19 @@ describe('the feed of a task store', () => {
     expect(store.jobs.size).toBe(5);
   });
 
-  it('catches up by itself after an outage, and says so meanwhile', async () => {
+  it('catches up by itself after an outage, and reports the outage meanwhile', async () => {
     const { clock, store, feed, end } = setUp();
     startLeaderTask(feed);
     end(2);
     await advance(clock, 200);
-    store.away = true;
-    const awaySinceMs = clock.wallMs();
+    store.unreachable = true;
+    const outageStartMs = clock.wallMs();
     end(500);
     await advance(clock, 60_000, 100);
     expect(feed.status).toMatchObject({ problem: 'nobody answers' });
-    expect(feed.status?.sinceMs).toBeGreaterThanOrEqual(awaySinceMs);
-    expect(feed.status?.sinceMs).toBeLessThan(awaySinceMs + 1_000);
-    store.away = false;
+    expect(feed.status?.sinceMs).toBeGreaterThanOrEqual(outageStartMs);
+    expect(feed.status?.sinceMs).toBeLessThan(outageStartMs + 1_000);
+    store.unreachable = false;
     await advance(clock, 2_000);
     expect([store.jobs.size, feed.status?.problem, feed.status?.sinceMs]).toEqual([502, '', undefined]);
   });
@@ -152,7 +152,7 @@ describe('the feed of a task store', () => {
     expect([...store.jobs.keys()].sort()).toEqual(ids);
   });
 
-  it('a new leader goes on where the store is, also when the one before is still at work', async () => {
+  it('a new leader resumes from the store’s position, even while the old leader is still sending', async () => {
     const { clock, store, feed, feedOf, end } = setUp();
     startLeaderTask(feed);
     end(5);
@@ -185,7 +185,7 @@ describe('the feed of a task store', () => {
     expect(store.jobs.size).toBe(2);
   });
 
-  it('says when the store has dropped something to make room', async () => {
+  it('reports when the store has evicted keys', async () => {
     const { clock, store, feed } = setUp();
     store.evictedKeys = 7;
     startLeaderTask(feed);

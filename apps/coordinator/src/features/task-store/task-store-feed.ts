@@ -8,14 +8,14 @@ import type { History, HistoryReader } from '../../kernel/history/history.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
-import type { StayingJobs } from './staying-jobs.js';
+import type { RetainedJobs } from './retained-jobs.js';
 
 export interface TaskStoreFeedModules {
   readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
   /** For people. */
   readonly place: string;
   readonly history: Pick<History, 'blocksFrom' | 'missing'>;
-  readonly staying: Pick<StayingJobs, 'isEmpty' | 'take' | 'forget'>;
+  readonly retained: Pick<RetainedJobs, 'isEmpty' | 'take' | 'reset'>;
   readonly appliedSlot: () => number;
   readonly keptForMs: number;
   readonly clock: Clock;
@@ -26,19 +26,19 @@ export interface TaskStoreFeedModules {
 /** Encoded as history has them; as JSON they take some times as much. */
 const BATCH_BYTES = 128 * 1024;
 /** What ends within this time goes together. */
-const GATHER_MS = 100;
+const BATCH_DELAY_MS = 100;
 const RETRY_MS = 1_000;
 /**
  * A batch ends with the block that reaches this many jobs: larger ones cost Redis and this process a fifth more for each job, and Redis serves
  * nobody else meanwhile. Only a store that lags by more than `HURRY_MS` gets all that `BATCH_BYTES` hold.
  */
 const BATCH_JOBS = 250;
-const HURRY_MS = 1_000;
+const CATCH_UP_LAG_MS = 1_000;
 /** So often the store is asked for its position while no job ends: it may have lost everything. */
-const ASK_INTERVAL_MS = 5_000;
-const TIDY_INTERVAL_MS = 60_000;
+const POSITION_INTERVAL_MS = 5_000;
+const MAINTENANCE_INTERVAL_MS = 60_000;
 /** A store that lacks more than this is said to be behind. */
-const BEHIND_MS = 10_000;
+const REPORTED_LAG_MS = 10_000;
 
 /**
  * On the leader: brings finished jobs from its history into a task store outside the cluster, in the order of the log. The store keeps the
@@ -53,20 +53,20 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   private position: string | undefined;
   /** Where this leader has left it. */
   private fedThrough = '';
-  private askedAtMs = -Infinity;
-  private tidiedAtMs = -Infinity;
+  private contactedAtMs = -Infinity;
+  private maintainedAtMs = -Infinity;
   /** Why the last try failed; empty when it did not. */
   private failure = '';
   private failingSinceMs: number | undefined;
   private lag = '';
-  private isInHurry = false;
+  private isCatchingUp = false;
   private evicted = '';
   private missedJobs = 0;
   /** Where the store stood when history last asked. */
   private reachedSlot = 0;
 
   constructor(private readonly modules: TaskStoreFeedModules) {
-    this.loop = new LeaderLoop(() => this.look(), modules);
+    this.loop = new LeaderLoop(() => this.check(), modules);
     this.loops = [this.loop];
   }
 
@@ -83,19 +83,19 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 
   onLeadershipLost(): void {
-    this.modules.staying.forget();
+    this.modules.retained.reset();
   }
 
   /** Jobs have ended. */
   wake(): void {
-    this.loop.wake(GATHER_MS);
+    this.loop.wake(BATCH_DELAY_MS);
   }
 
   /** Asked on followers too: any may lead next. The answer is a round old, as a store that fails over loses its last writes. */
   async neededFromSlot(): Promise<number> {
     const before = this.reachedSlot;
     const position = await this.modules.store.position().catch(() => undefined);
-    if (position !== undefined) this.reachedSlot = placeBehind(position).slot;
+    if (position !== undefined) this.reachedSlot = keyAfter(position).slot;
     return Math.min(before, this.reachedSlot);
   }
 
@@ -107,70 +107,73 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     );
   }
 
-  private look(): number | Promise<number> {
-    const askedAgoMs = this.modules.clock.monotonicMs() - this.askedAtMs;
-    if (askedAgoMs >= ASK_INTERVAL_MS) this.position = undefined;
+  private check(): number | Promise<number> {
+    const contactedAgoMs = this.modules.clock.monotonicMs() - this.contactedAtMs;
+    if (contactedAgoMs >= POSITION_INTERVAL_MS) this.position = undefined;
     const hasAll =
-      this.position !== undefined && this.modules.staying.isEmpty && this.blocksBehind(this.position, 0).length === 0;
-    if (!hasAll) return this.bring();
+      this.position !== undefined && this.modules.retained.isEmpty && this.blocksAfter(this.position, 0).length === 0;
+    if (!hasAll) return this.send();
     this.lag = '';
-    return ASK_INTERVAL_MS - askedAgoMs;
+    return POSITION_INTERVAL_MS - contactedAgoMs;
   }
 
   /** Never rejects. */
-  private async bring(): Promise<number> {
+  private async send(): Promise<number> {
     try {
-      const isFull = await this.bringNext();
+      const hasMore = await this.sendBatch();
       this.succeeded();
-      return isFull ? 0 : GATHER_MS;
+      return hasMore ? 0 : BATCH_DELAY_MS;
     } catch (error) {
       this.position = undefined;
-      this.modules.staying.forget();
+      this.modules.retained.reset();
       this.failed(error as Error);
       return RETRY_MS;
     }
   }
 
   /** True when there may be more that waits. */
-  private async bringNext(): Promise<boolean> {
-    const { store, staying, logger, clock } = this.modules;
+  private async sendBatch(): Promise<boolean> {
+    const { store, retained, logger, clock } = this.modules;
     const from = this.position ?? (await store.position());
-    this.askedAtMs = clock.monotonicMs();
-    if (from !== this.fedThrough) staying.forget();
+    this.contactedAtMs = clock.monotonicMs();
+    if (from !== this.fedThrough) retained.reset();
     this.position = this.fedThrough = from;
-    await this.tidy();
-    const blocks = this.blocksBehind(from);
-    const { records, last } = await recordsIn(blocks, this.isInHurry ? Infinity : BATCH_JOBS, logger);
-    if (last === undefined) return this.bringStaying();
+    await this.maintain();
+    const blocks = this.blocksAfter(from);
+    const { records, last } = await recordsIn(blocks, this.isCatchingUp ? Infinity : BATCH_JOBS, logger);
+    if (last === undefined) return this.sendRetained();
     this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
     this.position = await store.feed(records, from, this.fedThrough);
     const latestMs = records.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0);
     const lagMs = latestMs === 0 ? 0 : clock.wallMs() - latestMs;
-    this.isInHurry = lagMs > HURRY_MS;
-    this.lag = lagMs > BEHIND_MS ? `catches up: has what ended before ${new Date(latestMs).toISOString()}` : '';
+    this.isCatchingUp = lagMs > CATCH_UP_LAG_MS;
+    this.lag =
+      lagMs > REPORTED_LAG_MS
+        ? `catching up: has the jobs that finished before ${new Date(latestMs).toISOString()}`
+        : '';
     const bytes = blocks.reduce((sum, block) => sum + block.records.length, 0);
-    return last !== blocks.at(-1) || bytes > BATCH_BYTES / 2 || this.bringStaying();
+    return last !== blocks.at(-1) || bytes > BATCH_BYTES / 2 || this.sendRetained();
   }
 
   /** After history, which may have an earlier end of the same job. True when there are more. */
-  private async bringStaying(): Promise<boolean> {
-    const { store, staying } = this.modules;
-    const records = staying.take().map(recordOf);
+  private async sendRetained(): Promise<boolean> {
+    const { store, retained } = this.modules;
+    const records = retained.take().map(recordOf);
     if (records.length > 0) await store.putRecords(records);
-    return !staying.isEmpty;
+    return !retained.isEmpty;
   }
 
   /** The next ones in the log; none while this coordinator itself lacks some. */
-  private blocksBehind(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
+  private blocksAfter(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
     const { history, appliedSlot } = this.modules;
-    return history.missing === undefined ? history.blocksFrom(placeBehind(position), appliedSlot(), maxBytes) : [];
+    return history.missing === undefined ? history.blocksFrom(keyAfter(position), appliedSlot(), maxBytes) : [];
   }
 
   /** Now and then: drops what is too old, and looks whether the store drops things by itself. */
-  private async tidy(): Promise<void> {
+  private async maintain(): Promise<void> {
     const { store, clock, keptForMs } = this.modules;
-    if (clock.monotonicMs() - this.tidiedAtMs < TIDY_INTERVAL_MS) return;
-    this.tidiedAtMs = clock.monotonicMs();
+    if (clock.monotonicMs() - this.maintainedAtMs < MAINTENANCE_INTERVAL_MS) return;
+    this.maintainedAtMs = clock.monotonicMs();
     await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs) });
     // Its user may not be allowed to ask.
     const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
@@ -180,7 +183,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
 
   private succeeded(): void {
     if (this.failure === '') return;
-    this.modules.logger.info({ place: this.modules.place }, 'the task store takes finished jobs again');
+    this.modules.logger.info({ place: this.modules.place }, 'the task store accepts finished jobs again');
     this.failure = '';
     this.failingSinceMs = undefined;
   }
@@ -188,10 +191,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   private failed(error: Error): void {
     const { logger, clock, place } = this.modules;
     if (this.failure === '') {
-      logger.warn(
-        { error, place },
-        'finished jobs do not reach the task store: it is tried again, and nothing waits for it',
-      );
+      logger.warn({ error, place }, 'finished jobs do not reach the task store: retrying in the background');
       this.failingSinceMs = clock.wallMs();
     }
     const facts = error instanceof TaskStoreError ? error.facts : undefined;
@@ -200,7 +200,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
 }
 
 /** The first place behind a position, which is empty or `slot.part`. */
-function placeBehind(position: string): BlockKey {
+function keyAfter(position: string): BlockKey {
   const [slot = 0, part = -1] = position === '' ? [] : position.split('.').map(Number);
   return { slot, part: part + 1 };
 }
@@ -216,7 +216,7 @@ async function recordsIn(
   logger: Logger,
 ): Promise<{ readonly records: readonly TaskRecord[]; readonly last: BlockKey | undefined }> {
   const records: TaskRecord[] = [];
-  let othersTurnAt = BATCH_JOBS;
+  let yieldAt = BATCH_JOBS;
   for (const block of blocks) {
     try {
       for (const job of decodeJobRecords(block.records)) records.push(recordOf(job));
@@ -224,8 +224,8 @@ async function recordsIn(
       logger.warn({ error, slot: block.slot }, 'records of finished jobs are damaged, and do not reach the task store');
     }
     if (records.length >= wanted) return { records, last: block };
-    if (records.length < othersTurnAt) continue;
-    othersTurnAt = records.length + BATCH_JOBS;
+    if (records.length < yieldAt) continue;
+    yieldAt = records.length + BATCH_JOBS;
     await new Promise((resolve) => setImmediate(resolve));
   }
   return { records, last: blocks.at(-1) };

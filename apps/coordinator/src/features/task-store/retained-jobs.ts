@@ -1,12 +1,12 @@
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { AppliedEntry, JobId, JobRecord, JobsView } from '@synod/jobs';
 
-const AT_ONCE = 200;
+const BATCH_SIZE = 200;
 /** While the store is away. Beyond, all are looked for anew. */
-const MAX_NOTED = 20_000;
+const MAX_TRACKED = 20_000;
 
 /** Jobs that have ended and stay in the state, as dead letters do, and that a task store still lacks. History has them only much later. */
-export class StayingJobs {
+export class RetainedJobs {
   /** Undefined: all. */
   private unsent: Set<JobId> | undefined;
 
@@ -20,11 +20,11 @@ export class StayingJobs {
     if (this.unsent === undefined) return;
     for (const event of events)
       if (event.type === 'jobFinished' && this.view.job(event.jobId)) this.unsent.add(event.jobId);
-    if (this.unsent.size > MAX_NOTED) this.forget();
+    if (this.unsent.size > MAX_TRACKED) this.reset();
   }
 
   /** It isn't known any more what the store has. */
-  forget(): void {
+  reset(): void {
     this.unsent = undefined;
   }
 
@@ -38,7 +38,7 @@ export class StayingJobs {
     for (const jobId of unsent) {
       unsent.delete(jobId);
       const job = view.job(jobId);
-      if (job !== undefined && FINAL_JOB_STATES.has(job.state) && jobs.push(job) === AT_ONCE) break;
+      if (job !== undefined && FINAL_JOB_STATES.has(job.state) && jobs.push(job) === BATCH_SIZE) break;
     }
     return jobs;
   }

@@ -9,7 +9,11 @@ interface Method {
 }
 
 /** Adds all services of a coordinator, each of whose calls is asked to come again, but for those of PaxosService that are `given`. */
-export function refuseAll(server: RpcServer, why: () => string, given: Readonly<Record<string, AnyHandler>>): void {
+export function refuseAll(
+  server: RpcServer,
+  why: () => string,
+  exceptions: Readonly<Record<string, AnyHandler>>,
+): void {
   const refuse = (): never => {
     throw unavailable('GROUP_NOT_FOUNDED', why());
   };
@@ -17,8 +21,8 @@ export function refuseAll(server: RpcServer, why: () => string, given: Readonly<
     const methods = Object.entries(service.service as Readonly<Record<string, Method>>);
     const handlers = methods.map(([name, { originalName = name, requestStream, responseStream }]) => {
       const kind = requestStream ? (responseStream ? bidi : clientStream) : responseStream ? serverStream : unary;
-      const isGiven = service === services.PaxosService && Object.hasOwn(given, originalName);
-      return [originalName, isGiven ? given[originalName] : kind(refuse)];
+      const isException = service === services.PaxosService && Object.hasOwn(exceptions, originalName);
+      return [originalName, isException ? exceptions[originalName] : kind(refuse)];
     });
     server.addService(service, Object.fromEntries(handlers) as Handlers<ServiceConstructor>);
   }
