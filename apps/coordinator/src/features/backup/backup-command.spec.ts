@@ -66,7 +66,7 @@ describe('a backup command', () => {
     running.catch(() => undefined);
     const pid = await pidIn('pid');
     abort(new Error('its time is over'));
-    // The grace between SIGTERM and SIGKILL.
+    // Skip the grace period between SIGTERM and SIGKILL.
     time.advance(2_000);
     await expect(running).rejects.toThrow('its time is over');
     await ended(pid);
@@ -96,12 +96,12 @@ function abortable(): { readonly signal: AbortSignal; readonly abort: (reason: E
   return { signal: controller.signal, abort: (reason) => controller.abort(reason) };
 }
 
-/** Resolves soon after the process was killed, and else never. */
+/** Resolves once the process has exited. */
 async function ended(pid: number): Promise<void> {
   while (isRunning(pid)) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A process that was killed, and that nobody has waited for yet, doesn't run. */
+/** A zombie process counts as not running. */
 function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);

@@ -6,12 +6,13 @@ import type { CancelTimer, Timers } from '@synod/base';
 import type { BackupStore } from './backup-store.js';
 
 /**
- * What `sh` runs, with the command as $1. All of it is one process group.
+ * The wrapper script for the backup command, which is passed as $1. Everything runs in one process group.
  *
- * - A watcher reads from pipe 3, whose other end this coordinator has. When that closes, because the coordinator has died, it kills the group: no
- *   upload is left behind.
- * - SIGTERM is for the command alone: the shell waits until that has ended.
- * - A command that ends well without having read everything has stored nothing of use, as `restic backup` without `--stdin` would.
+ * - A watcher reads from pipe 3, which this coordinator holds open. If the coordinator dies, the pipe closes and the
+ *   watcher kills the group, so no upload is left running.
+ * - Only the command reacts to SIGTERM. The wrapper waits for the command to exit.
+ * - A command that exits with 0 without reading all its input has failed, because it can't have stored the backup.
+ *   `restic backup` without `--stdin` is an example.
  */
 const SCRIPT = `
 trap : TERM
@@ -25,20 +26,22 @@ fi
 exit "$status"
 `;
 
-/** Between SIGTERM and SIGKILL. When the lead changes, the next leader begins 5 s later: two commands never run at once. */
+/**
+ * Time between SIGTERM and SIGKILL. A new leader waits 5 s before its first backup, so two commands never run at once.
+ */
 const KILL_GRACE_MS = 2_000;
-/** Something that has left the process group may keep its standard error open; nobody waits longer for that. */
+/** How long to wait for stderr to close. A process that has left the process group could keep it open forever. */
 const CLOSE_TIMEOUT_MS = 500;
-/** What is kept of its standard error, to say why it failed. */
+/** How much of the command's stderr is kept for the error message. */
 const STDERR_TAIL_CHARACTERS = 1_000;
 
 export class BackupCommandError extends TypedError<{
   readonly code: 'backupCommandFailed';
-  /** Its exit status, or the signal that ended it. */
+  /** The command's exit status, or the signal that killed it. */
   readonly ending: number | string;
 }> {}
 
-/** Backups go into the standard input of a command, which stores them, and deletes old ones, as it likes. */
+/** Pipes each backup into a shell command. The command is responsible for storing it and deleting old backups. */
 export class BackupCommand implements BackupStore {
   constructor(
     private readonly command: string,
@@ -59,7 +62,7 @@ export class BackupCommand implements BackupStore {
 
   async store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     signal.throwIfAborted();
-    // Who stores a backup needn't be able to read it.
+    // The command only stores the backup, so it doesn't get the passphrase.
     const { SYNOD_BACKUP_KEY: _key, SYNOD_BACKUP_KEY_FILE: _file, ...env } = process.env;
     const child = spawn('/bin/sh', ['-c', SCRIPT, 'sh', this.command], {
       detached: true,
@@ -83,7 +86,7 @@ export class BackupCommand implements BackupStore {
     }
   }
 
-  /** Resolves when the command has ended well and nothing of it is left. */
+  /** Waits for the command to exit and kills any processes that it left running. Rejects if the command failed. */
   private async waitForExit(child: ChildProcess): Promise<void> {
     let stderrTail = '';
     child.stderr
@@ -102,7 +105,10 @@ export class BackupCommand implements BackupStore {
   }
 }
 
-/** Gives the size of all parts. What the command makes of them its end says. */
+/**
+ * Writes the chunks to the command's stdin and returns the byte count. Only the exit status tells whether they were
+ * stored.
+ */
 async function feed(child: ChildProcess, chunks: AsyncIterable<Uint8Array>): Promise<number> {
   const { stdin } = child;
   if (stdin === null) return 0;
@@ -116,7 +122,7 @@ async function feed(child: ChildProcess, chunks: AsyncIterable<Uint8Array>): Pro
       size += chunk.length;
     }
   } catch (error) {
-    // An end of its input would tell the command that the backup is whole.
+    // Kill the command instead of closing stdin, which would look like the end of a complete backup.
     signalGroup(child, 'SIGKILL');
     throw error;
   }
@@ -129,6 +135,6 @@ function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // It has ended.
+    // The process group has already exited.
   }
 }

@@ -69,7 +69,7 @@ describe('a directory of backups', () => {
     controller.abort(new Error('too long'));
     const late = directory.store(backupName(CLUSTER, START_MS), of(start), controller.signal);
     await expect(late).rejects.toThrow('too long');
-    // The other coordinator may still be writing.
+    // The temporary file of c2 stays, because that coordinator may still be writing it.
     expect(readdirSync(path)).toEqual([`${left}.c2.part`]);
   });
 
@@ -90,7 +90,7 @@ describe('a directory of backups', () => {
     await put(directory);
     await put(directory, START_MS + HOUR_MS);
     clock.advance(30 * HOUR_MS);
-    // A copy of an old one comes in: both are too old.
+    // An old backup is copied in. All three are past the age limit, but the newest is kept.
     await put(directory, START_MS + 2 * HOUR_MS);
     expect(readdirSync(path)).toEqual([backupName(CLUSTER, START_MS + 2 * HOUR_MS)]);
     const damaged = backupName(CLUSTER, START_MS + 3 * HOUR_MS);

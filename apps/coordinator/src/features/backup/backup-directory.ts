@@ -11,7 +11,7 @@ import type { BackupStore, StoredBackup } from './backup-store.js';
 export interface BackupDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
-  /** Who writes here: others may, too, where members share the directory. */
+  /** Goes into the names of temporary files, because several coordinators may share the directory. */
   readonly coordinatorId: string;
   readonly keep: number;
   readonly keepForMs: number | undefined;
@@ -22,12 +22,13 @@ export class BackupDirectoryError extends TypedError<{
   readonly errno: string;
 }> {}
 
-/** What one message between members holds. */
+/** The size of one message when a backup is streamed to another member. */
 const READ_CHUNK_BYTES = 256 * 1024;
 
 /**
- * Backups as files. One is written under another name, which says who writes it, and gets its own when it is whole and flushed. Nothing is ever
- * deleted but backups of this cluster, which are known by their names and by how they begin.
+ * Stores backups as files. Each backup is written under a temporary name that includes the coordinator's id, and is
+ * renamed once it is complete and flushed. Only this cluster's backups are ever deleted. They are recognized by their
+ * names and their first bytes.
  */
 export class BackupDirectory implements BackupStore {
   constructor(
@@ -90,7 +91,7 @@ export class BackupDirectory implements BackupStore {
     return `.${this.options.coordinatorId}.part`;
   }
 
-  /** All of this cluster that are whole, the newest first. */
+  /** Lists this cluster's complete backups, newest first. */
   private async backups(): Promise<StoredBackup[]> {
     const { path, clusterId } = this.options;
     const found: StoredBackup[] = [];
@@ -102,7 +103,7 @@ export class BackupDirectory implements BackupStore {
     return found;
   }
 
-  /** The newest one stays, whatever its age. */
+  /** Deletes backups beyond the count and age limits. The newest backup is always kept, whatever its age. */
   private async deleteOld(): Promise<void> {
     const { path, keep, keepForMs = Infinity } = this.options;
     const { clock, logger } = this.modules;
@@ -115,7 +116,10 @@ export class BackupDirectory implements BackupStore {
     }
   }
 
-  /** Unless other things lie there too, as in /var/backups, which their owners must reach. Each backup is closed by itself anyway. */
+  /**
+   * Restricts the directory to its owner, unless it also holds unrelated files that other users need, as /var/backups
+   * does. Each backup file has mode 0600 anyway.
+   */
   private async restrictPermissions(): Promise<void> {
     const { path } = this.options;
     if (!(await readdir(path)).every((name) => /\.backup(\..+\.part)?$/.test(name))) return;
@@ -124,7 +128,7 @@ export class BackupDirectory implements BackupStore {
       this.modules.logger.warn({ problem }, 'the backup directory is accessible to other users');
   }
 
-  /** What this coordinator left behind when it was killed. */
+  /** Removes temporary files that this coordinator left behind when it was killed. */
   private async removeUnfinished(): Promise<void> {
     const { path, clusterId } = this.options;
     for (const name of await readdir(path)) {
@@ -134,7 +138,9 @@ export class BackupDirectory implements BackupStore {
   }
 }
 
-/** Undefined when the file doesn't begin as a backup: it was damaged, or somebody else made it. */
+/**
+ * Returns undefined if the file doesn't start like a backup, because it is damaged or was written by something else.
+ */
 async function sizeOfBackup(path: string): Promise<number | undefined> {
   try {
     const file = await open(path, 'r');

@@ -24,7 +24,7 @@ async function written(passphrase: string, chunks = CHUNKS): Promise<Buffer> {
   return Buffer.concat([...pieces, await encoder.end()]);
 }
 
-/** From pieces of a few bytes, as a slow pipe gives them. */
+/** Decodes a backup that arrives a few bytes at a time, as from a slow pipe. */
 async function read(bytes: Buffer, passphrase = ''): Promise<BackupChunk[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (let at = 0; at < bytes.length; at += 13) yield await Promise.resolve(bytes.subarray(at, at + 13));
@@ -56,7 +56,7 @@ describe('a backup file', () => {
   it('that was changed is refused', async () => {
     for (const key of ['', 'a passphrase']) {
       const bytes = await written(key);
-      // In the last part, which says how many came before it.
+      // Flip a bit in the last frame, which holds the chunk count and the digest.
       bytes.writeUInt8(bytes.readUInt8(bytes.length - 20) ^ 1, bytes.length - 20);
       await expect(read(bytes, key)).rejects.toMatchObject({ facts: { code: 'backupDamaged' } });
     }

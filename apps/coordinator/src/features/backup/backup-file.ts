@@ -4,25 +4,26 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { TypedError } from '@synod/base';
 
-// A backup as a file: `magic 8 · salt 16 · frames`. A frame is `length 4 · bytes`, and each holds one part, compressed by itself; with a key it is
-// encrypted, too, and its place in the file is part of what is checked. The last part says how many came before it, and the digest of all.
+// The backup file format, with sizes in bytes: `magic 8 · salt 16 · frames`. A frame is `length 4 · bytes` and holds
+// one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
+// authenticated. The last frame holds the number of chunks before it and their digest.
 
-/** What a backup is of. */
+/** Identifies the cluster and the state that a backup was taken from. */
 export interface BackupHeader {
   readonly formatVersion: number;
   readonly clusterId: string;
-  /** Groups that this one had replaced. */
+  /** The ids of earlier clusters that this cluster replaced through a restore or recovery. */
   readonly formerClusterIds?: readonly string[] | undefined;
   readonly groupId: number;
   readonly slot: number;
   readonly stateHash: string;
   readonly records: number;
   readonly madeAtMs: number;
-  /** Of the program that made it. */
+  /** The version of Synod that created the backup. */
   readonly version: string;
 }
 
-/** `state`: records of the state, as snapshots have them; `history`: one block of finished jobs. */
+/** A `state` chunk holds state records in the snapshot format. A `history` chunk holds one block of finished jobs. */
 export type BackupChunk =
   | { readonly kind: 'header'; readonly header: BackupHeader }
   | { readonly kind: 'state'; readonly data: Uint8Array }
@@ -31,12 +32,12 @@ export type BackupChunk =
 export const BACKUP_FORMAT_VERSION = 1;
 const PLAIN = Buffer.from('synodBK1');
 const ENCRYPTED = Buffer.from('synodBE1');
-/** So much of a file says whether it is a backup. */
+/** How many leading bytes are needed to recognize a backup file. */
 export const BACKUP_START_BYTES = PLAIN.length;
 const SALT_BYTES = 16;
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
-/** Larger than any part: a length above it is damage. */
+/** No real frame is this large, so a greater length means that the file is damaged. */
 const MAX_FRAME_BYTES = 2 ** 30;
 const KINDS = ['header', 'state', 'history', 'end'] as const;
 
@@ -62,18 +63,21 @@ function damaged(what: string): BackupError {
   );
 }
 
-/** Turns parts into the bytes of a backup; the header comes first, and `end` last. */
+/**
+ * Encodes chunks as the bytes of a backup file. Write `start` first, then the header and the other chunks, and `end()`
+ * last.
+ */
 export class BackupEncoder {
   private index = 0;
   private readonly digest: Hash = createHash('sha256');
 
   private constructor(
-    /** What the file begins with. */
+    /** The first bytes of the file: the magic number and the salt. */
     readonly start: Buffer,
     private readonly key: Buffer | undefined,
   ) {}
 
-  /** With a passphrase, whoever reads the backup needs it. */
+  /** The backup is encrypted unless the passphrase is empty. */
   static async create(passphrase: string): Promise<BackupEncoder> {
     const salt = randomBytes(SALT_BYTES);
     if (passphrase === '') return new BackupEncoder(Buffer.concat([PLAIN, salt]), undefined);
@@ -108,7 +112,10 @@ export class BackupEncoder {
   }
 }
 
-/** The parts of a backup, from its bytes in pieces of any size. Throws {@link BackupError}; what came before that is as it was written. */
+/**
+ * Decodes a backup file into its chunks. The source may deliver bytes in pieces of any size. Throws {@link
+ * BackupError}; the chunks yielded before the error are intact.
+ */
 export async function* decodeBackup(
   source: AsyncIterable<Uint8Array>,
   passphrase: string,
@@ -191,7 +198,7 @@ function decrypt(key: Buffer, index: number, sealed: Buffer): Buffer | undefined
   }
 }
 
-/** Bytes by number, from pieces as they come. */
+/** Reads exact numbers of bytes from a stream that arrives in pieces of any size. */
 class ByteReader {
   private readonly pieces: AsyncIterator<Uint8Array>;
   private buffered: Buffer = Buffer.alloc(0);

@@ -8,10 +8,10 @@ import type { BackupStore, StoredBackup } from './backup-store.js';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const TIMEOUT_MS = 10 * MINUTE_MS;
-/** Half past two. */
+/** 02:30 UTC. */
 const START_MS = Date.UTC(2026, 11, 22, 2, 30);
 
-/** Files in memory. With `gate` a write waits for it, or for its abort. */
+/** An in-memory backup store. Each write waits until `gate` resolves or the write is aborted. */
 class Files implements BackupStore {
   readonly sizes = new Map<string, number>();
   gate: Promise<unknown> = Promise.resolve();
@@ -48,7 +48,7 @@ class Files implements BackupStore {
   }
 }
 
-/** Coordinators that hear each other; each has its own directory unless they share one. */
+/** The backup managers of a group of coordinators. Each has its own store unless `shared` is set. */
 class Group {
   readonly clock = new VirtualClock(START_MS);
   readonly files: readonly Files[];

@@ -5,11 +5,11 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { backupName } from './backup-store.js';
 import type { BackupStore, StoredBackup } from './backup-store.js';
 
-/** What another member says of backups. */
+/** The backup status that another member reports. */
 export interface PeerBackups {
   readonly id: string;
   readonly last: StoredBackup | undefined;
-  /** Empty when all is well there. */
+  /** The member's current backup error, or empty if there is none. */
   readonly problem: string;
 }
 
@@ -18,32 +18,35 @@ export interface BackupManagerModules {
   readonly store: BackupStore;
   readonly times: NominalTimes;
   readonly timeoutMs: number;
-  /** The bytes of a backup as of now. */
+  /** Streams a new backup of the current state. */
   readonly create: () => AsyncIterable<Uint8Array>;
-  /** What those say that answer. */
+  /** Returns the backup status of every other member that responds. */
   readonly queryPeers: () => Promise<readonly PeerBackups[]>;
-  /** The bytes of a backup that another member has, until an abort. */
+  /** Streams an existing backup from another member until `signal` aborts. */
   readonly fetch: (from: string, name: string, signal: AbortSignal) => AsyncIterable<Uint8Array>;
-  /** The cluster was restored, and starts nothing before it is released. */
+  /** True while a restored cluster waits to be released. No backups are created or copied meanwhile. */
   readonly isHeld: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** What this member knows of backups. */
+/** This member's view of the scheduled backups. */
 export interface LocalBackupStatus {
   readonly last: StoredBackup | undefined;
   readonly nextAtMs: number | undefined;
   readonly problem: string;
 }
 
-/** One that has just begun to lead waits so long, too: the leader before it has noticed by then, and broken off. */
+/**
+ * How often to check whether a backup is due. A new leader also waits this long before its first backup, so that the
+ * previous leader has aborted its own.
+ */
 export const CHECK_INTERVAL_MS = 5_000;
 export const RETRY_MS = 5 * 60_000;
-/** A backup from further ahead was made by a wrong clock, and says nothing of when the next one is due. */
+/** A backup dated further in the future than this came from a wrong clock, and is ignored when scheduling. */
 const MAX_AHEAD_MS = 60_000;
-/** A stop waits so long for what breaks off. */
+/** How long shutdown waits for a running backup to abort. */
 const STOP_TIMEOUT_MS = 3_000;
 
 type Code = 'leadChanged' | 'backupTimedOut' | 'backupOverdue' | 'copyIncomplete';
@@ -51,10 +54,11 @@ type Code = 'leadChanged' | 'backupTimedOut' | 'backupOverdue' | 'copyIncomplete
 export class BackupManagerError extends TypedError<{ readonly code: Code }> {}
 
 /**
- * Makes backups when they are due, one at a time. The leader makes them; when it loses the lead it breaks off, and the next leader begins anew.
- * Every other member gets itself a copy, unless it finds the file in its directory, because they share that.
+ * Runs scheduled backups, one at a time. The leader creates them. If it loses leadership it aborts, and the next leader
+ * starts over. Every other member fetches a copy, unless it already finds the file in a shared directory.
  *
- * Whether one is due follows from the newest one that any member knows of: nothing has to be agreed on, or kept. The first is made at once.
+ * The next backup's due time follows from the newest backup that any member knows of, so nothing needs to be replicated
+ * or persisted. The first backup is due at once.
  */
 export class BackupManager implements LeaderTask {
   readonly runsWhileHeld = true;
@@ -92,7 +96,7 @@ export class BackupManager implements LeaderTask {
     this.abortController.abort(new BackupManagerError({ code: 'leadChanged' }, message));
   }
 
-  /** Resolves when nothing is under way any more, or hangs. */
+  /** Resolves when the running backup has aborted, or after {@link STOP_TIMEOUT_MS} if it hangs. */
   async stop(): Promise<void> {
     this.stopped = true;
     this.cancelCheck();
@@ -135,7 +139,7 @@ export class BackupManager implements LeaderTask {
     return newest === undefined ? this.startedAtMs : (this.modules.times.next(newest.madeAtMs) ?? Infinity);
   }
 
-  /** The leader has failed, or succeeded, by then. */
+  /** Reports a backup as overdue once the leader has had enough time to either finish it or report a failure. */
   private checkOverdue(newest: StoredBackup | undefined, nowMs: number): void {
     const dueAtMs = this.dueAtMs(newest);
     if (nowMs < dueAtMs + this.modules.timeoutMs + 2 * CHECK_INTERVAL_MS) return;
@@ -187,7 +191,7 @@ export class BackupManager implements LeaderTask {
       this.recordFailure(error);
     } finally {
       cancel();
-      // What hangs keeps its place: there are never two at once.
+      // Wait even for work that hangs after the abort, so that two backups never run at once.
       await working.catch(() => undefined);
     }
   }
@@ -216,7 +220,7 @@ function rejectOnAbort(signal: AbortSignal): Promise<never> {
   });
 }
 
-/** Throws at the end when these aren't all bytes. */
+/** Passes the chunks through, and throws at the end if they don't add up to `sizeBytes`. */
 async function* checkSize(chunks: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
   let size = 0;
   for await (const chunk of chunks) {

@@ -1,7 +1,7 @@
 import type { ExposedMetrics } from '@synod/observability';
 import type { LocalBackupStatus } from './backup-manager.js';
 
-/** All members know of the same backup a moment after it was made. */
+/** Registers the backup metrics. All members report the same backup shortly after it was created. */
 export function addBackupMetrics(metrics: ExposedMetrics, backups: () => LocalBackupStatus | undefined): void {
   const addGauge = (name: string, help: string, read: (status: LocalBackupStatus) => number | undefined): void => {
     metrics.observed(name, help, [], () => {

@@ -11,7 +11,7 @@ const DAY_MS = 24 * HOUR_MS;
 const DEFAULT_EVERY_MS = DAY_MS;
 const DEFAULT_KEEP = 14;
 
-/** The backups that coordinators make by themselves. */
+/** Options for scheduled backups. */
 export const BACKUP_OPTIONS = {
   ...BACKUP_KEY_OPTIONS,
   backupDir: option.string({
@@ -66,13 +66,12 @@ export const BACKUP_OPTIONS = {
   }),
 };
 
-/** Where backups go. */
 export type BackupDestination =
   | {
       readonly kind: 'directory';
       readonly path: string;
       readonly keep: number;
-      /** Undefined: their age doesn't matter. */
+      /** The maximum age of a backup. Undefined means no age limit. */
       readonly keepForMs: number | undefined;
     }
   | { readonly kind: 'command'; readonly command: string };
@@ -81,13 +80,16 @@ export interface BackupPlan {
   readonly destination: BackupDestination;
   readonly times: NominalTimes;
   readonly timeoutMs: number;
-  /** Empty: they aren't encrypted. */
+  /** Empty if backups are not encrypted. */
   readonly passphrase: string;
 }
 
 type BackupValues = ResolvedOptions<typeof BACKUP_OPTIONS>;
 
-/** What the options say; undefined: this coordinator makes no backups by itself. Throws UsageError for what could never work. */
+/**
+ * Builds the backup plan from the options, or returns undefined if no backups are scheduled. Throws UsageError for
+ * invalid options.
+ */
 export function backupPlan(values: BackupValues): BackupPlan | undefined {
   const { backupDir, backupCommand } = values;
   const passphrase = backupPassphrase(values);
@@ -122,7 +124,7 @@ function directoryOf({ backupKeep, backupKeepFor }: BackupValues, directory: str
     if (!statSync(path).isDirectory()) throw new Error('it is not a directory');
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
-    // It isn't made here: it may be where a disk is to be mounted.
+    // Don't create a missing directory: it may be on a disk that isn't mounted yet.
     const why = (error as Error).message;
     const message = `backups can't be written to --backup-dir ${directory} (${why}): create or mount it, and make it writable for the user of this coordinator`;
     throw new UsageError({ code: 'invalidValue', option: 'backup-dir' }, message, { cause: error });
@@ -152,7 +154,7 @@ function timingOf({ backupCron, backupTimeZone, backupEvery }: BackupValues): Ti
   throw refused('backup-cron', '--backup-cron and --backup-every both set the schedule: leave one of them out');
 }
 
-/** The flag of the first of these options that has a value. */
+/** Returns the flag name of the first option in `keys` that is set. */
 function firstGiven(values: BackupValues, keys: readonly (keyof BackupValues)[]): string | undefined {
   const key = keys.find((it) => values[it] !== undefined);
   return key === undefined ? undefined : optionName(key, BACKUP_OPTIONS[key]);

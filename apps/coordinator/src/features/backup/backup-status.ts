@@ -1,7 +1,7 @@
 import type { WireBackupStatus, WireBackupStatusInput } from '@synod/wire';
 import type { LocalBackupStatus, PeerBackups } from './backup-manager.js';
 
-/** What one member knows of backups, as it tells others. */
+/** Converts this member's backup status to the form that it reports to other members. */
 export function backupToWire({ last, nextAtMs, problem }: LocalBackupStatus): WireBackupStatusInput {
   return {
     problem,
@@ -24,7 +24,10 @@ export function backupFromWire(wire: WireBackupStatus): Omit<PeerBackups, 'id'> 
   return { last, problem };
 }
 
-/** What the members say together: the newest backup, and what is wrong where. Null when none has a part in backups. */
+/**
+ * Merges the members' statuses into the newest backup and every member's problem. Returns null if no member has
+ * scheduled backups.
+ */
 export function mergeBackupStatuses(
   members: readonly { readonly id: string; readonly backup: WireBackupStatusInput | null }[],
 ): WireBackupStatusInput | null {

@@ -1,26 +1,26 @@
-/** A backup that is whole, where it belongs. */
+/** A backup that has been stored completely. */
 export interface StoredBackup {
-  /** Its time and the cluster, such as `20261222T023000Z-synod-0123456789ab.backup`: names sort by time. */
+  /** The time and the cluster id, such as `20261222T023000Z-synod-0123456789ab.backup`. Names sort by time. */
   readonly name: string;
-  /** It holds what the cluster knew at this time; in whole seconds, as the name has it. */
+  /** The backup holds the cluster's state as of this time. Rounded down to whole seconds, like the time in the name. */
   readonly madeAtMs: number;
   readonly sizeBytes: number;
-  /** 0 when it isn't known any more. */
+  /** How long the backup took, or 0 if that is unknown, as after a restart. */
   readonly durationMs: number;
 }
 
-/** Where the backups of one cluster go. */
+/** The destination for one cluster's backups. */
 export interface BackupStore {
-  /** The newest one that is here; undefined where that can't be known. */
+  /** Returns the newest stored backup, or undefined if there is none or the store can't list its backups. */
   newest(): Promise<StoredBackup | undefined>;
   /**
-   * Takes the parts of a backup, and gives its size. All of it is there afterwards under its name, or, when this rejects, nothing. An abort ends it
-   * soon, with the signal's reason.
+   * Stores a backup under `name` and returns its size in bytes. The backup is stored completely or, if this rejects,
+   * not at all. An abort makes this reject promptly with the signal's reason.
    */
   store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
-  /** Another member has this one: whether a copy of it belongs here, and isn't here yet. */
+  /** Whether this store should fetch a copy of a backup that another member has. */
   needsCopy(backup: StoredBackup): Promise<boolean>;
-  /** The bytes of one that is here; undefined: it isn't. */
+  /** Streams a stored backup. Returns undefined if the store doesn't have it. */
   read(name: string): Promise<AsyncIterable<Uint8Array> | undefined>;
 }
 
@@ -29,7 +29,7 @@ export function backupName(clusterId: string, madeAtMs: number): string {
   return `${time}-${clusterId}.backup`;
 }
 
-/** When the backup of this name was made; undefined when it is none of this cluster. */
+/** Parses the time from a backup's name. Returns undefined if the name is not that of a backup of this cluster. */
 export function timeInName(clusterId: string, name: string): number | undefined {
   const [, year, month, day, hour, minute, second] =
     /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-/.exec(name)?.map(Number) ?? [];

@@ -25,7 +25,7 @@ export { wireHold } from './release-cluster.js';
 
 export interface BackupOptions {
   readonly propose: ProposeFor;
-  /** Undefined: this coordinator makes backups only on request. */
+  /** Undefined if this coordinator creates backups only on request. */
   readonly plan: BackupPlan | undefined;
   readonly peers: Peers;
   readonly transport: Pick<Transport, 'clusterClient'>;
@@ -128,7 +128,7 @@ function scheduledBackups(
     },
     isHeld: () => view.hold !== undefined,
   });
-  // A follower also gives up the copy that it is fetching when the leader changes.
+  // When the leader changes, a follower also aborts any backup copy that it is fetching.
   kernel.leadership.onChange(({ serving }) => {
     if (!serving) manager.onLeadershipLost();
   });

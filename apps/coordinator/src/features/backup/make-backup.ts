@@ -14,20 +14,20 @@ export interface BackupModules {
   readonly groupId: number;
   readonly version: string;
   readonly clock: Clock;
-  /** Resolves when this coordinator has applied all that was acknowledged before; gives the slot. */
+  /** Waits until this coordinator has applied every write acknowledged so far, and returns the applied slot. */
   readonly readPoint: () => Promise<Slot>;
-  /** Resolves when the image on the disk is of this slot, or a later one. */
+  /** Resolves when the checkpoint on disk has reached at least this slot. */
   readonly waitForCheckpoint: (slot: Slot) => Promise<void>;
   readonly snapshots: Pick<SnapshotSource, 'latest'>;
   readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
-/** Between two parts, which cost this process some milliseconds each: it may lead. */
+/** The pause between chunks. Each chunk takes a few milliseconds of CPU, and this process may be the busy leader. */
 const PAUSE_MS = 5;
 
 /**
- * The bytes of a backup of the running group, with all that was acknowledged before it was asked for: the state at one slot, and the jobs that
- * had left it by then.
+ * Streams a backup of the running group, including every write acknowledged before the call. The backup holds the state
+ * at one slot, and the finished jobs that had moved to the history by that slot.
  */
 export async function* makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
   const { clusterId, formerClusterIds, groupId, version, clock } = modules;

@@ -5,8 +5,8 @@ import { decodeSnapshotChunk } from '@synod/storage';
 import type { BackupChunk } from './backup-file.js';
 
 /**
- * A part as a backup without a passphrase may hold it. Finished jobs go without their secret values. What is still to run would be of no use
- * without them: then this throws `BACKUP_KEY_NEEDED`.
+ * Prepares a chunk for an unencrypted backup by removing secret values from finished jobs. Throws `BACKUP_KEY_NEEDED`
+ * if the live state holds secrets, because its jobs and schedules could not run without them.
  */
 export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (chunk.kind === 'header') return chunk;
@@ -14,7 +14,7 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (!hasMarks(data)) return chunk;
   if (chunk.kind === 'history')
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
-  // Former schedules in the audit have marks, and masks for their values.
+  // The audit log holds old versions of schedules that are marked as having secrets, but their values are masked.
   if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
     return chunk;
   throw failedPrecondition(

@@ -24,9 +24,9 @@ import { recoverAtomically } from './unfinished.js';
 
 export interface RecoverOptions
   extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew'>, Pick<FoundingAccess, 'access'> {
-  /** Data directories of others that are left. */
+  /** The data directories of the other surviving members. */
   readonly survivors: readonly string[];
-  /** Goes on without what was accepted and can't be read. */
+  /** Continue even if some accepted log entries are unreadable. */
   readonly acceptLoss: boolean;
 }
 
@@ -38,12 +38,13 @@ interface RecoverModules {
   readonly security: RpcSecurity;
 }
 
-/** The others have so long to say that they are there. */
+/** How long another member may take to respond before it counts as lost. */
 const ANSWER_DEADLINE_MS = 2_000;
 
 /**
- * Makes a group of this one member, which has survived: it keeps all that it and other survivors ever accepted, as any of it may have been
- * acknowledged. The group has another name than before, and counts from above all that the old one used: nobody takes them for one.
+ * Creates a new group with this surviving member as its only member. Every entry that any survivor accepted is kept,
+ * because it may have been acknowledged. The new group gets a new cluster id and starts above every slot that the old
+ * group used, so the two can't be confused.
  */
 export async function recoverGroup(options: RecoverOptions, modules: RecoverModules): Promise<Durable> {
   const { directory } = options;
@@ -80,7 +81,9 @@ function durableOptions(
   return { directory, id, address, clusterName, history, initialMembers: undefined, identityIfNew };
 }
 
-/** A group of one that goes on with the state of another group, under a name that no other has. */
+/**
+ * Creates the identity of a single-member group that continues another group's state under a new, unique cluster id.
+ */
 export function loneIdentity(
   {
     id,
@@ -105,7 +108,7 @@ export function loneIdentity(
   };
 }
 
-/** The state at the end of all that this member and the others have accepted, and whose it was. */
+/** Returns the former group's identity, and its state after applying everything that the survivors accepted. */
 async function readFormerState(
   options: RecoverOptions,
   others: readonly Survivor[],
@@ -134,7 +137,10 @@ async function readFormerState(
   }
 }
 
-/** A group with a majority needs no recovery: one that was made anew beside it would end its members, and lose what they have. */
+/**
+ * Throws if a majority of the group still responds. Such a group needs no recovery, and a recovered group beside it
+ * would shut down its members and lose their data.
+ */
 async function checkMajorityLost(
   { nodeId, clusterId }: LogIdentity,
   { members }: Pick<MemberSet, 'members'>,

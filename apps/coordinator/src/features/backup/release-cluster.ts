@@ -10,10 +10,10 @@ export interface ReleaseModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Jobs that are looked at before others get their turn. */
+/** How many jobs are scanned before yielding to the event loop. */
 const PAGE_SIZE = 500;
 
-/** Lets a cluster go on that was restored from a backup, or says what that would do. */
+/** Releases a restored cluster so that it starts jobs again. A dry run only reports what a release would do. */
 export async function releaseCluster(
   modules: ReleaseModules,
   dryRun: boolean,
@@ -30,7 +30,7 @@ export async function releaseCluster(
   }
   const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
   const { failedJobs, schedules } = expectReply(reply, 'released');
-  // Those that fail have done so by now.
+  // The release has already failed the at-most-once jobs, so they no longer count as ready.
   return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };
 }
 
@@ -41,7 +41,10 @@ export function wireHold(hold: Hold | undefined): WireHoldInput | null {
   return { backupMs: String(hold.backupMs), notBeforeMs: String(hold.restoredAtMs + hold.lostAfterMs) };
 }
 
-/** Jobs that may run at most once, and that no worker had when the backup was made: a release fails them. */
+/**
+ * Counts the at-most-once jobs that were waiting or ready in the backup. They may have run since, so a release fails
+ * them.
+ */
 async function countMaybeStarted(
   view: ReleaseModules['view'],
 ): Promise<{ readonly waiting: number; readonly ready: number }> {

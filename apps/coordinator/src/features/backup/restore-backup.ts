@@ -11,10 +11,10 @@ import type { RestoreModules } from '../../kernel/state/restore-state.js';
 import { BackupError, decodeBackup } from './backup-file.js';
 import type { BackupHeader, BackupChunk } from './backup-file.js';
 
-/** Finished jobs that are written at once, in bytes. */
+/** How many bytes of finished jobs are buffered before they are written. */
 const WRITE_BATCH_BYTES = 4 * 2 ** 20;
 
-/** The finished jobs of a backup on their way into history. */
+/** Writes a backup's finished jobs to the history in batches. */
 class HistoryWriter {
   private blocks: { readonly slot: number; readonly part: number; readonly records: Uint8Array }[] = [];
   private bytes = 0;
@@ -35,10 +35,9 @@ class HistoryWriter {
   }
 }
 
-/** Records of an image that are written at once. */
 const RECORDS_PER_WRITE = 500;
 
-/** A backup that is being read; its state comes before its finished jobs. */
+/** Reads a backup file, in which the state comes before the finished jobs. */
 export class BackupReader {
   private constructor(
     private readonly path: string,
@@ -46,7 +45,7 @@ export class BackupReader {
     private readonly chunks: AsyncGenerator<BackupChunk>,
   ) {}
 
-  /** `path` `-`: standard input. Throws UsageError for what is no backup, or needs another key. */
+  /** A `path` of `-` means standard input. Throws UsageError if the file is not a backup or the passphrase is wrong. */
   static async open(path: string, passphrase: string): Promise<BackupReader> {
     const source = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 });
     try {
@@ -60,8 +59,9 @@ export class BackupReader {
   }
 
   /**
-   * Puts the state and the finished jobs into a directory that was just formatted: the group goes on with them after its `base`, and is held.
-   * The state has the hash that it had when the backup was made, or nothing is written. Gives the state as the image has it.
+   * Restores the state and the finished jobs into a newly formatted data directory. The new group continues after its
+   * `base` slot, and is held until it is released. The checkpoint is written only if the state's hash matches the
+   * backup's header. Returns the state as checkpointed.
    */
   async restoreInto(
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
@@ -88,15 +88,16 @@ export class BackupReader {
   }
 }
 
-/** What is wrong with the file is for who named it; anything else stays what it is. */
+/** Turns a problem with the backup file into a UsageError for the operator. Other errors are returned unchanged. */
 function asUsageError(path: string, error: unknown): unknown {
   if (!(error instanceof BackupError) && (error as NodeJS.ErrnoException).code === undefined) return error;
   return new UsageError({ code: 'invalidValue', option: 'restore' }, `--restore ${path}: ${(error as Error).message}`);
 }
 
 /**
- * Has a group that was just founded begin with this state, in place of an empty one. It is that of the slot after the group's `base`, and the log
- * begins behind it: who joins, or loses its image, gets a snapshot. The directory has to be opened again then.
+ * Makes a newly founded group start from this state instead of an empty state. The state is checkpointed at the slot
+ * after the group's `base`, and the log is trimmed through that slot, so a member that joins or loses its checkpoint
+ * gets a snapshot. Reopen the data directory afterwards.
  */
 export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
@@ -110,7 +111,10 @@ export async function seedGroup(
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }
 
-/** The whole state. Its changes so far are in it, and are taken: the image writer goes on from here. */
+/**
+ * Writes the whole state as the checkpoint. Pending changes are included, so they are cleared and the checkpoint writer
+ * continues from here.
+ */
 async function writeCheckpoint(checkpoint: Durable['checkpoint'], machine: JobsStateMachine): Promise<void> {
   machine.takeChanges();
   const records: CheckpointRecord[] = [];

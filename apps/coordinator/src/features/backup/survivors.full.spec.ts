@@ -21,7 +21,7 @@ import { seedGroup } from './restore-backup.js';
 const time = { clock: systemClock, timers: systemTimers };
 const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
 
-/** A job of this queue in the slot, accepted in this round. */
+/** An accepted log entry that submits one job to `queue`. `round` is the round of its ballot. */
 interface Accepted {
   readonly slot: Slot;
   readonly queue: string;
@@ -37,7 +37,7 @@ function entryOf({ slot, queue, round = 1 }: Accepted) {
 
 describe('recovery of a group of five with several survivors', () => {
   let root: string;
-  /** Where the lost members were: nobody answers there. */
+  /** Stands in for the lost members by closing every connection. */
   let gone: Server;
 
   beforeAll(async () => {
@@ -57,7 +57,10 @@ describe('recovery of a group of five with several survivors', () => {
     return { directory: join(root, id), id, address, clusterName: 'synod', initialMembers: undefined, identityIfNew };
   };
 
-  /** A member that was stopped when it had accepted these, and knew them chosen up to a slot. */
+  /**
+   * Creates the data directory of a stopped member that accepted these entries, and knew them to be chosen through
+   * `chosenThrough`.
+   */
   const member = async (id: string, accepted: readonly Accepted[], chosenThrough = 0, clusterId?: string) => {
     const durable = await openDurable(optionsOf(id, clusterId), { ...time, logger: quiet });
     await durable.log.append([
@@ -68,7 +71,7 @@ describe('recovery of a group of five with several survivors', () => {
     return join(root, id);
   };
 
-  /** Queues of the jobs that the new group has, in the order of their slots. */
+  /** Recovers the member, and returns the queues of the new group's jobs in slot order. */
   const recover = async (id: string, survivors: readonly string[], acceptLoss = false): Promise<readonly string[]> => {
     const modules = { ...time, logger: quiet, featureLevel: MAX_FEATURE_LEVEL, security: { insecure: true } as never };
     const { identityIfNew: _, ...options } = optionsOf(id);
@@ -92,7 +95,7 @@ describe('recovery of a group of five with several survivors', () => {
       .reverse();
   };
 
-  /** All files below, with what they hold. */
+  /** Lists every file under a directory with the hash of its content. */
   const filesOf = (directory: string): readonly string[] =>
     readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((file) => file.isFile())
@@ -100,7 +103,7 @@ describe('recovery of a group of five with several survivors', () => {
       .map((file) => `${file} ${createHash('sha256').update(readFileSync(file)).digest('hex')}`)
       .sort();
 
-  /** Flips a bit in each copy of the text that the file of the log has. */
+  /** Flips a bit in every occurrence of `text` in the log's database file. */
   const damage = (directory: string, text: string): void => {
     const file = join(directory, 'log', 'log', 'data.mdb');
     const bytes = readFileSync(file);

@@ -11,17 +11,18 @@ import { replay } from '../../kernel/replica/replay.js';
 import type { ReplicatedState } from '../../kernel/state/replicated-state.js';
 import { isMember, logOf, ownerOf } from '../../kernel/storage/data-directory.js';
 
-/** What a member that is left has on its disk. */
+/** The log on the disk of a member that survived the loss of its group's majority. */
 export interface Survivor {
-  /** As it was named. */
+  /** The data directory as given on the command line. */
   readonly directory: string;
   readonly log: Pick<LogStore, 'identity' | 'read'>;
   readonly found: RecoveredLog;
 }
 
 /**
- * Opening a log writes to it. So the others are copied into a new folder of `own` for as long as `use` takes, and stay as they are. The folder has a
- * name of its own each time: the copies that were named may themselves be in `own`.
+ * Opens the survivors' logs for the duration of `use`. Opening a log writes to it, so this works on temporary copies
+ * inside the `own` directory and leaves the originals unchanged. The temporary folder gets a unique name, because the
+ * survivors' directories may themselves be inside `own`.
  */
 export async function withSurvivors<T>(
   directories: readonly string[],
@@ -73,7 +74,10 @@ async function openCopy(
   }
 }
 
-/** What the store says names the copy, and advises for a member that shall go on. */
+/**
+ * Rewords a storage error. The original message names the temporary copy, and its advice is meant for a member that
+ * keeps running.
+ */
 function reasonOf(error: unknown): string {
   const facts = error instanceof StorageError ? error.facts : undefined;
   if (facts?.code === 'directoryLocked') {
@@ -88,8 +92,9 @@ function refuse(directory: string, reason: string, cause?: unknown): UsageError 
 }
 
 /**
- * The others in the order in which the state can follow them, from `own.found.chosenThroughSlot` on. Throws UsageError where they don't belong
- * together, where one is too far ahead, and, unless `acceptLoss`, where any of them has accepted what it can't read: that is unknown, never empty.
+ * Sorts the other survivors so that their logs can be replayed without a gap from `own.found.chosenThroughSlot`. Throws
+ * UsageError if they aren't distinct members of one cluster, or if a survivor is too far ahead. Without `acceptLoss`,
+ * it also throws if an accepted entry is unreadable: such a slot is unknown, and must never be treated as empty.
  */
 export function orderSurvivors(
   own: Survivor,
@@ -133,12 +138,15 @@ function tooFarAhead({ directory, log, found }: Survivor, own: Survivor): UsageE
   return refuse(directory, `is too far ahead of --data${hasState ? ':' : ','} ${advice}`);
 }
 
-/** Above this slot the log has all that its member knows. */
+/** Returns the slot above which the survivor's log is neither trimmed nor damaged. */
 function intactAfterSlot({ found }: Survivor): Slot {
   return Math.max(found.trimmedThroughSlot, found.damagedSlots.at(-1) ?? 0);
 }
 
-/** Brings the state of `own` to the end of all that any of them has accepted. `others`: as {@link inOrder} gives them. */
+/**
+ * Applies everything that any survivor accepted to the state of `own`. `others` must be sorted by {@link
+ * orderSurvivors}.
+ */
 export async function applyAll(
   state: Pick<ReplicatedState, 'appliedSlot' | 'apply'>,
   own: Survivor,

@@ -7,7 +7,7 @@ import { recoverAtomically, restoreAtomically, undoUnfinished } from './unfinish
 describe('a directory in which a new group is being created', () => {
   let root: string;
   let directory: string;
-  /** The directory as a kill would have left it. */
+  /** A copy of the data directory, as a killed process would have left it. */
   let killed: string;
 
   beforeEach(() => {

@@ -4,19 +4,20 @@ import { join } from 'node:path';
 import { UsageError } from '@synod/config';
 import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 
-// A restore or a recovery makes a new group in several steps, and takes minutes with many jobs. Between them the directory looks like that of a
-// whole group without any job. So a note stands in it meanwhile, and no start that finds the note serves what is there.
+// A restore or recovery creates a new group in several steps, which can take minutes with many jobs. Between the steps,
+// the data directory looks like a valid group without jobs. A marker file stays in the directory until the last step,
+// so that a coordinator never serves such a half-built group.
 
-/** `aside`: the folder to which a recovery moves the files of the former group. */
+/** The content of the marker file. `aside` is the folder to which a recovery moves the former group's files. */
 type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
 
 const MARKER_FILE = 'unfinished.json';
-/** What a coordinator has in its directory once it is in a group. */
+/** The files and folders in the data directory of a coordinator that belongs to a group. */
 const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
-/** What ties a directory to a group; finished jobs and their output don't. */
+/** The files and folders that tie a data directory to one group. Finished jobs and their logs don't. */
 const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
 
-/** Does the work of a restore, whole or not at all. Throws UsageError unless the directory is empty. */
+/** Runs a restore so that it takes effect completely or not at all. Throws UsageError unless the directory is empty. */
 export function restoreAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   return runAtomically(directory, { what: 'restore' }, work);
 }
@@ -29,7 +30,10 @@ export function checkEmpty(directory: string): void {
   );
 }
 
-/** Does the work of a recovery, whole or not at all. The files of the former group are put aside first: should it be a mistake, they are still there. */
+/**
+ * Runs a recovery so that it takes effect completely or not at all. The former group's files are moved aside and kept,
+ * in case the recovery was a mistake.
+ */
 export function recoverAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   let number = 1;
   while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
@@ -42,9 +46,12 @@ export function recoverAtomically<Result>(directory: string, work: () => Promise
 }
 
 /**
- * Takes back what a process that was killed has left, and says what that was; undefined: nothing. Throws `directoryLocked` while the process still
- * works. After a restore only a start that `restores` again may go on; any other throws UsageError and deletes nothing. That note stays
- * until a restore is whole: without it, the empty directory could found an empty group.
+ * Rolls back a restore or recovery whose process was killed, and returns which of the two it was, if any. Throws
+ * `directoryLocked` if that process is still running.
+ *
+ * After an interrupted restore, only a start that `restores` again may continue. Any other start throws UsageError and
+ * deletes nothing. The marker stays until a restore completes, because the empty directory could otherwise found an
+ * empty group.
  */
 export async function undoUnfinished(directory: string, restores: boolean): Promise<Unfinished['what'] | undefined> {
   if (!existsSync(join(directory, MARKER_FILE))) return undefined;
@@ -64,7 +71,10 @@ export async function undoUnfinished(directory: string, restores: boolean): Prom
   }
 }
 
-/** `work` closes all that it has opened, also when it rejects. */
+/**
+ * Runs `work` under a marker file, and rolls back if it fails. `work` must close everything it opens, even when it
+ * rejects.
+ */
 async function runAtomically<Result>(
   directory: string,
   marker: Unfinished,
@@ -74,7 +84,8 @@ async function runAtomically<Result>(
   const file = join(directory, MARKER_FILE);
   const hadMarker = existsSync(file);
   try {
-    // Only now: while the backup was awaited, another coordinator may have started here. A failure would delete its files.
+    // Check again under the lock: another coordinator may have started here while this process waited for the backup,
+    // and a rollback would delete its files.
     if (marker.what === 'restore') checkEmpty(directory);
     await writeFile(`${file}.new`, `${JSON.stringify(marker)}\n`, { flush: true });
     await renameDurably(`${file}.new`, file);
@@ -101,7 +112,7 @@ async function undo(directory: string, marker: Unfinished): Promise<void> {
   await rm(aside, { recursive: true });
 }
 
-/** What `from` has of a group takes the place of the same in `to`. */
+/** Moves a group's files from one directory to another, replacing files of the same name. */
 async function moveGroup(from: string, to: string): Promise<void> {
   for (const name of GROUP_FILES.filter((it) => existsSync(join(from, it)))) {
     await rm(join(to, name), { recursive: true, force: true });

@@ -4,16 +4,16 @@ import { UsageError } from '@synod/config';
 import { certificatesIn } from '@synod/rpc';
 import type { SigningPlan } from './signing-options.js';
 
-/** All but the fingerprint is PEM. */
+/** The certificate authority (CA) that this coordinator signs with. All fields but `fingerprint` are PEM. */
 export interface Authority {
   readonly cert: string;
   readonly key: string;
   readonly fingerprint: string;
-  /** All certificates of `--tls-ca`: two while an authority is replaced. */
+  /** All certificates in `--tls-ca`. There are two while the CA is being rotated. */
   readonly trusted: string;
 }
 
-/** As the files are now, so that they can be replaced while the coordinator runs. Throws UsageError. */
+/** Reads the CA's files on every call, so that they can be replaced while the coordinator runs. Throws UsageError. */
 export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<Authority> {
   try {
     if (((await stat(keyFile)).mode & 0o077) !== 0) throw new Error('other users can access it; run chmod 600 on it');
@@ -26,7 +26,7 @@ export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<A
       cert: own.toString(),
       key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
       fingerprint: createHash('sha256').update(own.raw).digest('hex'),
-      // Not the file itself, which may hold a key too.
+      // Use the parsed certificates and not the file's text, which may also contain a private key.
       trusted: all.map((it) => it.toString()).join(''),
     };
   } catch (cause) {

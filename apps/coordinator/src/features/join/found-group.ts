@@ -26,7 +26,7 @@ import { refuseAll } from './refuse-all.js';
 export interface FoundingModules {
   readonly id: string;
   readonly clusterName: string;
-  /** All that were named, this one among them, sorted by id. */
+  /** All initial members, including this coordinator, sorted by id. */
   readonly members: readonly Member[];
   readonly listen: string;
   readonly first: FirstStart;
@@ -43,10 +43,12 @@ const GREET_DEADLINE_MS = 1_000;
 const LOG_INTERVAL_MS = 5_000;
 
 /**
- * The first start of a group: each member asks all others with which directory they take part. Only when all have said so, and all are empty, is
- * there a group; what it is called and from where it counts follows from their answers, so that all find the same.
+ * Founds a new group. Each member asks all the others for the storage id of their data directory. The group exists only
+ * once every member has answered and all directories are empty. The cluster id and base slot are derived from the
+ * answers, so every member computes the same values.
  *
- * A majority wouldn't do: two whose disks were lost would found an empty group under the name of the one that the third still has.
+ * A majority would not be enough: two members that lost their disks would found an empty group under the name of the
+ * group that the third member still has.
  */
 export async function foundGroup(modules: FoundingModules): Promise<LogIdentity> {
   const { id, members, first } = modules;
@@ -55,7 +57,7 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
   const missing = (): Member[] => members.filter((member) => !answers.has(member.id));
   const server = await startFoundingServer(modules, missing);
   const clients = new ClientPool(services.PaxosService, modules.security);
-  /** Why a member hasn't answered. */
+  /** The last error from each member that hasn't answered, by member id. */
   const reasons = new Map<string, string>();
   try {
     for (let waitedMs = 0; ; waitedMs += GREET_INTERVAL_MS) {
@@ -79,7 +81,10 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
   }
 }
 
-/** Tells the others with which directory this one takes part, until there is a group; clients are told to wait. */
+/**
+ * Starts a temporary server that reports this member's storage id to the other founders. All other calls get
+ * UNAVAILABLE.
+ */
 async function startFoundingServer(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
   const { security, logger, first, listen } = modules;
   const server = createRpcServer({ security, logger, reflection: false, guard: foundingGuard(security) });
@@ -116,7 +121,7 @@ function describeOptions(clusterName: string, needsTokens: boolean, members: rea
   return `--access ${needsTokens ? 'tokens' : 'open'} --cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
 }
 
-/** Undefined while the member isn't there. */
+/** Asks another founder for its storage id. Returns undefined if that member is unreachable. */
 async function greet(
   { id, clusterName, members, first, needsTokens }: FoundingModules,
   clients: ClientPool<InstanceType<(typeof services)['PaxosService']>>,
@@ -145,7 +150,10 @@ async function greet(
   }
 }
 
-/** Another member has founded the group already, and counts this directory in; or there was one before this directory. */
+/**
+ * Handles a reply that the group already exists. Returns this member's identity if the group was founded with this data
+ * directory, and throws otherwise.
+ */
 function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
   const { id, first, members } = modules;
   const set = memberSetFromWire(group.members);
@@ -165,7 +173,9 @@ function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity):
   );
 }
 
-/** Whoever restarts processes should not restart one that ended so. */
+/**
+ * The group knows this member by another data directory. The exit status tells a supervisor not to restart the process.
+ */
 class DirectoryUnknown extends TypedError<{ readonly code: 'directoryUnknown'; readonly clusterId: string }> {
   readonly exitStatus = EXIT_STATUS.storageIdRefused;
 }

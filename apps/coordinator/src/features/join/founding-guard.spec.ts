@@ -10,7 +10,7 @@ import { HttpBench } from '../../testing/http.spec-support.js';
 import { foundingGuard } from './founding-guard.js';
 import { refuseAll } from './refuse-all.js';
 
-/** What only processes of the cluster may call. */
+/** The methods that only the cluster's own processes may call. */
 const INNER = [
   '/synod.v1.AgentService/Heartbeat',
   '/synod.v1.AgentService/PushLogs',
@@ -39,9 +39,9 @@ describe('every method of a coordinator', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** The paths of those that say this to a caller. */
+  /** Calls every method, and returns the paths of the methods that fail with `reason`. */
   async function methodsFailingWith(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
-    // Its handlers refuse all that gets so far.
+    // Every call that passes the guard fails in its handler with GROUP_NOT_FOUNDED.
     server = createRpcServer({ security: of, reflection: false, guard: foundingGuard(of) });
     refuseAll(server, () => 'there is no group', {});
     const address = await server.listen('127.0.0.1:0');
@@ -74,7 +74,10 @@ describe('every method of a coordinator', () => {
   });
 });
 
-/** On the wire all kinds of calls look the same. */
+/**
+ * Calls a method and returns the reason of its error. A bidirectional stream works for any method, because all call
+ * types look the same on the wire.
+ */
 function reasonOf(
   client: Client,
   { path, requestSerialize, responseDeserialize }: ServiceDefinition[string],

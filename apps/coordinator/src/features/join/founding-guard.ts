@@ -4,8 +4,8 @@ import type { CallGuard, RpcSecurity } from '@synod/rpc';
 import { MEMBERS, WORK } from '../../api/access/permissions.js';
 
 /**
- * Guards the inner RPCs while a group is founded. No feature exists yet to declare permissions, so this goes by the service.
- * A test checks that it agrees with the permissions of the running coordinator.
+ * Guards the internal RPCs while a group is being founded. No feature exists yet to declare permissions, so the guard
+ * is chosen by service name. A test checks that the result matches the permissions of a running coordinator.
  */
 export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guardRegistry = registryGuard(security);

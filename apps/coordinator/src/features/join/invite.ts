@@ -14,9 +14,9 @@ export interface InviteModules {
   readonly clock: Pick<Clock, 'wallMs'>;
   /** Undefined without `--tls-ca-key`. */
   readonly signer: Pick<Signer, 'invite'> | undefined;
-  /** The leader's word with which a coordinator joins the group. */
+  /** Gets a token from the leader that admits a new coordinator to the group. */
   readonly inviteToGroup: () => Promise<Invitation>;
-  /** Who may have the key, when this one hasn't. */
+  /** The other coordinators to ask if this coordinator doesn't have the CA key. */
   readonly others: readonly string[];
   readonly ask: (other: string) => Promise<Invitation>;
 }
@@ -25,7 +25,7 @@ const DEFAULT_TTL_MS = 3_600_000;
 const MAX_TTL_MS = 7 * 24 * 3_600_000;
 const NO_KEY = 'NO_AUTHORITY_KEY';
 
-/** When a word ends that is given now. */
+/** Returns the expiry time of a join token that is issued now. */
 export function joinTokenExpiryMs(request: Pick<WireInviteMemberRequest, 'ttlMs'>, nowMs: number): number {
   const ttlMs = Number(request.ttlMs) || DEFAULT_TTL_MS;
   if (ttlMs > MAX_TTL_MS) throw invalidArgument([{ field: 'ttl_ms', description: 'a week at most' }]);
@@ -36,7 +36,10 @@ export function wantsCertificate({ role, name, uses }: WireInviteMemberRequest):
   return role !== '' || name !== '' || uses !== 0;
 }
 
-/** A word that brings a certificate along, from this coordinator or from the first other one that has the authority's key. */
+/**
+ * Issues a join token that can be exchanged for a certificate. Without the CA key, this asks the other coordinators in
+ * turn.
+ */
 export async function inviteWithCertificate(
   modules: InviteModules,
   request: WireInviteMemberRequest,
@@ -63,7 +66,7 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
   for (const other of others) {
     try {
       const invitation = await ask(other);
-      // An earlier version takes no notice of the role.
+      // An older coordinator ignores the role and returns a token without a certificate grant. Skip such a token.
       if (parseJoinToken(invitation.token) !== undefined) return invitation;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;

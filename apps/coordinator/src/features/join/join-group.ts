@@ -10,7 +10,7 @@ import type { FirstStart } from '../../kernel/members/first-start.js';
 export interface JoinModules {
   readonly id: string;
   readonly address: string;
-  /** Members of the group: one that answers is enough. */
+  /** Addresses of existing members. One reachable member is enough. */
   readonly join: readonly string[];
   readonly token: string;
   readonly replaces: string | undefined;
@@ -23,7 +23,7 @@ export interface JoinModules {
 
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
-/** What the group says of these, it says again: they end the start. */
+/** A retry would fail with the same status, so these statuses abort the startup. */
 const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',
@@ -32,7 +32,10 @@ const FATAL_STATUSES = new Set([
   'UNIMPLEMENTED',
 ]);
 
-/** Asks a group to take this coordinator in, until one of its members answers. What it has decided comes by the log. */
+/**
+ * Asks an existing group to admit this coordinator, retrying until a member answers. The group's state is replicated
+ * afterwards.
+ */
 export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
   const { join, timers, logger, signal } = modules;
   const clients = new ClientPool(services.PaxosService, modules.security);

@@ -15,13 +15,19 @@ export interface JoinServerModules {
   readonly logger: Logger;
 }
 
-/** Anybody may connect here: all that a caller can take up is small. More connections are closed at once. */
+/**
+ * This port is unauthenticated, so everything that a caller can consume is tightly limited. Excess connections are
+ * closed at once.
+ */
 const MAX_CONNECTIONS = 128;
 const MAX_ORDER_BYTES = 16_384;
 const CONNECTION_LIFETIME_MS = 30_000;
 const REFUSAL_LOG_INTERVAL_MS = 1_000;
 
-/** The one port of a cluster with TLS that asks for no certificate. It serves {@link JOIN_PATHS}, one request a connection. */
+/**
+ * The only port of a TLS cluster that requires no client certificate. It serves {@link JOIN_PATHS}, one request per
+ * connection.
+ */
 export class JoinServer {
   private readonly server: Server = createServer((request, response) => void this.serve(request, response));
   private readonly sockets = new Set<Socket>();
@@ -41,13 +47,13 @@ export class JoinServer {
     });
   }
 
-  /** What it shows to callers from now on: a certificate, and the authority that signed it. */
+  /** Sets the server certificate for new connections, and the certificate of the CA that signed it. */
   present({ cert, key }: { readonly cert: string; readonly key: string }, authority: string): void {
     this.server.setSecureContext({ cert, key });
     this.authority = authority;
   }
 
-  /** Gives the bound port. Rejects with RpcSetupError. */
+  /** Returns the bound port. Rejects with RpcSetupError. */
   async listen(address: string): Promise<number> {
     try {
       await once(this.server.listen(parseAddress(address)), 'listening');

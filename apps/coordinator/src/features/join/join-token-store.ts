@@ -5,26 +5,29 @@ import type { Clock, Logger, ProcessRole } from '@synod/base';
 import { failedPrecondition, rpcError } from '@synod/rpc';
 import { renameDurably } from '@synod/storage';
 
-/** What a join word is good for. */
+/** What a join token entitles its holder to. */
 export interface Grant {
   readonly role: ProcessRole;
-  /** Whom it is for, as a certificate would say it; empty: anybody of that role. */
+  /** The name that the certificate may have. Empty allows any name in the role. */
   readonly name: string;
-  /** Those that are left. */
+  /** How many more times the token can be used. */
   readonly uses: number;
   readonly expiresAtMs: number;
 }
 
 interface Entry extends Grant {
   readonly secretHash: string;
-  /** Of the authority: its words end with it. */
+  /** The fingerprint of the CA that the token was issued for. Replacing the CA invalidates the token. */
   readonly fingerprint: string;
 }
 
 const FORMAT_VERSION = 1;
 const MAX_VALID_JOIN_TOKENS = 10_000;
 
-/** The join words that this coordinator has given, as hashes in a file of its own: no backup has them, so no restore brings a used one back. */
+/**
+ * Stores hashes of the join tokens that this coordinator issued. They are in a local file that is not backed up, so a
+ * restore never revives a used token.
+ */
 export class JoinTokenStore {
   private readonly file: string;
   private entries: readonly Entry[] = [];
@@ -37,7 +40,7 @@ export class JoinTokenStore {
     this.file = join(directory, 'join-words.json');
   }
 
-  /** A file that can't be read costs its words, and not the coordinator's start. */
+  /** Loads the tokens. If the file is unreadable, its tokens are lost but the coordinator still starts. */
   async load(): Promise<void> {
     try {
       const { version, words } = JSON.parse(await readFile(this.file, 'utf8')) as { version: number; words: Entry[] };
@@ -49,7 +52,7 @@ export class JoinTokenStore {
     }
   }
 
-  /** Gives the secret of a new word, once that is on the disk. */
+  /** Creates a token and returns its secret once the token is on disk. */
   async add(grant: Grant, fingerprint: string): Promise<string> {
     if (this.validOnly(this.entries).length >= MAX_VALID_JOIN_TOKENS)
       throw failedPrecondition(
@@ -61,7 +64,7 @@ export class JoinTokenStore {
     return secret;
   }
 
-  /** Throws NOT_INVITED. */
+  /** Returns the grant of a valid token. Throws NOT_INVITED if the token is unknown, expired or used up. */
   find(secret: string, fingerprint: string): Grant {
     const hash = hashOf(secret);
     const found = this.validOnly(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
@@ -71,7 +74,7 @@ export class JoinTokenStore {
     throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
   }
 
-  /** Takes one use at once, and resolves when that is on the disk. Rejects with NOT_INVITED. */
+  /** Consumes one use of a token immediately, and resolves when the change is on disk. Rejects with NOT_INVITED. */
   async use(secret: string, fingerprint: string): Promise<void> {
     const found = this.find(secret, fingerprint);
     await this.save(this.entries.map((it) => (it === found ? { ...it, uses: it.uses - 1 } : it)));

@@ -7,7 +7,7 @@ import type { Grant } from './join-token-store.js';
 
 const MAX_HOSTS = 32;
 
-/** Of the body of a request that anybody may have sent. Throws BAD_ORDER. */
+/** Parses a certificate request from an untrusted request body. Throws BAD_ORDER. */
 export function readOrder(body: string): CertificateOrder {
   const { secret, name, hosts, publicKey } = fieldsOf(body);
   if (typeof secret !== 'string' || typeof name !== 'string' || typeof publicKey !== 'string')
@@ -17,11 +17,11 @@ export function readOrder(body: string): CertificateOrder {
   return { secret, name, hosts, publicKey };
 }
 
-/** Throws OTHER_NAME or BAD_ORDER when the word is not good for this. */
+/** Throws OTHER_NAME or BAD_ORDER if the join token's grant doesn't allow the requested certificate. */
 export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: Grant): void {
   const { role } = grant;
   if (!isIdentityName({ role, name })) throw badOrder('No certificate can have this name.');
-  // A name with a star stands for many workers: whoever gave the word has to have meant that.
+  // A wildcard name covers many workers, so the token must allow it explicitly.
   if (grant.name === '' ? name.endsWith('*') : !mayActAs(grant, name)) {
     const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
     throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The join token is for ${whom}, not for ${name}.`);

@@ -8,7 +8,10 @@ interface Method {
   readonly responseStream: boolean;
 }
 
-/** Adds all services of a coordinator, each of whose calls is asked to come again, but for those of PaxosService that are `given`. */
+/**
+ * Registers all coordinator services with handlers that fail with UNAVAILABLE. Only the PaxosService methods in
+ * `exceptions` are really served.
+ */
 export function refuseAll(
   server: RpcServer,
   why: () => string,

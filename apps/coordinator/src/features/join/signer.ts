@@ -10,7 +10,7 @@ import type { Grant } from './join-token-store.js';
 
 export interface SignerModules {
   readonly id: string;
-  /** At which others reach this coordinator. */
+  /** The address at which others reach this coordinator. */
   readonly address: string;
   readonly directory: string;
   readonly memberAddresses: () => readonly string[];
@@ -18,7 +18,10 @@ export interface SignerModules {
   readonly logger: Logger;
 }
 
-/** A coordinator with `--tls-ca-key`: gives join words, and signs certificates for those who bring one. See ADR 0019. */
+/**
+ * Issues join tokens, and signs certificates for hosts that present one. Runs on coordinators with `--tls-ca-key`. See
+ * ADR 0019.
+ */
 export class Signer {
   private readonly tokens: JoinTokenStore;
   private readonly server: JoinServer;
@@ -47,7 +50,10 @@ export class Signer {
     return this.server.stop();
   }
 
-  /** A new word. `invitation`: with which a coordinator joins the group; else empty. */
+  /**
+   * Issues a join token. `invitation` is the leader's token that admits a coordinator to the group, or empty for other
+   * roles.
+   */
   async invite(grant: Grant, invitation: string): Promise<string> {
     const { id, logger } = this.modules;
     const fingerprint = await this.presentAuthority().catch((error: unknown) => {
@@ -59,7 +65,10 @@ export class Signer {
     return formatJoinToken({ ...grant, address, fingerprint, secret, invitation });
   }
 
-  /** The port gets a certificate of the authority that signs: while that is replaced, the coordinator's own is still of the old one. */
+  /**
+   * Gives the join port a certificate from the signing CA, and returns that CA's fingerprint. The coordinator's own
+   * certificate won't do: during a CA rotation it is still from the old CA.
+   */
   private async presentAuthority(): Promise<string> {
     const { id: name, address } = this.modules;
     const authority = await readAuthority(this.plan);
@@ -72,7 +81,7 @@ export class Signer {
 
   private async sign(order: CertificateOrder, from: string): Promise<CertificateDelivery> {
     const { secret, name, hosts, publicKey } = order;
-    // First of all: without a word nobody makes it read or sign anything.
+    // Check the token first, so that a caller without one can't make this coordinator read files or sign anything.
     const grant = this.tokens.find(secret, this.fingerprint);
     checkOrder(order, grant);
     const authority = await readAuthority(this.plan);

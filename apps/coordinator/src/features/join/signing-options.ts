@@ -2,7 +2,7 @@ import { formatAddress } from '@synod/base';
 import { option, UsageError } from '@synod/config';
 import { parseAddress } from '@synod/rpc';
 
-/** From the port of gRPC to that at which certificates are signed. */
+/** By default, the port for signing certificates is the gRPC port plus this offset. */
 const JOIN_PORT_OFFSET = 200;
 
 export const SIGNING_OPTIONS = {
@@ -25,7 +25,7 @@ export interface SigningPlan {
   readonly listen: string;
 }
 
-/** Undefined: this coordinator signs nothing. Throws UsageError. */
+/** Returns undefined if this coordinator signs no certificates. Throws UsageError for invalid options. */
 export function signingPlan(options: {
   readonly listen: string;
   readonly joinListen: string | undefined;

@@ -5,9 +5,11 @@ import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Throws `jobUnknown`, or `invalidRequest` for an attempt that the job doesn't have, whose output would be empty. Who follows may wait for the
- * next one, or be so far behind that the record has dropped the one it reads. (It isn't NOT_FOUND: clients take that for a replica that lags, and
- * ask again.) Of use behind the read gate only.
+ * Returns the job after checking that the requested attempt exists. Call this only after passing the read gate.
+ *
+ * Throws `jobUnknown`, or `invalidRequest` for an unknown attempt, whose output would just look empty. NOT_FOUND would
+ * be wrong, because clients take it for a lagging replica and retry. A reader that follows may name a future attempt,
+ * or an old attempt that the job record has already dropped.
  */
 export async function checkAttempt(
   { findJob }: Pick<RpcContext, 'findJob'>,

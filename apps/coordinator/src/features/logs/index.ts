@@ -16,7 +16,7 @@ export interface LogsOptions {
   readonly findJob: FindJob;
   readonly workers: Pick<Workers, 'sessions'>;
   readonly transport: Pick<Transport, 'jobLogs'>;
-  /** Undefined when no logs are kept. The feature closes it. */
+  /** Undefined if logs are not archived. This feature closes the archive when it stops. */
   readonly archive: LogArchive | undefined;
 }
 

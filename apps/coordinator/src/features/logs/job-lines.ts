@@ -8,14 +8,17 @@ import type { Line } from './stream-lines.js';
 import { openStreams } from './stream-sources.js';
 
 const MAX_RESPONSE_BYTES = 2 ** 20;
-/** Last lines are held until the first of them is found. */
+/** When reading backwards, pages are buffered until the earliest line is found. This limits the buffer. */
 const MAX_BUFFERED_PAGES = 64;
 
 interface StreamLine extends Line {
   readonly stream: StreamName;
 }
 
-/** Some lines of a job's output. What it costs follows their number, not their place or the size of the output. */
+/**
+ * Reads one page of a job's output lines. The cost depends on the number of lines, not on their position or the
+ * output's size.
+ */
 export async function readJobLines(
   logs: Pick<JobLogs, 'read'>,
   job: Pick<JobRecord, 'jobId' | 'attempts'>,
@@ -57,7 +60,7 @@ export async function readJobLines(
   };
 }
 
-/** The same as text, from as many answers as it takes to have `count` lines. */
+/** Streams `query.count` lines as plain text, reading as many pages as needed. */
 export async function* linesAsText(
   logs: Pick<JobLogs, 'read'>,
   job: Pick<JobRecord, 'jobId' | 'attempts'>,
@@ -72,14 +75,14 @@ export async function* linesAsText(
       stderr,
       more,
     } = await readJobLines(logs, job, { ...query, place, count: Math.min(count, LINES_MAX) }, signal);
-    // The parts of a long line are joined again, unless a search has picked some of them.
+    // Rejoin the fragments of a long line, unless a search has selected only some fragments.
     const text = Buffer.from(
       lines.map((line) => (line.partial && query.search === '' ? line.text : `${line.text}\n`)).join(''),
     );
     if (!query.backwards) yield text;
     else if (text.length > 0) buffered.unshift(text);
     if (!more) break;
-    // Behind a line that may still grow: it is not wanted twice.
+    // Continue past the start of the last line. That line may still be growing, and must not be returned twice.
     const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
       const last = lines.findLast((line) => line.stream === ENUM_NAMES.LogStream[stream]);
       return query.backwards
@@ -94,7 +97,7 @@ export async function* linesAsText(
 
 const LAST_LINE = { backwards: true, search: '', count: 1 };
 
-/** In the order of reading. Within a millisecond, stdout comes before stderr. */
+/** Merges the streams by timestamp, in reading order. Within a millisecond, stdout comes before stderr. */
 async function mergedLines(
   readers: Record<StreamName, StreamLines>,
   wanted: readonly StreamName[],
@@ -106,7 +109,7 @@ async function mergedLines(
     for (const stream of wanted) {
       const line = await readers[stream].peek();
       if (line !== undefined) heads.push({ ...line, stream });
-      // Its next line may belong before those of the other.
+      // This stream hit its scan limit. Stop, because its next line may come before the other stream's lines.
       else if (readers[stream].hasMore) return lines;
     }
     const next = heads.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0)).at(backwards ? -1 : 0);

@@ -16,12 +16,12 @@ async function* these(...chunks: WireGetJobLogsResponse[]): AsyncGenerator<WireG
   yield* chunks;
 }
 
-// eslint-disable-next-line require-yield -- one that breaks before anything comes
+// eslint-disable-next-line require-yield -- a stream that fails before its first chunk
 async function* broken(): AsyncGenerator<WireGetJobLogsResponse> {
   throw new Error('broken');
 }
 
-/** Logs of jobs of a real state; `worker` says what the worker's stream gives. */
+/** JobLogs over a real state machine. Tests set `worker` to control the worker's stream. */
 class TestLogs {
   readonly clock = new VirtualClock();
   readonly state = new TestState();
@@ -29,7 +29,7 @@ class TestLogs {
   readonly tails: TailRequest[] = [];
   readonly relays: string[] = [];
   connected = true;
-  /** What this member has kept, from the position asked for, and whether that is all. */
+  /** Returns the locally archived chunks from the given offset, and whether they complete the log. */
   archived: (stdout: number) => [chunks: WireGetJobLogsResponse[], complete: boolean] = () => [[], false];
   worker: Source = () => these();
   relayed: Source = () => these();
@@ -196,7 +196,7 @@ describe('job logs', () => {
     const fromStart = test.read({ whole: true });
     await settled();
     expect(reads.map(({ outcome }) => outcome)).toEqual(['LOG_INCOMPLETE', 'ended']);
-    // Its beginning is gone, which the message says.
+    // A read from the start succeeds, because its chunk is marked as truncated.
     expect(fromStart.outcome).toBe('ended');
   });
 

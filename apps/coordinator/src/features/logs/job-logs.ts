@@ -12,38 +12,40 @@ import { logIncomplete, recordedTail } from './recorded-output.js';
 export interface JobLogsModules {
   readonly coordinatorId: string;
   readonly tails: Pick<LogTails, 'read'>;
-  /** The job as this replica knows it, in the active state or in history. */
+  /** Looks up a job in this replica's active state or history. */
   readonly findJob: (jobId: string) => Promise<JobRecord | undefined>;
   readonly session: (workerId: string) => Pick<AgentSession, 'tail'> | undefined;
   readonly coordinatorOf: (workerId: string) => string | undefined;
-  /** The same request at the coordinator that holds the worker's session. */
+  /** Forwards a log request to another coordinator, usually the one that holds the worker's session. */
   readonly relay: (
     coordinatorId: string,
     request: TailRequest,
     signal: AbortSignal,
   ) => AsyncIterable<WireGetJobLogsResponse>;
-  /** Logs that are kept here; undefined when none are. */
+  /** This coordinator's log archive, or undefined if logs are not archived. */
   readonly archive?: Pick<LogArchive, 'read'> | undefined;
-  /** The other members, any of which may have kept a log. */
+  /** The ids of the other members, any of which may have archived a log. */
   readonly others?: () => readonly string[];
-  /** Resolves when something about this job may have changed, after `orAfterMs` at the latest. */
+  /** Resolves when the job may have changed, or after `orAfterMs` at the latest. */
   readonly jobChanged: (jobId: string, signal: AbortSignal, orAfterMs: number) => Promise<void>;
 }
 
-/** What a caller of GetJobLogs wants. */
 export interface JobLogsRequest extends JobLogsQuery {
-  /** Asked by another coordinator: only a session held here is an answer. */
+  /** True if another coordinator forwarded the request. Only local sessions and the local archive are used then. */
   readonly relayed: boolean;
 }
 
-/** While a worker can't be reached, or nothing happens, so long passes between two looks. */
+/** How long to wait between checks while the worker is unreachable or the job hasn't changed. */
 const POLL_INTERVAL_MS = 500;
 
 /** Follows the output of a job across its attempts, wherever their worker is connected. */
 export class JobLogs {
   constructor(private readonly modules: JobLogsModules) {}
 
-  /** The output of the attempt asked for, or of all from the first wanted on; ends when `signal` aborts. */
+  /**
+   * Streams the output of the requested attempt, or else of the latest attempt and, when following, of later ones. Ends
+   * when `signal` aborts.
+   */
   async *read(request: JobLogsRequest, signal: AbortSignal): AsyncGenerator<WireGetJobLogsResponseInput> {
     const { jobId, follow, lossless, endsOnly } = request;
     let wanted = request.attempt ?? 0;
@@ -51,7 +53,7 @@ export class JobLogs {
     while (!signal.aborted) {
       const job = await this.job(jobId);
       wanted ||= lastAttempt(job)?.attempt ?? 0;
-      // A record keeps the last attempts only.
+      // A job record keeps only its latest attempts, so skip any that were dropped.
       if (request.attempt === undefined) wanted = Math.max(wanted, job.attempts[0]?.attempt ?? 0);
       const attempt = job.attempts.find((candidate) => candidate.attempt === wanted);
       if (attempt !== undefined) {
@@ -88,11 +90,11 @@ export class JobLogs {
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
     try {
       yield* trackPosition(this.source(attempt.workerId, tail, relayed, signal), position);
-      // A worker that has removed the files has nothing to say.
+      // A worker that has deleted the log files sends nothing. In that case, fall back to the archives.
       if (!isMissing(attempt, position)) return 'complete';
       if (relayed) {
         const isComplete = yield* this.readArchive(attempt, tail, position);
-        // The member that asks would take a part for all of it.
+        // Fail, or the requesting member would mistake a partial copy for the whole log.
         if (!isComplete && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
         return 'complete';
       }
@@ -109,7 +111,7 @@ export class JobLogs {
     return 'complete';
   }
 
-  /** From this member's archive; true when that was the whole rest. */
+  /** Reads from this member's archive. Returns true if the archive had the log through to its end. */
   private async *readArchive(
     attempt: AttemptRecord,
     { jobId, endsOnly }: TailRequest,
@@ -119,7 +121,7 @@ export class JobLogs {
     return chunks === undefined ? false : yield* trackPosition(chunks, position);
   }
 
-  /** The same, here or at another member. */
+  /** Reads from the local archive, then from other members. Returns true if one of them had the rest of the log. */
   private async *readAnyArchive(
     attempt: AttemptRecord,
     tail: TailRequest,
@@ -139,10 +141,10 @@ export class JobLogs {
       const before = position.stdout + position.stderr;
       try {
         yield* trackPosition(this.modules.relay(member, rest, signal), position);
-        // One that has nothing to say may be the worker's, whose files are gone.
+        // An empty reply proves nothing: this member may have asked the worker, whose files are gone.
         if (position.stdout + position.stderr > before) return true;
       } catch {
-        // It has none, or is away: the next one.
+        // This member has no complete copy or is unreachable. Try the next member.
       }
     }
     return false;
@@ -163,7 +165,7 @@ export class JobLogs {
     return this.modules.relay(holder, tail, signal);
   }
 
-  /** Waits until this replica knows the end of the attempt whose output is complete. */
+  /** Waits until this replica has recorded the end of the attempt. Returns false if `signal` aborts first. */
   private async attemptEnded(jobId: string, attempt: number, signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
       const record = (await this.job(jobId)).attempts.find((candidate) => candidate.attempt === attempt);
@@ -180,7 +182,7 @@ export class JobLogs {
   }
 }
 
-/** Passes chunks on and takes down how far they reach. */
+/** Passes chunks through, and advances `position` to the end of each chunk. */
 async function* trackPosition<Return>(
   chunks: AsyncIterable<WireGetJobLogsResponse> | AsyncGenerator<WireGetJobLogsResponse, Return>,
   position: { stdout: number; stderr: number },
@@ -203,12 +205,12 @@ async function* trackPosition<Return>(
     finished = true;
     throw error;
   } finally {
-    // The reader left.
+    // The reader stopped early, so close the source.
     if (!finished) await iterator.return?.();
   }
 }
 
-/** Nothing was read of an output that its record proves to have been there. */
+/** True if no output was read although the attempt's record shows that there was some. */
 function isMissing({ end }: AttemptRecord, { stdout, stderr }: { stdout: number; stderr: number }): boolean {
   return stdout === 0 && stderr === 0 && end !== undefined && (end.stdoutTail !== '' || end.stderrTail !== '');
 }

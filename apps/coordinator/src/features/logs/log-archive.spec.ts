@@ -128,7 +128,7 @@ describe('log archive', () => {
       const found = await Promise.all(['j1', 'j2', 'j3', 'j4', 'j5', 'j6'].map((jobId) => read(jobId)));
       return found.map(({ complete }) => complete);
     };
-    // Six logs of 8 MiB, and what surrounds them, in room for five at most.
+    // The limit is 40 MiB. With their overhead, only four of the six 8 MiB logs fit.
     expect(await left()).toEqual([false, false, true, true, true, true]);
     clock.advance(3_600_000 - 500);
     await archive.prune();

@@ -4,7 +4,7 @@ import { LOG_END_BYTES, services } from '@synod/wire';
 import type { WireGetJobLogsResponse } from '@synod/wire';
 
 export interface LogArchiveLimits {
-  /** Of all logs together; the oldest jobs' go first. */
+  /** The size limit for all logs together. The oldest jobs' logs are deleted first. */
   readonly maxBytes: number;
   readonly keptForMs: number;
 }
@@ -16,30 +16,33 @@ export interface LogArchiveModules {
   readonly limits: LogArchiveLimits;
 }
 
-/** Where bytes of a log begin. */
+/** A byte offset in each stream of a log. */
 export interface LogPositions {
   readonly stdout: number;
   readonly stderr: number;
 }
 
 interface Manifest {
-  /** Whether the log is here to its end. */
+  /** True if the log was archived through to its end. */
   readonly complete: boolean;
-  /** Where each piece ends. */
+  /** The stream offsets at which each stored piece ends. */
   readonly ends: readonly LogPositions[];
-  /** Behind the last bytes that are here; a gap may follow. The first release did not write it. */
+  /**
+   * The offsets just past the last stored data, not counting a trailing gap. Absent in manifests from the first
+   * release.
+   */
   readonly lastBytes?: LogPositions;
 }
 
-/** One write to the disk, and all that is in memory of a log that is copied. */
+/** The size of one stored piece of a log, which is also the most that a writer buffers in memory. */
 export const PIECE_BYTES = 2 ** 20;
-/** One log may have so large a part of what all may have. */
+/** A single log may use at most `maxBytes` divided by this number. */
 const MIN_LOGS_THAT_FIT = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
 /**
- * Logs that outlive their workers, in a task store: a record for each job, so that age and size can be bounded, and of each attempt
- * a manifest and pieces, which hold the chunks as they came.
+ * Keeps logs in a task store so that they outlive their workers. Each job has a record, by which logs are pruned for
+ * age and size. Each attempt has a manifest and a series of pieces, which hold the chunks as they were received.
  */
 export class LogArchive {
   private cancelPrune: CancelTimer | undefined;
@@ -59,7 +62,7 @@ export class LogArchive {
     await this.store.close();
   }
 
-  /** Never rejects. */
+  /** Deletes logs beyond the age and size limits. Never rejects. */
   async prune(): Promise<void> {
     const { maxBytes, keptForMs } = this.modules.limits;
     const finishedBeforeMs = Math.max(0, this.modules.clock.wallMs() - keptForMs);
@@ -68,13 +71,16 @@ export class LogArchive {
     });
   }
 
-  /** Begins the log of an attempt anew. */
+  /** Starts a new copy of an attempt's log, which replaces any earlier copy. */
   writer(jobId: string, attempt: number): LogWriter {
     const { clock, limits } = this.modules;
     return new LogWriter(this.store, jobId, attempt, () => clock.wallMs(), limits.maxBytes / MIN_LOGS_THAT_FIT);
   }
 
-  /** The chunks from these positions on; ends with whether that is the whole rest of the log. Nothing and false: it isn't here. */
+  /**
+   * Yields the archived chunks from the given offsets. Returns true if they reach the end of the log, and false if the
+   * copy is partial or missing.
+   */
   async *read(
     jobId: string,
     attempt: number,
@@ -95,7 +101,8 @@ export class LogArchive {
         const stream = streamOf(chunk);
         const position = Number(chunk.position);
         const seen = Math.max(0, reached[stream] - position);
-        // A chunk without data is news, too, when it tells of a gap.
+        // Skip chunks that end at or before the reader's offset. An empty chunk beyond it is kept, because it marks a
+        // gap.
         if (position + chunk.data.length <= reached[stream]) continue;
         reached[stream] = position + chunk.data.length;
         const rest = { ...chunk, position: String(position + seen), data: chunk.data.subarray(seen) };
@@ -111,7 +118,7 @@ export class LogArchive {
   }
 }
 
-/** Copies the log of one attempt into the store. Each call is awaited before the next. */
+/** Copies the log of one attempt into the store. Await each call before making the next. */
 export class LogWriter {
   private readonly ends: LogPositions[] = [];
   private readonly reached = { stdout: 0, stderr: 0 };
@@ -120,7 +127,7 @@ export class LogWriter {
   private bytes = 0;
   private written = 0;
   private dirty = false;
-  /** Writes take turns: one may be begun by the clock. */
+  /** Serializes writes, because a timer may call `flush` while another write is running. */
   private lastWrite: Promise<void> = Promise.resolve();
 
   constructor(
@@ -131,7 +138,7 @@ export class LogWriter {
     private readonly maxBytes: number,
   ) {}
 
-  /** False when the log has become too long: nothing more is taken. */
+  /** Appends a chunk. Returns false, without storing the chunk, if the log would exceed its size limit. */
   async add(chunk: WireGetJobLogsResponse): Promise<boolean> {
     if (this.written + this.bytes + chunk.data.length > this.maxBytes) return false;
     const body = services.JobService.service.GetJobLogs.responseSerialize(chunk);
@@ -153,7 +160,7 @@ export class LogWriter {
     return true;
   }
 
-  /** Makes durable what was added; the last piece is written again when it has grown. */
+  /** Makes all added chunks durable. The last piece is rewritten if it has grown. */
   flush(complete = false): Promise<void> {
     this.lastWrite = this.lastWrite.then(() => (this.dirty || complete ? this.write(complete) : undefined));
     return this.lastWrite;
@@ -164,7 +171,8 @@ export class LogWriter {
     const { jobId, attempt, ends } = this;
     const open = this.bytes === 0 ? [] : [{ ...this.reached }];
     const lastBytes = { ...this.lastBytes };
-    // First what makes it go some day, last what makes it count.
+    // Write the job's record first, so that pruning can find the blobs. Write the manifest last, because it makes the
+    // piece visible.
     await this.store.putRecords([{ jobId, finishedAtMs: this.wallMs(), bytes: new Uint8Array(0) }]);
     if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.chunks));
     const manifest: Manifest = { complete, ends: [...ends, ...open], lastBytes };

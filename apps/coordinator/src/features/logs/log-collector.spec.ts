@@ -15,7 +15,9 @@ function chunk(text: string): WireGetJobLogsResponse {
   return { attempt: 1, stream: 'LOG_STREAM_STDOUT', position: '0', data: Buffer.from(text) } as never;
 }
 
-/** A keeper in front of a real state; what workers send, and how fast the disk is, is the test's. */
+/**
+ * A log collector over a real state machine. The test controls what workers send and whether the archive accepts it.
+ */
 class Bench {
   readonly clock = new VirtualClock();
   readonly state = new TestState();

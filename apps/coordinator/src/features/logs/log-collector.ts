@@ -18,18 +18,21 @@ interface Copy {
   readonly workerId: string;
 }
 
-/** Logs that are copied while their attempts run, at most. Of others the copy begins when they have ended. */
+/** The most logs that are copied live while their attempts run. Other logs are copied after their attempts end. */
 const MAX_FOLLOWED = 96;
-/** Logs of ended attempts that are copied at a time, and that wait for it; beyond that, logs are left to their workers. */
+/**
+ * The most logs of finished attempts that are copied at once, and that may queue. Further logs stay only on their
+ * workers.
+ */
 const MAX_COPYING = 8;
 const MAX_WAITING = 10_000;
-/** What came of a log that is followed is durable after so long. */
+/** How often a live copy is flushed to the archive. */
 const FLUSH_INTERVAL_MS = 10_000;
 
 /**
- * Copies the logs of the workers that are connected here into the archive: pulled from each worker at the speed of the disk, by the
- * same streams that readers use. The best that can be had, and no more: a copy that breaks off keeps what it had, and is made anew
- * when the attempt ends and its worker is connected, here or elsewhere.
+ * Copies logs into the archive from the workers that are connected to this coordinator. It uses the same streams as
+ * readers do, and pulls only as fast as the archive writes. Copying is best effort: an interrupted copy keeps what it
+ * received, and starts over when the attempt ends if the worker is connected to any coordinator.
  */
 export class LogCollector {
   private readonly inProgress = new Set<string>();
@@ -41,7 +44,7 @@ export class LogCollector {
 
   constructor(private readonly modules: LogCollectorModules) {}
 
-  /** Copies that are under way or wait. */
+  /** The number of copies that are running or queued. */
   get count(): number {
     return this.inProgress.size + this.waiting.size;
   }
@@ -50,7 +53,7 @@ export class LogCollector {
     for (const event of events) this.onEvent(event);
   }
 
-  /** Resolves at once; what is under way ends behind it. */
+  /** Aborts the running copies without waiting for them, and drops the queued copies. */
   stop(): void {
     this.stopped.abort();
     this.waiting.clear();
@@ -87,7 +90,7 @@ export class LogCollector {
     });
   }
 
-  /** Never rejects. */
+  /** Copies one attempt's log from its worker to the archive. Never rejects. */
   private async copy(copy: Copy, follow: boolean): Promise<void> {
     const { archive, tails, timers, logger } = this.modules;
     const session = this.modules.session(copy.workerId);

@@ -20,15 +20,15 @@ const chunk = (text: string, position = 0, changes: Partial<Chunk> = {}): Chunk 
 
 const tail = (text: string): string => Buffer.from(text).toString('base64');
 
-/** A job whose record and output the test decides. */
+/** A job whose record and output the test controls. */
 class TestLog {
   readonly clock = new VirtualClock();
   readonly requests: JobLogsRequest[] = [];
   state: JobState = 'running';
   attempts: AttemptRecord[] = [];
-  /** What each reading gives, in order; the last one is given again. */
+  /** The chunks that each successive read returns. The last entry repeats. */
   readings: Chunk[][] = [[]];
-  /** Whether a reading ends for want of its worker. */
+  /** Whether a read fails at its end because the worker is unreachable. */
   isIncomplete = (): boolean => false;
   private readonly abort = new AbortController();
 
@@ -77,7 +77,7 @@ class TestLog {
     });
   }
 
-  /** Follows, and says what came: texts with places, and how it ended. */
+  /** Runs the follower, and returns each chunk's text with its cursor, and then how the stream ended. */
   async follow(follower: LogFollower, durationMs = 12_000): Promise<string[]> {
     const received: string[] = [];
     const over = (async () => {

@@ -9,9 +9,9 @@ import { isFinal } from '../../kernel/state/job-lookup.js';
 
 export type LogStreamName = 'stdout' | 'stderr';
 
-/** How far a reader is: the attempt, and the bytes of each of its streams. */
+/** A reader's position in a job's output: the attempt, and the byte offset in each of its streams. */
 export interface LogCursor {
-  /** 0: the current one. */
+  /** 0 means the job's current attempt. */
   readonly attempt: number;
   readonly stdout: number;
   readonly stderr: number;
@@ -23,19 +23,20 @@ export interface LogFollowerModules {
   readonly timers: Timers;
 }
 
-/** A part of the output that was not given before, and the place behind it. */
+/** A chunk of output that the reader hasn't seen before, with the cursor just after it. */
 export interface ChunkWithCursor {
   readonly chunk: WireGetJobLogsResponseInput & { readonly data: Buffer };
   readonly stream: LogStreamName;
   readonly cursor: LogCursor;
 }
 
-/** How long the end of an output is asked for that can't be had: its worker may be on its way back. */
+/** How long to keep retrying when the end of the output is unavailable. The worker may be reconnecting. */
 const COMPLETION_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 200;
 /**
- * Output of a job, each byte once, from a place on and across its attempts, until the job has ended and all of it was given. It ends with
- * an error rather than early: `LOG_INCOMPLETE` when the end of an attempt's output can't be had.
+ * Streams a job's output from a cursor, across attempts and with each byte exactly once, until the job has finished and
+ * all output is delivered. It never ends early without an error: it throws `LOG_INCOMPLETE` if the end of an attempt's
+ * output is unavailable.
  */
 export class LogFollower {
   private cursor: LogCursor;
@@ -44,7 +45,7 @@ export class LogFollower {
   constructor(
     private readonly jobId: string,
     from: LogCursor,
-    /** `attempt`: of this one alone; undefined: go on with those that follow. */
+    /** If `attempt` is set, only that attempt is read. Otherwise reading continues with later attempts. */
     private readonly wanted: Pick<JobLogsQuery, 'attempt' | 'lossless'>,
     private readonly modules: LogFollowerModules,
   ) {
@@ -57,7 +58,7 @@ export class LogFollower {
       const isComplete = yield* this.readToEnd(signal);
       if (signal.aborted) return;
       let outcome = isComplete ? this.nextStep(await this.job()) : 'retry';
-      // It may be long until the job runs again: its worker isn't asked meanwhile.
+      // The next attempt may be a long way off, so poll only the job record and not the worker.
       while (outcome === 'wait' && !signal.aborted) {
         await this.pause(signal);
         outcome = this.nextStep(await this.job());
@@ -67,7 +68,7 @@ export class LogFollower {
     }
   }
 
-  /** False when the end isn't to be had at the moment. */
+  /** Reads the current attempt to its end. Returns false if the end is temporarily unavailable. */
   private async *readToEnd(signal: AbortSignal): AsyncGenerator<ChunkWithCursor, boolean> {
     try {
       yield* this.readOnce(true, signal);
@@ -79,7 +80,7 @@ export class LogFollower {
     }
   }
 
-  /** What there is at the moment of the attempt at this place. */
+  /** Reads the output that the cursor's attempt has produced so far, without waiting for more. */
   readNow(signal: AbortSignal): AsyncGenerator<ChunkWithCursor> {
     return this.readOnce(false, signal);
   }
@@ -97,7 +98,7 @@ export class LogFollower {
     }
   }
 
-  /** To the attempt that is to be read: a record keeps the last ones only. */
+  /** Moves the cursor to the attempt to read, skipping attempts that the job record has dropped. */
   private selectAttempt({ attempts }: JobRecord): void {
     const { attempt } = this.cursor;
     const first = attempts[0]?.attempt ?? 1;
@@ -105,10 +106,10 @@ export class LogFollower {
     else if (this.wanted.attempt === undefined && attempt < first) this.goTo(first);
   }
 
-  /** Whether the attempt was read to its end, and what comes then. */
+  /** Decides what to do after a read has ended. Moves the cursor to the next attempt if there is one to read. */
   private nextStep(job: JobRecord): 'done' | 'next' | 'retry' | 'wait' {
     const record = job.attempts.find(({ attempt }) => attempt === this.cursor.attempt);
-    // This replica may not know yet that it has ended.
+    // This replica may not have learned yet that the attempt has ended.
     if (record !== undefined && record.finishedAtMs === undefined) return isFinal(job) ? 'done' : 'retry';
     if (this.wanted.attempt !== undefined) return 'done';
     const later = job.attempts.find(({ attempt }) => attempt > this.cursor.attempt);
@@ -161,12 +162,12 @@ export class LogFollower {
 
 const CURSOR_ID = /^(\d{1,10})-(\d{1,16})-(\d{1,16})$/;
 
-/** A place as the id of an event. */
+/** Formats a cursor as the id of a server-sent event. */
 export function cursorToId({ attempt, stdout, stderr }: LogCursor): string {
   return `${String(attempt)}-${String(stdout)}-${String(stderr)}`;
 }
 
-/** Undefined for what is no such id. */
+/** Parses an event id. Returns undefined if the id is not a valid cursor. */
 export function cursorFromId(id: string): LogCursor | undefined {
   const match = CURSOR_ID.exec(id);
   if (match === null) return undefined;

@@ -89,7 +89,10 @@ function pushLogsHandler(tails: LogTails): RpcHandlers['pushLogs'] {
   });
 }
 
-/** The chunks of a pushed log. A worker that is lost in the middle is no end of its log. */
+/**
+ * Yields the chunks that a worker pushes. Throws if the worker disconnects, so that a cut-off log doesn't look
+ * complete.
+ */
 async function* chunksOf(
   first: WirePushLogsRequest['chunk'],
   rest: AsyncIterable<WirePushLogsRequest>,
@@ -97,7 +100,7 @@ async function* chunksOf(
 ): AsyncGenerator<WireGetJobLogsResponse> {
   if (first !== null) yield first;
   for await (const { chunk } of rest) if (chunk !== null) yield chunk;
-  // grpc-js tells of a broken stream as of one that its client has finished, and says a moment later that it was cancelled.
+  // grpc-js first reports a broken stream as ended normally, and flags it as cancelled a moment later.
   await new Promise((resolve) => setImmediate(resolve));
   if (call.cancelled) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
 }

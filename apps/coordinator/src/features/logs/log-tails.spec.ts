@@ -9,7 +9,7 @@ export function chunk(text: string, position = 0, stream = 'LOG_STREAM_STDOUT'):
   return { attempt: 1, stream, position: String(position), data: Buffer.from(text), truncated: false } as never;
 }
 
-/** A worker's stream: the test says what comes. */
+/** A worker's log stream that the test controls. */
 class TestPush implements AsyncIterator<WireGetJobLogsResponse> {
   private readonly wanted: ((result: IteratorResult<WireGetJobLogsResponse>) => void)[] = [];
   released: boolean | undefined;

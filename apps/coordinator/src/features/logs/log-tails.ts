@@ -4,23 +4,23 @@ import { resourceExhausted, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponse } from '@synod/wire';
 import type { AgentSession } from '../workers/index.js';
 
-/** Which part of a log is wanted. */
+/** Selects the part of an attempt's log to read. */
 export interface TailRequest {
   readonly jobId: string;
   readonly attempt: number;
   readonly follow: boolean;
   readonly stdoutPosition: number;
   readonly stderrPosition: number;
-  /** The job waits for this reader rather than have output dropped. */
+  /** If true, the job is slowed down for this reader instead of having output dropped. */
   readonly lossless: boolean;
-  /** All but the last part of each stream may be left out. */
+  /** If true, the worker may skip everything but the end of each stream. */
   readonly endsOnly?: boolean;
 }
 
 /** A log that a worker pushes. */
 export interface PushedLog {
   readonly chunks: AsyncIterator<WireGetJobLogsResponse>;
-  /** Nobody reads on: ends the worker's call, `complete` when all of it was read. */
+  /** Ends the worker's call when the reader is done. `complete` is true if the whole log was read. */
   readonly release: (complete: boolean) => void;
 }
 
@@ -28,9 +28,9 @@ interface OpenTail {
   readonly resolve: (log: PushedLog | undefined) => void;
 }
 
-/** How long a worker may take to open the stream that it was asked for. */
+/** How long a worker may take to open the PushLogs stream for a request. */
 const OPEN_TIMEOUT_MS = 5_000;
-/** Logs that are read at a time by way of this coordinator, at most. */
+/** The most log streams that can be read through this coordinator at once. */
 const MAX_TAILS = 2_000;
 const RETRY_AFTER_MS = 1_000;
 
@@ -44,12 +44,12 @@ export class LogTails {
 
   constructor(private readonly timers: Timers) {}
 
-  /** Logs that are read, or waited for. */
+  /** The number of logs that are being read or are waiting for their worker's stream. */
   get count(): number {
     return this.tails;
   }
 
-  /** The chunks of a log from the worker of `session`, until it ends or `signal` aborts. */
+  /** Streams a log from the worker of `session` until the log ends or `signal` aborts. */
   async *read(
     session: Pick<AgentSession, 'tail'>,
     tail: TailRequest,
@@ -67,21 +67,21 @@ export class LogTails {
     }
   }
 
-  /** A worker opened the stream of `tailId`; false when nobody waits for it. */
+  /** Hands a worker's stream to the reader that waits for `tailId`. Returns false if no reader is waiting. */
   attach(tailId: string, log: PushedLog): boolean {
     const tail = this.open.get(tailId);
     tail?.resolve(log);
     return tail !== undefined;
   }
 
-  /** Asks the worker for its stream; undefined when `signal` aborted first. */
+  /** Asks the worker to open a log stream. Resolves to undefined if `signal` aborts first. */
   private request(
     session: Pick<AgentSession, 'tail'>,
     tail: TailRequest,
     signal: AbortSignal,
   ): Promise<PushedLog | undefined> {
     if (signal.aborted) return Promise.resolve(undefined);
-    // No other worker can guess it, and push output in this one's place.
+    // The id is random so that another worker can't guess it and push forged output.
     const tailId = randomUUID();
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
@@ -122,7 +122,10 @@ export class LogTails {
   }
 }
 
-/** Reads until the end. The wait for the next chunk ends with `signal`, too: a silent job may have none for days. */
+/**
+ * Reads a pushed log to its end. `signal` also interrupts the wait for a chunk, because a job may print nothing for
+ * days.
+ */
 async function* pullChunks(
   { chunks, release }: PushedLog,
   signal: AbortSignal,

@@ -25,7 +25,7 @@ export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> 
 
 const LINE_PARAMETERS = ['tail', 'limit', 'search'];
 
-/** GetJobLogs as plain bytes or as server-sent events. */
+/** The HTTP route for GetJobLogs, which responds with plain bytes or server-sent events. */
 export function logsRoute(modules: LogsRouteModules, { schemas, problem }: RouteTools): Route {
   const parameter = (name: string) => ({ schema: schemas.property('GetJobLogsRequest', name) });
   schemas.inResponse('GetJobLogsResponse');
@@ -81,7 +81,7 @@ async function readLogs(
     stderr: asked.stderrPosition,
   };
   await modules.reads.pass(patienceMs(call.remainingMs));
-  // Told with a status, before the stream begins.
+  // Check before the stream starts, while an error can still be sent as an HTTP status.
   await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const follower = new LogFollower(asked.jobId, from, asked, modules);
   const chunks = filterStream(
@@ -145,7 +145,7 @@ async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGener
   yield { ...(last === undefined ? {} : { id: cursorToId(last) }), event: 'end', data: {} };
 }
 
-/** Plain bytes can't mark a gap: for a reader who wants all of them, the answer then breaks off at its end. */
+/** Yields the raw output. Plain bytes can't mark a gap, so a lossless response with a gap is aborted at its end. */
 async function* bytesOf(
   chunks: AsyncIterable<ChunkWithCursor>,
   { jobId, lossless }: JobLogsQuery,
@@ -158,7 +158,10 @@ async function* bytesOf(
   if (hasGap && lossless) throw logHasGap(jobId);
 }
 
-/** What fails before its first byte is told with a status; not so what waits for it. */
+/**
+ * Waits for the first chunk, so that an early failure becomes an HTTP status. Skipped when following, where output may
+ * take long to arrive.
+ */
 async function awaitFirstChunk(bytes: AsyncGenerator<Uint8Array>, follow: boolean): Promise<AsyncIterable<Uint8Array>> {
   if (follow) return bytes;
   const first = await bytes.next();

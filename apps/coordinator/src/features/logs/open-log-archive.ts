@@ -7,16 +7,16 @@ import type { LogArchiveLimits } from './log-archive.js';
 export interface LogArchiveOptions {
   readonly directory: string;
   readonly clusterId: string;
-  /** Undefined: no logs are kept. */
+  /** Undefined if logs are not archived. */
   readonly limits: LogArchiveLimits | undefined;
-  /** The Redis that keeps the logs. Undefined: the data directory does. */
+  /** The Redis that stores the logs. If undefined, they are stored in the data directory. */
   readonly redisUrl: string | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** Opens the store for logs that outlive their workers, if any are to be kept. */
+/** Opens the archive for logs that outlive their workers. Returns undefined if archiving is off. */
 export async function openLogArchive(options: LogArchiveOptions): Promise<LogArchive | undefined> {
   const { directory, clusterId, limits, redisUrl: url, clock, timers, logger } = options;
   if (limits === undefined) return undefined;

@@ -2,12 +2,13 @@ import type { AttemptRecord } from '@synod/jobs';
 import { failedPrecondition, RpcError, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 
-/** A tail in a job's record is cut at this length: a shorter one is the whole output. */
+/** A job record keeps at most this many bytes from the end of each stream. A shorter tail is the whole output. */
 const MAX_TAIL_BYTES = 4_096;
 
 /**
- * What the record of an attempt has behind these positions, when its worker is gone. Ends with false when more may be missing: a cut tail
- * doesn't say what lies between it and the part that was read.
+ * Yields the output after the given offsets from the tails in the attempt's record, for use when the worker is gone.
+ * Returns false if output may be missing: the offset of a truncated tail is unknown, so it can't be joined to what was
+ * already read.
  */
 export function* recordedTail(
   { attempt, end }: AttemptRecord,

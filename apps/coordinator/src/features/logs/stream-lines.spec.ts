@@ -13,7 +13,7 @@ function sourceOf(data: Buffer, keptFrom = 0): StreamSource {
   };
 }
 
-/** Oldest first, by a new reader for each few lines. */
+/** Reads all lines in pages of three, with a new reader for each page. Returns them oldest first. */
 async function paged(source: StreamSource, place: number, backwards: boolean, search = ''): Promise<Line[]> {
   const lines: Line[] = [];
   for (let more = true; more;) {

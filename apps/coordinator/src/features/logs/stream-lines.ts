@@ -1,22 +1,22 @@
 import type { LinesQuery } from '@synod/contracts';
 
-/** Bytes of one stream of output, without a gap. */
+/** A contiguous range of bytes from one output stream. */
 export interface Piece {
   readonly position: number;
   readonly data: Buffer;
-  /** By rising position: each holds up to the next. */
+  /** Timestamps in order of position. Each applies to the bytes up to the next entry. */
   readonly times: readonly { readonly position: number; readonly timeMs: number }[];
 }
 
 export interface StreamSource {
   readonly size: number;
-  /** It begins later where older output is no longer kept. */
+  /** Reads a byte range. The result starts after `from` if the older output is no longer kept. */
   read(from: number, to: number): Promise<Piece>;
 }
 
 export interface Line {
   readonly position: number;
-  /** Behind its last byte. */
+  /** The offset just past the line's last byte. */
   readonly end: number;
   readonly text: string;
   readonly timeMs: number | undefined;
@@ -24,23 +24,26 @@ export interface Line {
 }
 
 const NEWLINE = 0x0a;
-/** A longer line is cut at multiples of this, so that its parts are the same wherever a reader begins. */
+/** Longer lines are split at multiples of this offset, so the fragments are the same wherever a reader starts. */
 const CUT_BYTES = 16 * 1024;
 const CHARACTER_BYTES = 4;
-/** No part is longer. */
+/** The maximum length of a line fragment. Each window is read with this margin on both sides. */
 const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
 const FIRST_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 2 ** 20;
 const MAX_SCANNED_BYTES = 16 * 2 ** 20;
 
-/** The lines of one stream from a place on, forwards or backwards. They are read in windows, which grow while more is wanted. */
+/**
+ * Reads the lines of one stream from a position, forwards or backwards. It reads in windows that grow while more lines
+ * are needed.
+ */
 export class StreamLines {
   readonly start: number;
-  /** Output that was looked for is no longer kept. */
+  /** True if some of the requested output is no longer kept. */
   truncated = false;
-  /** Lines that begin between `start` and here have been read. */
+  /** Lines that start between `start` and this offset have been read from the source. */
   private edge: number;
-  /** The next one comes last. */
+  /** Lines that were read but not yet taken. The next line is at the end of the array. */
   private pending: Line[] = [];
   private windowBytes = FIRST_WINDOW_BYTES;
   private scannedBytes = 0;
@@ -53,7 +56,7 @@ export class StreamLines {
     this.edge = this.start = Math.min(position, source.size);
   }
 
-  /** Where to go on behind the lines that were taken. */
+  /** The offset from which to continue after the lines taken so far. */
   get reached(): number {
     const next = this.pending.at(-1);
     if (next === undefined) return this.edge;
@@ -65,7 +68,9 @@ export class StreamLines {
     return this.query.backwards ? this.edge > 0 && !this.truncated : this.edge < this.source.size;
   }
 
-  /** Undefined at the end, and when enough was looked at for one answer. */
+  /**
+   * Returns the next line, or undefined at the end of the stream or once the scan limit for one response is reached.
+   */
   async peek(): Promise<Line | undefined> {
     while (this.pending.length === 0 && this.hasMore && this.scannedBytes < MAX_SCANNED_BYTES) await this.readWindow();
     return this.pending.at(-1);
@@ -86,12 +91,12 @@ export class StreamLines {
     this.truncated ||= piece.position > from;
     this.edge = query.backwards ? Math.min(to, Math.max(from, piece.position)) : Math.max(to, piece.position);
     this.scannedBytes += windowBytes;
-    // Where lines are many, a larger window would hold more than are wanted.
+    // Grow the window only if it held few lines. Otherwise a larger window would read more lines than requested.
     if (4 * lines.length < query.count) this.windowBytes = Math.min(MAX_WINDOW_BYTES, 4 * windowBytes);
   }
 }
 
-/** Those that begin at `from` or later, and before `to`. */
+/** Returns the lines that contain `search` and start at or after `from` and before `to`. */
 function linesIn(piece: Piece, from: number, to: number, search: string): Line[] {
   const { data, position: base, times } = piece;
   if (search !== '' && !data.toString().toLowerCase().includes(search)) return [];

@@ -6,11 +6,11 @@ import { logIncomplete } from './recorded-output.js';
 import type { Piece, StreamSource } from './stream-lines.js';
 
 export interface AttemptStream extends StreamSource {
-  /** It is only the last part of the output, as the record of the job has it. */
+  /** True if only the end of the output is available, from the tail in the job's record. */
   readonly isTailOnly: boolean;
 }
 
-/** Chunks of one stream, joined; what lies before a gap is dropped. */
+/** Joins consecutive chunks of one stream. Everything before a gap is dropped. */
 class ChunkBuffer {
   end = 0;
   isTailOnly = false;
@@ -21,7 +21,7 @@ class ChunkBuffer {
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
     const position = Number(at ?? 0);
     const data = Buffer.from((bytes ?? []) as Uint8Array);
-    // It tells of a gap at the end: the bytes before that are still shown.
+    // An empty chunk marks a gap at the end of the stream. Ignore it, so that the bytes before the gap are still shown.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
     this.isTailOnly ||= position === 0 && truncated === true;
@@ -34,7 +34,7 @@ class ChunkBuffer {
     while ((this.pieces[1]?.position ?? Infinity) <= this.end - this.keptBytes) this.pieces.shift();
   }
 
-  /** Up to `to`. */
+  /** Returns the buffered bytes up to the offset `to`. */
   piece(to = this.end): Piece {
     const { pieces } = this;
     const position = pieces[0]?.position ?? 0;
@@ -43,7 +43,10 @@ class ChunkBuffer {
   }
 }
 
-/** The two streams of an attempt, as long as they are now. Their ends come along with their sizes: most readers want no more. */
+/**
+ * Opens an attempt's stdout and stderr at their current sizes. The request that finds the sizes also fetches the end of
+ * each stream, which is all that most readers need.
+ */
 export async function openStreams(
   logs: Pick<JobLogs, 'read'>,
   jobId: string,

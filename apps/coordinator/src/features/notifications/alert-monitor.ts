@@ -12,26 +12,29 @@ export interface AlertMonitorModules {
   readonly coordinatorId: string;
   readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs'>;
   readonly peers: () => readonly PeerStatus[];
-  /** Proposes in the present leadership only. */
+  /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
   readonly propose: (command: Command) => Promise<unknown>;
-  /** Its wall time is what entries are stamped with. */
+  /** The clock whose wall time is stamped on log entries. */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
 const CHECK_INTERVAL_MS = 1_000;
-/** A restart takes less. */
+/** How long a member must be silent before an alert is raised. A normal restart takes less time. */
 const UNREACHABLE_AFTER_MS = 10_000;
 const SCHEDULES_PER_PASS = 200;
 
-/** On the leader: sees the troubles that no entry of the log brings about, late schedules and members that are away, and tells the log. */
+/**
+ * Runs on the leader. Detects the alerts that no log entry triggers, namely late schedules and unavailable members, and
+ * proposes them to the log.
+ */
 export class AlertMonitor implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly times = new ScheduleTimes();
-  /** Schedules of which it is to be found out when they are late; undefined: all. */
+  /** Schedules whose deadline must be recomputed. Undefined means all schedules. */
   private changed: Set<string> | undefined;
-  /** Schedules that can be late, unless the log has been told that they are. */
+  /** The deadline of each schedule that can become late. An entry is removed when it is reported as late. */
   private readonly deadlines = new Map<string, OwedSuccess & { readonly revision: number }>();
   private readonly reportedUnavailable = new Set<string>();
   private leaderSinceMs = 0;
@@ -50,7 +53,7 @@ export class AlertMonitor implements LeaderTask {
   }
 
   applied({ events, replies }: AppliedEntry): void {
-    // A new notification wants to hear of what is wrong already.
+    // Start over, so that a new or changed notification also gets the alerts that are already active.
     if (replies.some((reply) => reply.type === 'notificationChanged' && reply.change !== 'unchanged')) this.reset();
     if (this.changed === undefined) return;
     for (const event of events) {
@@ -77,7 +80,7 @@ export class AlertMonitor implements LeaderTask {
     return hasChanges || isDue ? this.proposeReview({ type: 'reviewIncidents', ...changes }) : CHECK_INTERVAL_MS;
   }
 
-  /** False while some are left. */
+  /** Recomputes the deadlines of a batch of changed schedules. Returns false if more remain. */
   private updateDeadlines(): boolean {
     const { view } = this.modules;
     this.changed ??= new Set(view.scheduleIds());

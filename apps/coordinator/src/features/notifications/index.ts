@@ -10,9 +10,9 @@ import { sender } from './send.js';
 
 export interface NotificationsOptions {
   readonly propose: ProposeFor;
-  /** Undefined: no mail can be sent. */
+  /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
-  /** The console that messages link to. Undefined: there is none. */
+  /** The URL of the console that messages link to, or undefined if there is no console. */
   readonly consoleUrl: () => string | undefined;
   /** True if scheduled backups have no passphrase, so that they can't hold secret URLs. */
   readonly makesPlainBackups: boolean;

@@ -1,16 +1,16 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
 
-/** What a receiver is told. A webhook gets it as it is, in JSON. */
+/** The message that a receiver gets. A webhook gets exactly this object as JSON. */
 export interface Message {
-  /** The same when it is sent again. */
+  /** Stays the same when the message is resent, so that receivers can deduplicate. */
   readonly id: string;
   readonly incidentKey: string;
   readonly type: Alert | 'test';
   readonly status: OutboxMessage['phase'];
   readonly notification: string;
   readonly title: string;
-  /** For people, a line each. */
+  /** Human-readable details, one line each. */
   readonly details: readonly string[];
   readonly timeMs: number;
   readonly sinceMs: number;
@@ -25,7 +25,7 @@ export interface Message {
 
 export interface MessageSource {
   readonly clusterId: string;
-  /** Undefined: there is no console to link to. */
+  /** Returns undefined if there is no console to link to. */
   readonly consoleUrl: () => string | undefined;
 }
 
@@ -82,7 +82,7 @@ export function testMessage(notification: string, timeMs: number, { clusterId, c
   };
 }
 
-/** What is wrong. */
+/** Describes an incident in one line. */
 export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord): string {
   switch (kind) {
     case 'schedule':
@@ -153,7 +153,7 @@ function withLines({ stdoutTail, stderrTail, ...job }: FailedJob): Message['job'
   };
 }
 
-/** Without colours, and what else only a terminal reads. */
+/** Strips terminal colours and other control characters. */
 function plain(text: string): string {
   return stripVTControlCharacters(text)
     .replace(/\r\n?/g, '\n')

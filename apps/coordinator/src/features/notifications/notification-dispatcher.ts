@@ -10,28 +10,29 @@ import type { Send } from './send.js';
 export interface NotificationDispatcherModules extends MessageSource {
   readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
   readonly send: Send;
-  /** To whoever leads by then. */
+  /** Proposes a command through the current leader, even if this coordinator has lost leadership. */
   readonly propose: (command: Command) => Promise<unknown>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** Entries of the log that come within this time are looked at together. */
+/** Log entries that are applied within this time are handled in one pass. */
 const BATCH_DELAY_MS = 100;
 const POLL_INTERVAL_MS = 1_000;
 const MAX_IN_FLIGHT = 128;
-/** A receiver that hangs leaves room for the others. */
+/** Keeps a receiver that hangs from blocking deliveries to the other receivers. */
 const MAX_IN_FLIGHT_PER_RECEIVER = 4;
 
 /**
- * On the leader: sends what lies in the outbox, and tells the log how that went. A leader that dies between the two leaves the message to the
- * next one, which sends it under the same id. The messages of one incident reach a receiver in order.
+ * Runs on the leader. Sends the messages in the outbox, and records each outcome in the log. If the leader dies between
+ * the two steps, the next leader resends the message with the same id. The messages of one incident reach a receiver in
+ * order.
  */
 export class NotificationDispatcher implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** Receivers, by the order of their message. */
+  /** The receiver of each message that is being sent, keyed by the message's `order`. */
   private readonly inFlight = new Map<number, string>();
 
   constructor(private readonly modules: NotificationDispatcherModules) {
@@ -39,7 +40,7 @@ export class NotificationDispatcher implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** An entry was applied. */
+  /** Schedules a pass over the outbox. Called after each applied log entry. */
   wake(): void {
     this.loop.wake(BATCH_DELAY_MS);
   }

@@ -22,7 +22,7 @@ import type { Send } from './send.js';
 export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, MessageSource {
   readonly send: Send;
   readonly canMail: boolean;
-  /** It makes backups by itself, and has no passphrase for them. */
+  /** True if this coordinator creates scheduled backups without a passphrase. */
   readonly makesPlainBackups: boolean;
   readonly wallMs: () => number;
 }
@@ -30,7 +30,7 @@ export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads
 const KEY_BYTES = 32;
 const MAX_SHOWN_MESSAGES = 100;
 
-/** NotificationService as clients see it. */
+/** The RPCs of NotificationService. */
 export function notificationRpcs(modules: NotificationRpcModules) {
   const { view, reads } = modules;
   return defineRpcs({

@@ -36,12 +36,12 @@ export const NOTIFY_OPTIONS = {
 
 export interface NotifySettings {
   readonly smtp?: { readonly url: string; readonly from: string } | undefined;
-  /** Without a slash at its end. */
+  /** The console's URL without a trailing slash. */
   readonly consoleUrl?: string | undefined;
   readonly otlpEndpoint?: string | undefined;
 }
 
-/** Throws UsageError for what can't work. */
+/** Builds the notification settings from the options. Throws UsageError for an invalid URL. */
 export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): NotifySettings {
   const url = checkedUrl(
     'smtp',

@@ -7,22 +7,22 @@ import type { Message } from './message.js';
 import type { NotifySettings } from './notify-options.js';
 
 export interface Outcome {
-  /** Empty: it arrived. It never has the secret part of a URL. */
+  /** Why delivery failed, or empty if it succeeded. Never includes the secret part of a URL. */
   readonly error: string;
-  /** Another try would end the same. */
+  /** True if the failure is permanent, so that a retry would not help. */
   readonly isRefused: boolean;
 }
 
-/** Never rejects. */
+/** Delivers a message to one receiver. Never rejects: failures are returned in the outcome. */
 export type Send = (message: Message, to: string, signingKey: string | undefined) => Promise<Outcome>;
 
 export const NO_MAIL_SERVER = 'no mail server is set: start every coordinator with --smtp smtp://HOST:PORT';
 const TIMEOUT_MS = 10_000;
 const DELIVERED: Outcome = { error: '', isRefused: false };
-/** Proxies answer 404, 401 and 403 too while the receiver behind them is deployed: those are tried again. */
+/** 401, 403 and 404 are left out and retried, because proxies also return them while the receiver is being deployed. */
 const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
 const MAX_ERROR_CHARACTERS = 300;
-/** Slack takes 3,000 in a block. */
+/** Slack allows 3,000 characters in a block. */
 const MAX_SLACK_CHARACTERS = 2_900;
 
 export function sender(smtp: NotifySettings['smtp'], wallMs: () => number): Send {
@@ -43,7 +43,7 @@ export function sender(smtp: NotifySettings['smtp'], wallMs: () => number): Send
 
 interface SendError extends Error {
   readonly cause?: NodeJS.ErrnoException;
-  /** Of a mail server. */
+  /** The SMTP status code from the mail server. */
   readonly responseCode?: number;
   readonly code?: unknown;
 }
@@ -51,11 +51,13 @@ interface SendError extends Error {
 function failure({ name, message, cause, responseCode = 0, code }: SendError): Outcome {
   const reason =
     name === 'TimeoutError' ? `no answer within ${TIMEOUT_MS / 1_000} s` : cause?.message || cause?.code || message;
-  // A wrong password is this coordinator's, and no fault of the message.
+  // A wrong SMTP password is a configuration problem and not the message's fault, so the message is retried.
   return { error: (reason || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
 }
 
-/** As Standard Webhooks has it, so that its libraries check it. */
+/**
+ * Signs a webhook as the Standard Webhooks specification describes, so that receivers can verify it with its libraries.
+ */
 function signature(id: string, body: string, signingKey: string, nowMs: number): Record<string, string> {
   const timestamp = String(Math.floor(nowMs / 1_000));
   const key = Buffer.from(signingKey.slice('whsec_'.length), 'base64');
@@ -63,7 +65,10 @@ function signature(id: string, body: string, signingKey: string, nowMs: number):
   return { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': `v1,${digest}` };
 }
 
-/** Nothing of the answer is read, and no redirect is followed: a notification is no way to look into the coordinators' network. */
+/**
+ * Posts to a webhook. The response body is never read and redirects are not followed, so that notifications can't be
+ * used to read from the coordinators' network.
+ */
 async function post(url: URL, body: string, headers: Record<string, string>): Promise<Outcome> {
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64');
   const response = await fetch(`${url.origin}${url.pathname}${url.search}`, {
@@ -85,7 +90,9 @@ async function post(url: URL, body: string, headers: Record<string, string>): Pr
   return { error: `it answered with status ${status}${hint}`, isRefused: PERMANENT_FAILURE_STATUSES.has(status) };
 }
 
-/** What users wrote stands in plain text, where it can mention nobody and link nowhere. */
+/**
+ * Formats a message for Slack. User-supplied text is escaped or sent as plain text, so it can't add mentions or links.
+ */
 function forSlack({ title, details, job, link, incidentKey, id }: Message): object {
   const escaped = (text: string): string =>
     text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
@@ -126,7 +133,8 @@ async function mail(smtp: NotifySettings['smtp'], address: string, message: Mess
     secure,
     port: Number(port) || (secure ? 465 : 25),
     ...(auth && { auth }),
-    // A relay on this host has a certificate that nobody signed. A password leaves the host only under TLS.
+    // Skip TLS for a local relay, whose certificate is usually self-signed. Require TLS before sending a password to
+    // another host.
     ...(isLoopback(host) ? { ignoreTLS: true } : { requireTLS: auth !== undefined }),
     dnsTimeout: TIMEOUT_MS,
     connectionTimeout: TIMEOUT_MS,

@@ -12,20 +12,20 @@ import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
 export interface TaskStoreOptions {
-  /** The Redis that keeps finished jobs. Undefined: there is none. */
+  /** The URL of the Redis that stores finished jobs, or undefined if there is no task store. */
   readonly taskStore: string | undefined;
   readonly recordCache: string | undefined;
   /** How long finished jobs stay in the store, in milliseconds. */
   readonly historyFor: number;
 }
 
-/** Finished jobs, wherever they are kept. */
+/** Finds and lists finished jobs, in the local history or the task store. */
 export interface FinishedJobs {
   readonly findJob: FindJob;
   readonly history: Pick<History, 'list'>;
 }
 
-/** The largest record as JSON: 16 attempts with their results and outputs. */
+/** The size limit of a job record as JSON, enough for 16 attempts with their results and outputs. */
 const MAX_RECORD_BYTES = 64 * 2 ** 20;
 
 /** Copies finished jobs into a Redis outside the cluster, and finds them there when the history no longer has them. */

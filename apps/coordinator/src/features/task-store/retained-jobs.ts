@@ -2,12 +2,15 @@ import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { AppliedEntry, JobId, JobRecord, JobsView } from '@synod/jobs';
 
 const BATCH_SIZE = 200;
-/** While the store is away. Beyond, all are looked for anew. */
+/** The most job ids that are tracked while the store is unreachable. Beyond this, the state is rescanned instead. */
 const MAX_TRACKED = 20_000;
 
-/** Jobs that have ended and stay in the state, as dead letters do, and that a task store still lacks. History has them only much later. */
+/**
+ * Tracks finished jobs that remain in the state, such as dead letters, and still have to be sent to the task store.
+ * They reach the history only much later.
+ */
 export class RetainedJobs {
-  /** Undefined: all. */
+  /** Undefined means that every finished job in the state has to be sent. */
   private unsent: Set<JobId> | undefined;
 
   constructor(private readonly view: Pick<JobsView, 'job' | 'listJobs'>) {}
@@ -23,12 +26,12 @@ export class RetainedJobs {
     if (this.unsent.size > MAX_TRACKED) this.reset();
   }
 
-  /** It isn't known any more what the store has. */
+  /** Marks all jobs as unsent. Called when the store's contents are no longer known. */
   reset(): void {
     this.unsent = undefined;
   }
 
-  /** Some of them, as they are now. */
+  /** Removes a batch of jobs from the unsent set and returns their current records. */
   take(): readonly JobRecord[] {
     const { view } = this;
     const unsent = (this.unsent ??= new Set(

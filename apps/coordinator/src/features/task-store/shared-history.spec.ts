@@ -5,7 +5,7 @@ import { aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import { SharedHistory } from './shared-history.js';
 
-/** A history of these jobs, by their slots, that gives pages as both kinds do. */
+/** Returns a function that pages, newest first, through the jobs that were created at these slots. */
 const pagesOf = (slots: readonly number[]) => {
   const records = slots.map((slot) => aFinishedJob(slot)).sort((a, b) => (a.jobId < b.jobId ? 1 : -1));
   return (before: string | undefined, limit: number): readonly JobRecord[] =>

@@ -7,26 +7,26 @@ import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 
 export interface SharedHistoryModules {
-  /** What this coordinator keeps itself. */
+  /** This coordinator's local history. */
   readonly own: Pick<History, 'list'>;
   readonly store: Pick<TaskStore, 'getRecord' | 'listRecords'>;
   readonly logger: Logger;
 }
 
-/** Records looked at for one page, at most. */
+/** The most records that are scanned for one page. */
 const MAX_SCANNED_RECORDS = 10_000;
-/** Few, as all of them are decoded in one go. */
+/** Kept small, because a batch is decoded without yielding to the event loop. */
 const LIST_BATCH_SIZE = 100;
 const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
 
 /**
- * Finished jobs as a task store outside the cluster has them: those too that this coordinator no longer keeps itself. While the store can't be
- * reached, there are those alone that it keeps.
+ * Combines the local history with an external task store, which also has finished jobs that this coordinator no longer
+ * keeps. While the store is unreachable, only the local jobs are visible.
  */
 export class SharedHistory {
   constructor(private readonly modules: SharedHistoryModules) {}
 
-  /** One that this coordinator doesn't keep. */
+  /** Looks up a job in the task store. Called for jobs that this coordinator doesn't have. */
   async find(jobId: JobId): Promise<JobRecord | undefined> {
     try {
       const bytes = await this.modules.store.getRecord(jobId);
@@ -37,7 +37,7 @@ export class SharedHistory {
     }
   }
 
-  /** As {@link History.list}, of both. */
+  /** Like {@link History.list}, over both the local history and the task store. */
   async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     const [own, stored] = await Promise.all([
       this.modules.own.list(filter, beforeJobId, limit),
@@ -46,7 +46,7 @@ export class SharedHistory {
     return mergePages(own, stored, limit);
   }
 
-  /** The store has no index: jobs are looked at one after the other, and a page may be short and not the last. */
+  /** The store has no index for filters, so this scans jobs in order. A page may be short without being the last. */
   private async listStored(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     try {
       const records: JobRecord[] = [];
@@ -68,11 +68,12 @@ export class SharedHistory {
   }
 }
 
-/** Two pages from the same place on as one, newest first; of a job that is in both, the own record. */
+/** Merges two pages that start at the same job id, newest first. If a job is in both, the local record wins. */
 export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
-  // Below the end of one page, jobs are still to come that belong between those of the other.
+  // Stop at the higher of the two page ends. Below it, one source may still have jobs that belong between the other
+  // source's jobs.
   const [seenThrough] = ends.sort().reverse();
   const seen = [...byId.keys()].filter((id) => seenThrough === undefined || id >= seenThrough);
   const ids = seen.sort().reverse().slice(0, limit);

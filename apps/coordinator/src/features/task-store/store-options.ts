@@ -1,7 +1,7 @@
 import { option, UsageError } from '@synod/config';
 import { MEMCACHED_URL_FORM, parseMemcachedUrl, parseRedisUrl, REDIS_URL_FORM } from '@synod/task-store';
 
-/** Stores outside the cluster for what has ended. */
+/** Options for the external stores that hold finished jobs and their logs. */
 export const STORE_OPTIONS = {
   taskStore: option.string({
     summary:
@@ -31,7 +31,7 @@ export interface StoreValues {
   readonly keepLogsMib: number;
 }
 
-/** Throws UsageError for what can't work, before anything is touched. */
+/** Throws UsageError for invalid store options. Runs before anything is opened. */
 export function checkStores({ taskStore, taskStoreLogs, recordCache, keepLogsMib }: StoreValues): void {
   const refuse = (name: string, message: string): never => {
     throw new UsageError({ code: 'invalidCombination', option: name }, message);

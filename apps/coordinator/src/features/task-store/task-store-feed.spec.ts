@@ -10,13 +10,13 @@ import { advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.
 import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
-/** A task store that keeps what it is fed, and may be away. */
+/** An in-memory task store that can be made unreachable. */
 class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'evictions'> {
   at = '';
   readonly jobs = new Map<string, Uint8Array>();
   unreachable = false;
   evictedKeys = 0;
-  /** Called before the records are taken. */
+  /** Called before a batch is stored. */
   beforeFeed: () => void = () => undefined;
 
   position = () => this.answer(() => this.at);
@@ -57,7 +57,7 @@ function setUp(maxRecords = 1e9) {
   const feedOf = () =>
     new TaskStoreFeed({ ...time, store, retained, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
   const feed = feedOf();
-  /** Jobs that end with one entry each. */
+  /** Finishes `count` jobs, each in its own log entry, and returns their ids. */
   const end = (count: number, changes: { principal?: string } = {}): string[] =>
     Array.from({ length: count }, () => {
       slot += 1;
@@ -158,7 +158,7 @@ describe('the feed of a task store', () => {
     end(5);
     await advance(clock, 200);
     const next = feedOf();
-    // The old leader's batch comes late: the new one has fed the store meanwhile.
+    // The old leader's batch arrives late, after the new leader has advanced the store's position.
     store.beforeFeed = () => {
       store.beforeFeed = () => undefined;
       store.at = '6.0';

@@ -12,7 +12,7 @@ import type { RetainedJobs } from './retained-jobs.js';
 
 export interface TaskStoreFeedModules {
   readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
-  /** For people. */
+  /** A description of the store for logs and status output. */
   readonly place: string;
   readonly history: Pick<History, 'blocksFrom' | 'missing'>;
   readonly retained: Pick<RetainedJobs, 'isEmpty' | 'take' | 'reset'>;
@@ -23,46 +23,48 @@ export interface TaskStoreFeedModules {
   readonly logger: Logger;
 }
 
-/** Encoded as history has them; as JSON they take some times as much. */
+/** The size limit of a batch in the history's encoding. The same records are several times larger as JSON. */
 const BATCH_BYTES = 128 * 1024;
-/** What ends within this time goes together. */
+/** Jobs that finish within this time are sent in one batch. */
 const BATCH_DELAY_MS = 100;
 const RETRY_MS = 1_000;
 /**
- * A batch ends with the block that reaches this many jobs: larger ones cost Redis and this process a fifth more for each job, and Redis serves
- * nobody else meanwhile. Only a store that lags by more than `HURRY_MS` gets all that `BATCH_BYTES` hold.
+ * A batch ends with the block that reaches this many jobs. Larger batches cost Redis and this process a fifth more per
+ * job, and block other Redis clients meanwhile. Batches grow to the full `BATCH_BYTES` only when the store lags by more
+ * than `CATCH_UP_LAG_MS`.
  */
 const BATCH_JOBS = 250;
 const CATCH_UP_LAG_MS = 1_000;
-/** So often the store is asked for its position while no job ends: it may have lost everything. */
+/** How often the store's position is checked while no job finishes, in case the store has lost its data. */
 const POSITION_INTERVAL_MS = 5_000;
 const MAINTENANCE_INTERVAL_MS = 60_000;
-/** A store that lacks more than this is said to be behind. */
+/** A store that lags by more than this is reported as catching up. */
 const REPORTED_LAG_MS = 10_000;
 
 /**
- * On the leader: brings finished jobs from its history into a task store outside the cluster, in the order of the log. The store keeps the
- * place in the log that it has reached, and takes only what follows it. So a new leader goes on where the one before ended; a store that went
- * back to an earlier state, or lost everything, is filled again from there; and nothing waits for any of that.
+ * Runs on the leader. Copies finished jobs from the history to an external task store, in log order. The store
+ * remembers the log position that it has reached, and accepts only a batch that continues from there. So a new leader
+ * resumes where the previous leader stopped, and a store that was rolled back or wiped is refilled. Nothing else waits
+ * for this feed.
  */
 export class TaskStoreFeed implements HistoryReader, LeaderTask {
   readonly runsWhileHeld = true;
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** Undefined: the store has to be asked. */
+  /** The log position that the store has reached. Undefined means that it must be read from the store. */
   private position: string | undefined;
-  /** Where this leader has left it. */
+  /** The position that this leader last left the store at. */
   private fedThrough = '';
   private contactedAtMs = -Infinity;
   private maintainedAtMs = -Infinity;
-  /** Why the last try failed; empty when it did not. */
+  /** Why the last send failed, or empty if it succeeded. */
   private failure = '';
   private failingSinceMs: number | undefined;
   private lag = '';
   private isCatchingUp = false;
   private evicted = '';
   private missedJobs = 0;
-  /** Where the store stood when history last asked. */
+  /** The slot that the store had reached at the previous call of `neededFromSlot`. */
   private reachedSlot = 0;
 
   constructor(private readonly modules: TaskStoreFeedModules) {
@@ -70,7 +72,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** Undefined where another coordinator feeds it. */
+  /** The store's status. Undefined on followers, because only the leader feeds the store. */
   get status(): StoreStatus | undefined {
     if (!this.loop.leading) return undefined;
     const missed = `may lack ${String(this.missedJobs)} finished jobs, which history could not keep for it any longer`;
@@ -86,12 +88,15 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     this.modules.retained.reset();
   }
 
-  /** Jobs have ended. */
+  /** Schedules a send. Called when jobs have finished. */
   wake(): void {
     this.loop.wake(BATCH_DELAY_MS);
   }
 
-  /** Asked on followers too: any may lead next. The answer is a round old, as a store that fails over loses its last writes. */
+  /**
+   * Returns the first slot that the history must keep for the store. Followers call this too, since any of them may
+   * lead next. The result lags by one call, because a store that fails over loses its latest writes.
+   */
   async neededFromSlot(): Promise<number> {
     const before = this.reachedSlot;
     const position = await this.modules.store.position().catch(() => undefined);
@@ -117,7 +122,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     return POSITION_INTERVAL_MS - contactedAgoMs;
   }
 
-  /** Never rejects. */
+  /** Sends one batch and returns the delay before the next, in milliseconds. Never rejects. */
   private async send(): Promise<number> {
     try {
       const hasMore = await this.sendBatch();
@@ -131,7 +136,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     }
   }
 
-  /** True when there may be more that waits. */
+  /** Returns true if more jobs may be waiting to be sent. */
   private async sendBatch(): Promise<boolean> {
     const { store, retained, logger, clock } = this.modules;
     const from = this.position ?? (await store.position());
@@ -155,7 +160,10 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     return last !== blocks.at(-1) || bytes > BATCH_BYTES / 2 || this.sendRetained();
   }
 
-  /** After history, which may have an earlier end of the same job. True when there are more. */
+  /**
+   * Sends finished jobs that are still in the state, and returns true if more remain. Runs after the history is sent,
+   * because the history may hold an older record of the same job.
+   */
   private async sendRetained(): Promise<boolean> {
     const { store, retained } = this.modules;
     const records = retained.take().map(recordOf);
@@ -163,19 +171,19 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     return !retained.isEmpty;
   }
 
-  /** The next ones in the log; none while this coordinator itself lacks some. */
+  /** Returns the history blocks after `position`, or none while this coordinator's own history has a gap. */
   private blocksAfter(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
     const { history, appliedSlot } = this.modules;
     return history.missing === undefined ? history.blocksFrom(keyAfter(position), appliedSlot(), maxBytes) : [];
   }
 
-  /** Now and then: drops what is too old, and looks whether the store drops things by itself. */
+  /** Periodically prunes expired records, and checks whether the store has evicted keys. */
   private async maintain(): Promise<void> {
     const { store, clock, keptForMs } = this.modules;
     if (clock.monotonicMs() - this.maintainedAtMs < MAINTENANCE_INTERVAL_MS) return;
     this.maintainedAtMs = clock.monotonicMs();
     await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs) });
-    // Its user may not be allowed to ask.
+    // The Redis user may not have permission to read the eviction statistics.
     const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
     const dropped = `was full, and dropped ${String(evictedKeys)} keys of all that it has (maxmemory-policy ${policy})`;
     this.evicted = evictedKeys === 0 ? '' : `${dropped}: finished jobs may be among them`;
@@ -199,7 +207,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 }
 
-/** The first place behind a position, which is empty or `slot.part`. */
+/** Returns the first block key after a position. A position is either empty or `slot.part`. */
 function keyAfter(position: string): BlockKey {
   const [slot = 0, part = -1] = position === '' ? [] : position.split('.').map(Number);
   return { slot, part: part + 1 };
@@ -209,7 +217,9 @@ function recordOf(job: JobRecord): TaskRecord {
   return { jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) };
 }
 
-/** The records of the first blocks, until there are `wanted`, and the last of those blocks. */
+/**
+ * Decodes blocks until there are at least `wanted` records. Returns the records and the last block that was decoded.
+ */
 async function recordsIn(
   blocks: readonly BlockRecords[],
   wanted: number,
