@@ -503,7 +503,7 @@ export class TestCluster {
         node.membersRefused.push(effect.reason);
         return;
       case 'roleChanged':
-      case 'membersHeard':
+      case 'membersReported':
         return;
     }
   }

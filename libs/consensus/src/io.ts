@@ -239,7 +239,7 @@ export type Effect =
   | { readonly type: 'transferEnded'; readonly transferId: number; readonly outcome: TransferOutcome }
   | { readonly type: 'membersRefused'; readonly set: MemberSet; readonly reason: MembersRefusal }
   /** This node has learned of a newer member set. The host must be able to reach these members. */
-  | { readonly type: 'membersHeard'; readonly set: MemberSet }
+  | { readonly type: 'membersReported'; readonly set: MemberSet }
   /**
    * The replica must stop at once without sending another message: kill the process.
    *

@@ -80,7 +80,7 @@ export class MembershipSync {
   onMembers(from: NodeId, { set, isSettled }: MembersBody): 'removed' | undefined {
     const { membership, outbox } = this.env;
     if (set.version < membership.set.version) this.sendMembers(from);
-    else if (membership.hear(set)) outbox.emit({ type: 'membersHeard', set });
+    else if (membership.hear(set)) outbox.emit({ type: 'membersReported', set });
     return isSettled && set.version === membership.set.version && membership.selfIsGone ? 'removed' : undefined;
   }
 }

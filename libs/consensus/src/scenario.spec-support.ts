@@ -285,7 +285,7 @@ export class ScenarioRunner {
         return this.print(`${nodeId} ends the transfer: ${effect.outcome}`);
       case 'membersRefused':
         return this.print(`${nodeId} refuses ${text({ kind: 'members', set: effect.set })} ${effect.reason}`);
-      case 'membersHeard':
+      case 'membersReported':
         return this.print(`${nodeId} hears of ${text({ kind: 'members', set: effect.set })}`);
       case 'fatal':
         return this.print(`${nodeId} FATAL ${effect.code}: ${effect.reason}`);

@@ -217,7 +217,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   load(): Promise<RecoveredLog> {
     const { log, checkpoint, checkpointed, history } = this.options.storage;
     const { state, checkpointWriter } = this.replication;
-    this.catchUp.gap.begin();
+    this.catchUp.gap.startFilling();
     return recoverState({
       log,
       checkpoint,
@@ -240,7 +240,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.replication.start(recovered);
     for (const feature of this.features) feature.start?.();
     this.members.onChange(() => {
-      if (this.members.get(this.members.selfId) === undefined) this.turnCallersAway();
+      if (this.members.get(this.members.selfId) === undefined) this.refuseRequests();
     });
   }
 
@@ -292,7 +292,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
    * Refuses all further requests after this member was removed. The process keeps running until the others no longer
    * need its log, but it applies no new commands, so callers must use another member.
    */
-  private turnCallersAway(): void {
+  private refuseRequests(): void {
     for (const feature of this.features) feature.removed?.();
     this.replication.reads.stop();
     this.replication.gateway.stop();

@@ -1,6 +1,6 @@
 import { advice, EXIT_STATUS } from './death.js';
 
-describe('the end of a coordinator that must not go on', () => {
+describe('fatal exit of a coordinator', () => {
   it('each cause says in one line what to do, and names the reason', () => {
     for (const cause of [
       'invariantBroken',
@@ -20,7 +20,7 @@ describe('the end of a coordinator that must not go on', () => {
     expect(advice('c2', 'x', 'persistFailed')).toContain('look at the disk');
   });
 
-  it('statuses of causes that a restart does not fix are told apart from any other end', () => {
+  it('causes that need an operator have their own exit statuses', () => {
     expect(EXIT_STATUS).toEqual({ removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 });
   });
 });

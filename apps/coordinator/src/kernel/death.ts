@@ -15,7 +15,7 @@ export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, supers
  * hook could flush again and make lost data look durable (P16).
  */
 export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
-  tell(`coordinator: ${advice(nodeId, reason, cause)}\n`);
+  writeToStderr(`coordinator: ${advice(nodeId, reason, cause)}\n`);
   if (cause in EXIT_STATUS) process.exit(EXIT_STATUS[cause as keyof typeof EXIT_STATUS]);
   process.kill(process.pid, 'SIGKILL');
 }
@@ -34,20 +34,20 @@ export function advice(nodeId: string, reason: string, cause: DeathCause): strin
         `Start ${nodeId} with the newest one; if that is lost, leave it stopped and ${howToReplace(nodeId)}`
       );
     case 'removed':
-      return `the group goes on without ${nodeId}: its data directory is needed no more`;
+      return `the group continues without ${nodeId}: its data directory is no longer needed`;
     case 'superseded':
-      return `${reason}: keep its data directory until you are content, and never start it again; a new coordinator may join with an empty one`;
+      return `${reason}: keep its data directory until you are sure that nothing is missing, and never start it again; a new coordinator may join with an empty one`;
     case 'stateDiffers':
       return (
         `this member's state differs from the majority's (${reason}), so it stops: keep a copy of its data directory and report it, ` +
-        `see that all members run the same version, then start it again: it makes its state anew`
+        `check that all members run the same version, then start it again: it rebuilds its state`
       );
     case 'persistFailed':
       return `a write to the disk failed (${reason}): look at the disk and the kernel log, then start it again`;
     case 'programOutdated':
-      return `${reason} Its data directory is whole`;
+      return `${reason} Its data directory is intact`;
     case 'invariantBroken':
-      return `an invariant does not hold (${reason}): it stops rather than go on; keep its log output and report it`;
+      return `an invariant does not hold (${reason}): this coordinator stops; keep its log output and report it`;
   }
 }
 
@@ -55,11 +55,11 @@ export function advice(nodeId: string, reason: string, cause: DeathCause): strin
 export function howToReplace(nodeId: string, addresses: readonly string[] = ['HOST:PORT']): string {
   return (
     `let this host join under a new id: \`synod cluster invite\` prints a join token, and the coordinator starts with an empty --data directory and ` +
-    `--id NEW --join ${addresses.join(',')} --join-token WORD --replaces ${nodeId}, without --initial-members`
+    `--id NEW --join ${addresses.join(',')} --join-token TOKEN --replaces ${nodeId}, without --initial-members`
   );
 }
 
-function tell(text: string): void {
+function writeToStderr(text: string): void {
   try {
     writeSync(2, text);
   } catch {

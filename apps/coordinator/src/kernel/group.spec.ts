@@ -138,7 +138,7 @@ describe('group (N=3)', () => {
     expect(submittedAt(old)).toHaveLength(1);
   });
 
-  it('without a quorum nothing is answered, callers are told after their patience, and what never left is not proposed later', async () => {
+  it('without a quorum callers time out, and a command that was never sent is not proposed later', async () => {
     const leader = group.theLeader();
     for (const node of group.followers()) group.crash(node.id);
     const sent = watched(leader.replication.propose(submit(), { sheddable: true, timeoutMs: 2_000 }));
@@ -281,7 +281,7 @@ describe('group (N=3)', () => {
       expect(node.replication.state.view.job(jobId)).toMatchObject({ lostAttempts: 1 });
     });
 
-    it('after the leader died, a worker connected elsewhere gets work as soon as it is heard again', async () => {
+    it('after the leader died, a worker connected elsewhere gets work after its next heartbeat', async () => {
       const leader = group.theLeader();
       const [node, other] = group.followers() as [TestNode, TestNode];
       const worker = new Worker('w1', node);

@@ -24,7 +24,7 @@ export function addKernelMetrics(modules: KernelMetricsModules): void {
   addPeerMetrics(modules);
   metrics.observed(
     'synod_store_problem',
-    '1 while a store outside the cluster is away, full or behind',
+    '1 while an external store is unreachable, full or behind',
     ['use', 'place'],
     () => own().stores.map(({ use, place, problem }) => ({ value: problem === '' ? 0 : 1, labels: { use, place } })),
   );
@@ -32,7 +32,7 @@ export function addKernelMetrics(modules: KernelMetricsModules): void {
   addGauge(
     metrics,
     'synod_gateway_unsent_commands',
-    'Of those, commands that wait for a leader or for room',
+    'Pending commands that wait for a leader or for room in the send window',
     () => gateway().unsent,
   );
   addGauge(metrics, 'synod_gateway_pending_bytes', 'Size of the commands that are not settled', () => gateway().bytes);
@@ -40,7 +40,11 @@ export function addKernelMetrics(modules: KernelMetricsModules): void {
 
 /** Adds metrics about the other members, as this coordinator sees them, and about leadership changes. */
 function addPeerMetrics({ metrics, own }: KernelMetricsModules): void {
-  const ofPeers = (name: string, help: string, read: (peer: PeerStatus, status: OwnStatus) => number | undefined) => {
+  const addPeerGauge = (
+    name: string,
+    help: string,
+    read: (peer: PeerStatus, status: OwnStatus) => number | undefined,
+  ) => {
     metrics.observed(name, help, ['peer'], () => {
       const status = own();
       return (status.replica?.peers ?? []).flatMap((peer) => {
@@ -49,29 +53,33 @@ function addPeerMetrics({ metrics, own }: KernelMetricsModules): void {
       });
     });
   };
-  ofPeers(
+  addPeerGauge(
     'synod_peer_silent_seconds',
-    'Since a member was heard last; absent before that',
+    'Time since the last message from a member; absent before the first',
     ({ heardAtMs }, { nowMs }) => (heardAtMs === undefined ? undefined : Math.max(0, nowMs - heardAtMs) / 1_000),
   );
-  ofPeers(
-    'synod_peer_lag_slots',
-    'Chosen, as known here, and not known as chosen to that member',
-    (peer, { replica }) =>
-      replica === undefined ? undefined : Math.max(0, replica.highestKnownChosenSlot - peer.chosenThroughSlot),
+  addPeerGauge('synod_peer_lag_slots', 'Chosen slots that a member has not learned yet', (peer, { replica }) =>
+    replica === undefined ? undefined : Math.max(0, replica.highestKnownChosenSlot - peer.chosenThroughSlot),
   );
-  ofPeers('synod_peer_clock_offset_seconds', "Its clock less this one's", ({ wallOffsetMs }) =>
-    wallOffsetMs === undefined ? undefined : wallOffsetMs / 1_000,
+  addPeerGauge(
+    'synod_peer_clock_offset_seconds',
+    'Wall clock of a member minus that of this coordinator',
+    ({ wallOffsetMs }) => (wallOffsetMs === undefined ? undefined : wallOffsetMs / 1_000),
   );
-  metrics.observed('synod_leadership_changes', 'Since the start of this process, by what happened', ['what'], () => {
-    const counters = own().replica?.counters;
-    if (counters === undefined) return [];
-    const { elections, leaderships, depositions } = counters;
-    return Object.entries({ elections, leaderships, depositions }).map(([what, value]) => ({
-      value,
-      labels: { what },
-    }));
-  });
+  metrics.observed(
+    'synod_leadership_changes',
+    'Leadership changes since this process started, by kind',
+    ['what'],
+    () => {
+      const counters = own().replica?.counters;
+      if (counters === undefined) return [];
+      const { elections, leaderships, depositions } = counters;
+      return Object.entries({ elections, leaderships, depositions }).map(([what, value]) => ({
+        value,
+        labels: { what },
+      }));
+    },
+  );
 }
 
 const DISK_LEVELS = ['ok', 'low', 'full', 'slow'] as const;
@@ -89,7 +97,7 @@ function addLogMetrics({ metrics, own, log }: KernelMetricsModules): void {
     ({ replica }) => replica?.chosenThroughSlot,
   );
   single('synod_log_applied_slot', 'Slots through this one are applied here', ({ appliedSlot }) => appliedSlot);
-  single('synod_log_lag_slots', 'Chosen somewhere, and not applied here', ({ replica, appliedSlot }) =>
+  single('synod_log_lag_slots', 'Chosen slots that this coordinator has not applied yet', ({ replica, appliedSlot }) =>
     replica === undefined ? undefined : Math.max(0, replica.highestKnownChosenSlot - appliedSlot),
   );
   single(
@@ -116,7 +124,7 @@ function addLogMetrics({ metrics, own, log }: KernelMetricsModules): void {
     ({ replica }) => replica?.openSlots,
   );
   single('synod_image_slot', 'Slot of the durable checkpoint of the state', ({ replica }) => replica?.imageSlot);
-  single('synod_image_lag_slots', 'Applied, and not in the checkpoint', ({ replica, appliedSlot }) =>
+  single('synod_image_lag_slots', 'Applied slots that are not in the checkpoint yet', ({ replica, appliedSlot }) =>
     replica === undefined ? undefined : Math.max(0, appliedSlot - replica.imageSlot),
   );
   single('synod_leader', '1 where this coordinator leads', ({ role }) => (role === 'leader' ? 1 : 0));
@@ -124,10 +132,14 @@ function addLogMetrics({ metrics, own, log }: KernelMetricsModules): void {
   single('synod_feature_level', 'Feature level of the applied state', ({ featureLevel }) => featureLevel);
   single(
     'synod_certificate_expires_timestamp_seconds',
-    'When the TLS certificate of this coordinator ends; absent without one',
+    'When the TLS certificate of this coordinator expires; absent without one',
     ({ certificate }) => certificate && certificate.expiresAtMs / 1_000,
   );
-  single('synod_disk_free_bytes', 'Free space where the data lies', ({ diskFreeBytes }) => diskFreeBytes);
+  single(
+    'synod_disk_free_bytes',
+    'Free space on the file system of the data directory',
+    ({ diskFreeBytes }) => diskFreeBytes,
+  );
   metrics.observed('synod_disk_state', '1 for the state that the disk is in', ['state'], () => {
     const { disk } = own();
     return DISK_LEVELS.map((state) => ({ value: state === disk ? 1 : 0, labels: { state } }));

@@ -5,7 +5,7 @@ import type { OwnStatus } from './member-status.js';
 const IDENTITY = { coordinatorId: 'c1', address: 'a:1', incarnation: 1, version: '1' };
 
 /** The status of a member with two peers. Each given clock offset makes one peer reachable. */
-function hearing(...wallOffsetsMs: readonly number[]): OwnStatus {
+function withPeerOffsets(...wallOffsetsMs: readonly number[]): OwnStatus {
   const peers = [0, 1].map((index) => {
     const wallOffsetMs = wallOffsetsMs[index];
     return { learner: false, wallOffsetMs, heardAtMs: wallOffsetMs === undefined ? undefined : 1_000 };
@@ -18,12 +18,14 @@ function hearing(...wallOffsetsMs: readonly number[]): OwnStatus {
   } as unknown as OwnStatus;
 }
 
-it('a certificate that ends soon is a problem of a member that works', () => {
+it('a certificate that expires soon is reported as a problem, but the member stays healthy', () => {
   const certificate = { expiresAtMs: 9_000, problem: 'certificate' };
-  const member = ownMember(IDENTITY, { ...hearing(0, 0), certificate });
+  const member = ownMember(IDENTITY, { ...withPeerOffsets(0, 0), certificate });
   expect(member).toMatchObject({ happy: true, problem: 'certificate', certificateExpiresAtMs: '9000' });
-  expect(ownMember(IDENTITY, { ...hearing(60_000, 60_100), certificate }).problem).toBe('clock');
-  expect(ownMember(IDENTITY, { ...hearing(0, 0), certificate: { ...certificate, problem: '' } }).problem).toBe('');
+  expect(ownMember(IDENTITY, { ...withPeerOffsets(60_000, 60_100), certificate }).problem).toBe('clock');
+  expect(ownMember(IDENTITY, { ...withPeerOffsets(0, 0), certificate: { ...certificate, problem: '' } }).problem).toBe(
+    '',
+  );
 });
 
 describe('the clock in the status of a member', () => {
@@ -37,6 +39,6 @@ describe('the clock in the status of a member', () => {
     [[600], ''],
     [[], ''],
   ])('with peers that differ by %j ms: %j', (offsets, problem) => {
-    expect(ownMember(IDENTITY, hearing(...offsets)).problem).toBe(problem);
+    expect(ownMember(IDENTITY, withPeerOffsets(...offsets)).problem).toBe(problem);
   });
 });

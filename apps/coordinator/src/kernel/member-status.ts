@@ -149,8 +149,8 @@ export function hearsMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'n
  */
 function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   if (replica === undefined) return undefined;
-  const heard = replica.peers.filter((peer) => !peer.learner && isHeard(peer, nowMs));
-  const offsets = heard.flatMap(({ wallOffsetMs }) => (wallOffsetMs === undefined ? [] : [wallOffsetMs]));
+  const reachable = replica.peers.filter((peer) => !peer.learner && isHeard(peer, nowMs));
+  const offsets = reachable.flatMap(({ wallOffsetMs }) => (wallOffsetMs === undefined ? [] : [wallOffsetMs]));
   const voters = replica.peers.filter((peer) => !peer.learner).length + 1;
   const all = [0, ...offsets].sort((a, b) => a - b);
   if (all.length <= voters / 2) return undefined;

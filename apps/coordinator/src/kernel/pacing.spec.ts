@@ -27,12 +27,12 @@ describe('long work', () => {
     return restedMs;
   }
 
-  it('takes only its share of the time while others are there, and does not rest for long after a slice that waited', async () => {
+  it('takes only its share of the time while other clients are active, and caps the pause after a slow slice', async () => {
     pacing.applied([SLICE, SUBMISSION]);
     expect([await restAfter(2), await restAfter(500)]).toEqual([6, 45]);
   });
 
-  it('does not rest for its own entries, nor for others that have gone', async () => {
+  it('does not pause for its own entries, or for clients that are no longer active', async () => {
     pacing.applied([SLICE, { body: { type: 'advanceTime' } }]);
     expect(await restAfter(2)).toBe(0);
     pacing.applied([SUBMISSION]);

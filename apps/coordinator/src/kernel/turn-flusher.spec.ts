@@ -3,13 +3,13 @@ import { TurnFlusher } from './turn-flusher.js';
 const endOfTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe('turn flusher', () => {
-  it('sends the first of a turn before anything else happens, and the others together at its end', async () => {
+  it('flushes the first item of a turn at once, and the others together at its end', async () => {
     const queue: number[] = [];
     const sent: number[][] = [];
     const flusher = new TurnFlusher(() => sent.push(queue.splice(0)));
     const give = async (item: number): Promise<void> => {
       queue.push(item);
-      flusher.ask();
+      flusher.request();
       await Promise.resolve();
     };
     await endOfTurn();

@@ -3,15 +3,15 @@
  * request low. Later items of the same turn are flushed together at its end.
  */
 export class TurnFlusher {
-  private asked = false;
+  private requested = false;
   private flushedThisTurn = false;
 
   constructor(private readonly flush: () => void) {}
 
   /** Requests a flush. Call it after queueing something to send. */
-  ask(): void {
-    if (this.asked) return;
-    this.asked = true;
+  request(): void {
+    if (this.requested) return;
+    this.requested = true;
     if (this.flushedThisTurn) return;
     queueMicrotask(() => {
       this.run();
@@ -19,11 +19,11 @@ export class TurnFlusher {
   }
 
   private run(): void {
-    this.asked = false;
+    this.requested = false;
     this.flushedThisTurn = true;
     setImmediate(() => {
       this.flushedThisTurn = false;
-      if (this.asked) this.run();
+      if (this.requested) this.run();
     });
     this.flush();
   }

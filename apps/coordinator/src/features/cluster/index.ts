@@ -30,7 +30,7 @@ export function clusterFeature(
     clock,
     timers,
     logger,
-    hasWholeHistory: async (id) => (id === members.selfId ? !gap.isOpen : gap.isWholeAt(id)),
+    hasCompleteHistory: async (id) => (id === members.selfId ? !gap.isOpen : gap.isCompleteAt(id)),
   });
   return {
     rpcs: clusterRpcs({

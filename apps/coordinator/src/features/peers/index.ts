@@ -15,7 +15,7 @@ import type { PeerRpcModules } from './peer-rpcs.js';
 export interface PeersOptions {
   readonly workers: Workers;
   readonly nodesRenewed: ForwardingModules['nodesRenewed'];
-  readonly transport: Pick<Transport, 'heard'>;
+  readonly transport: Pick<Transport, 'registerStream'>;
   readonly needsTokens: () => boolean;
 }
 
@@ -50,7 +50,7 @@ export function peersFeature(
     isMember: (id) => id !== identity.nodeId && members.get(id) !== undefined,
     exchangeOpened: (from, address, answer) => {
       if (address !== '') members.foundAt(from, address);
-      return transport.heard(from, answer);
+      return transport.registerStream(from, answer);
     },
     // The log holds the storage id of a member that joined. For a founding member, use the id in its first message.
     storageIdOf: (peer) =>

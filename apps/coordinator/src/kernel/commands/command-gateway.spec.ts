@@ -13,11 +13,14 @@ const reply: CommandReply = { type: 'jobCancelled', jobId: 'j', alreadyFinal: fa
 
 /** A route that records its batches, so that the test can report their outcomes. */
 class TestRoute {
-  readonly batches: { sequences: number[]; commands: readonly Uint8Array[]; told: (outcome: SendOutcome) => void }[] =
-    [];
+  readonly batches: {
+    sequences: number[];
+    commands: readonly Uint8Array[];
+    onOutcome: (outcome: SendOutcome) => void;
+  }[] = [];
 
-  send(commands: readonly Uint8Array[], told: (outcome: SendOutcome) => void): void {
-    this.batches.push({ sequences: commands.map(sequenceOf), commands, told });
+  send(commands: readonly Uint8Array[], onOutcome: (outcome: SendOutcome) => void): void {
+    this.batches.push({ sequences: commands.map(sequenceOf), commands, onOutcome });
   }
 
   get sequences(): number[][] {
@@ -45,8 +48,8 @@ describe('command gateway', () => {
     gateways.push(gateway);
     return gateway;
   };
-  const must = { sheddable: false };
-  const may = { sheddable: true };
+  const unsheddable = { sheddable: false };
+  const sheddable = { sheddable: true };
 
   beforeEach(() => {
     clock = new VirtualClock();
@@ -60,7 +63,7 @@ describe('command gateway', () => {
   it('commands of one turn go out together, in order, and each caller gets the reply to its own', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);
-    const answers = [gateway.propose(body(), must), gateway.propose(body(), may)];
+    const answers = [gateway.propose(body(), unsheddable), gateway.propose(body(), sheddable)];
     await settled();
     expect(route.sequences).toEqual([[1, 2]]);
     gateway.settled(2, { ...reply, alreadyFinal: true });
@@ -69,14 +72,14 @@ describe('command gateway', () => {
     expect(gateway.depth).toEqual({ pending: 0, unsent: 0, bytes: 0 });
   });
 
-  it('a change of leader sends what is not settled again: the same bytes, in order, before what is new', async () => {
+  it('a leader change resends unsettled commands with the same bytes, in order, before new ones', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);
-    for (let count = 0; count < 3; count += 1) watched(gateway.propose(body(), must));
+    for (let count = 0; count < 3; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     gateway.settled(2, reply);
     gateway.routeChanged(undefined);
-    watched(gateway.propose(body(), must));
+    watched(gateway.propose(body(), unsheddable));
     await settled();
     const next = new TestRoute();
     gateway.routeChanged(next);
@@ -85,10 +88,10 @@ describe('command gateway', () => {
     expect(next.batches[0]?.commands[0]).toEqual(route.batches[0]?.commands[0]);
   });
 
-  it('a command settled by a leader that is gone is answered once, and its second copy by nobody', async () => {
+  it('a command that is applied twice across a leader change is answered with its first reply', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);
-    const answer = gateway.propose(body(), must);
+    const answer = gateway.propose(body(), unsheddable);
     await settled();
     gateway.routeChanged(new TestRoute());
     gateway.settled(1, reply);
@@ -96,13 +99,13 @@ describe('command gateway', () => {
     expect(await answer).toBe(reply);
   });
 
-  describe('overloaded is said only of commands that certainly were not proposed', () => {
-    it('a submission that the leader shed on its first way is refused, its sequence is given up', async () => {
+  describe('only commands that certainly were not proposed fail as overloaded', () => {
+    it('a submission that the leader shed on its first send is refused and not resent', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      const shed = watched(gateway.propose(body(), may));
+      const shed = watched(gateway.propose(body(), sheddable));
       await settled();
-      route.batches[0]?.told('shed');
+      route.batches[0]?.onOutcome('shed');
       await settled();
       expect(shed.state).toBe('overloaded');
       clock.advance(1_000);
@@ -110,27 +113,27 @@ describe('command gateway', () => {
       expect(route.batches).toHaveLength(1);
     });
 
-    it('one that was sent before, on a route that is gone, is not: it may lie in the log', async () => {
+    it('a shed submission that was also sent on an earlier route is resent, because it may be in the log', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      const answer = gateway.propose(body(), may);
+      const answer = gateway.propose(body(), sheddable);
       await settled();
       const second = new TestRoute();
       gateway.routeChanged(second);
       await settled();
-      second.batches[0]?.told('shed');
+      second.batches[0]?.onOutcome('shed');
       expect(await stateOf(answer)).toBe('pending');
       clock.advance(1_000);
       await settled();
       expect(second.sequences).toEqual([[1], [1]]);
     });
 
-    it('a refusal of unknown kind sheds nothing', async () => {
+    it('a batch with an unknown outcome is resent, not shed', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      const answer = gateway.propose(body(), may);
+      const answer = gateway.propose(body(), sheddable);
       await settled();
-      route.batches[0]?.told('unknown');
+      route.batches[0]?.onOutcome('unknown');
       expect(await stateOf(answer)).toBe('pending');
       clock.advance(100);
       await settled();
@@ -140,45 +143,45 @@ describe('command gateway', () => {
     it('reports and cancels are never refused for load, not even above the limits', async () => {
       const gateway = gatewayWith({ maxPending: 1 });
       gateway.routeChanged(route);
-      const kept = [gateway.propose(body(), must), gateway.propose(body(), must)];
-      expect(await stateOf(gateway.propose(body(), may))).toBe('overloaded');
-      route.batches[0]?.told('shed');
+      const kept = [gateway.propose(body(), unsheddable), gateway.propose(body(), unsheddable)];
+      expect(await stateOf(gateway.propose(body(), sheddable))).toBe('overloaded');
+      route.batches[0]?.onOutcome('shed');
       expect(await Promise.all(kept.map(stateOf))).toEqual(['pending', 'pending']);
     });
 
-    it('bytes count as commands do', async () => {
+    it('the limit on pending bytes also sheds submissions', async () => {
       const gateway = gatewayWith({ maxPendingBytes: 10 });
-      expect(await stateOf(gateway.propose(body(), may))).toBe('pending');
-      expect(await stateOf(gateway.propose(body(), may))).toBe('overloaded');
+      expect(await stateOf(gateway.propose(body(), sheddable))).toBe('pending');
+      expect(await stateOf(gateway.propose(body(), sheddable))).toBe('overloaded');
     });
 
-    it('a word about a batch that was sent again since is old: nothing is shed, nothing sent twice for it', async () => {
+    it('a late outcome of a batch that was already resent is ignored', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      const answer = gateway.propose(body(), may);
+      const answer = gateway.propose(body(), sheddable);
       await settled();
       const second = new TestRoute();
       gateway.routeChanged(second);
       await settled();
-      route.batches[0]?.told('shed');
-      route.batches[0]?.told('unknown');
+      route.batches[0]?.onOutcome('shed');
+      route.batches[0]?.onOutcome('unknown');
       clock.advance(1_000);
       expect(await stateOf(answer)).toBe('pending');
       expect(second.sequences).toEqual([[1]]);
     });
   });
 
-  it('refusals in a row are answered by a short silence while an election may last, and then by half a second', async () => {
+  it('the backoff after refusals is short while an election may last, and then half a second', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);
-    watched(gateway.propose(body(), must));
+    watched(gateway.propose(body(), unsheddable));
     const sentAt: number[] = [];
     let sent = 0;
     for (let ms = 0; ms < 3_000; ms += 10) {
       await settled();
       for (; sent < route.batches.length; sent += 1) {
         sentAt.push(clock.nowMs);
-        route.batches[sent]?.told('unknown');
+        route.batches[sent]?.onOutcome('unknown');
       }
       clock.advance(10);
     }
@@ -189,14 +192,14 @@ describe('command gateway', () => {
     expect(gaps.at(-1)).toBe(500);
   });
 
-  it('submissions of many jobs go out a few at a time, and one that is larger than the limit alone', async () => {
+  it('the jobs in flight are limited, and a submission above the limit is sent alone', async () => {
     const gateway = gatewayWith({ maxJobsInFlight: 5 });
     const submission = (jobs: number): Command => ({
       type: 'submitJobs',
       specs: new Array<JobSpec>(jobs),
       idempotencyKey: '',
     });
-    for (const jobs of [3, 2, 9, 1]) watched(gateway.propose(submission(jobs), may));
+    for (const jobs of [3, 2, 9, 1]) watched(gateway.propose(submission(jobs), sheddable));
     gateway.routeChanged(route);
     await settled();
     expect(route.sequences).toEqual([[1, 2]]);
@@ -211,11 +214,11 @@ describe('command gateway', () => {
     expect(route.sequences).toEqual([[1, 2], [3], [4]]);
   });
 
-  it('window: sequences sent and not settled span fewer than the state machine remembers; the rest waits', async () => {
+  it('the send window is smaller than the reply window of the state machine, and later commands wait', async () => {
     expect(DEFAULT_GATEWAY_LIMITS.maxInFlight * 2).toBeLessThanOrEqual(CLIENT_SESSION_WINDOW);
     const gateway = gatewayWith({ maxInFlight: 3 });
     gateway.routeChanged(route);
-    for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), must));
+    for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     expect(route.sequences).toEqual([[1, 2, 3]]);
     // The window advances only when the oldest command is settled.
@@ -234,11 +237,11 @@ describe('command gateway', () => {
   it('acknowledgedBelow covers no sequence that is not settled', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);
-    for (let count = 0; count < 3; count += 1) watched(gateway.propose(body(), must));
+    for (let count = 0; count < 3; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     gateway.settled(1, reply);
     gateway.settled(3, reply);
-    watched(gateway.propose(body(), must));
+    watched(gateway.propose(body(), unsheddable));
     await settled();
     const [, last] = route.batches.map(({ commands }) => commands.at(-1));
     const { origin } = JSON.parse(Buffer.from(last ?? []).toString()) as CommandEnvelope;
@@ -247,20 +250,20 @@ describe('command gateway', () => {
 
   it('a backlog larger than a message goes out in several, one command at least in each', async () => {
     const gateway = gatewayWith({ maxBatchBytes: 500 });
-    for (let count = 0; count < 5; count += 1) watched(gateway.propose(body('x'.repeat(200)), must));
-    watched(gateway.propose(body('x'.repeat(2_000)), must));
+    for (let count = 0; count < 5; count += 1) watched(gateway.propose(body('x'.repeat(200)), unsheddable));
+    watched(gateway.propose(body('x'.repeat(2_000)), unsheddable));
     gateway.routeChanged(route);
     await settled();
     expect(route.sequences.flat()).toEqual([1, 2, 3, 4, 5, 6]);
     expect(route.batches.length).toBeGreaterThanOrEqual(3);
   });
 
-  it('a command that can not be encoded rejects its caller and harms nobody behind it', async () => {
+  it('a command that cannot be encoded rejects its caller and does not block later commands', async () => {
     const gateway = gatewayWith({ maxInFlight: 1 });
     gateway.routeChanged(route);
-    watched(gateway.propose(body(), must));
-    const tooLarge = watched(gateway.propose(body('too large'), must));
-    watched(gateway.propose(body(), must));
+    watched(gateway.propose(body(), unsheddable));
+    const tooLarge = watched(gateway.propose(body('too large'), unsheddable));
+    watched(gateway.propose(body(), unsheddable));
     await settled();
     expect(tooLarge.state).toBe('Error');
     gateway.settled(1, reply);
@@ -269,7 +272,7 @@ describe('command gateway', () => {
   });
 
   describe('time-outs', () => {
-    it('of a command that never left: no leader, and it is not proposed later', async () => {
+    it('a command that was never sent fails with noLeader, and is not proposed later', async () => {
       const gateway = gatewayWith();
       const answer = watched(gateway.propose(body(), { sheddable: false, timeoutMs: 100 }));
       clock.advance(100);
@@ -281,17 +284,17 @@ describe('command gateway', () => {
       expect(gateway.depth.pending).toBe(0);
     });
 
-    it('of one that waited for room in the window: overloaded', async () => {
+    it('a command that waited for room in the window fails as overloaded', async () => {
       const gateway = gatewayWith({ maxInFlight: 1 });
       gateway.routeChanged(route);
-      watched(gateway.propose(body(), must));
+      watched(gateway.propose(body(), unsheddable));
       const answer = watched(gateway.propose(body(), { sheddable: false, timeoutMs: 100 }));
       clock.advance(100);
       await settled();
       expect(answer.state).toBe('overloaded');
     });
 
-    it('of one that was sent: outcome unknown; it stays pending until it is settled, once', async () => {
+    it('a command that was sent fails with outcomeUnknown, and stays pending until it is applied', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
       const answer = watched(gateway.propose(body(), { sheddable: true, timeoutMs: 100 }));
@@ -322,10 +325,10 @@ describe('command gateway', () => {
     it('a command that later ones have overtaken is sent again after a while, the others are not', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      watched(gateway.propose(body(), must));
+      watched(gateway.propose(body(), unsheddable));
       await settled();
       for (let round = 0; round < 30; round += 1) {
-        watched(gateway.propose(body(), must));
+        watched(gateway.propose(body(), unsheddable));
         await settled();
         clock.advance(100);
         gateway.settled(round + 2, reply);
@@ -339,7 +342,7 @@ describe('command gateway', () => {
       let isCatchingUp = true;
       const gateway = gatewayWith({}, () => isCatchingUp);
       gateway.routeChanged(route);
-      watched(gateway.propose(body(), must));
+      watched(gateway.propose(body(), unsheddable));
       await settled();
       clock.advance(60_000);
       await settled();
@@ -350,10 +353,10 @@ describe('command gateway', () => {
       expect(route.sequences).toEqual([[1], [1]]);
     });
 
-    it('age alone is no reason: a queue that moves is left alone', async () => {
+    it('old commands are not resent while the queue makes progress', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      for (let count = 0; count < 100; count += 1) watched(gateway.propose(body(), must));
+      for (let count = 0; count < 100; count += 1) watched(gateway.propose(body(), unsheddable));
       for (let sequence = 1; sequence <= 100; sequence += 1) {
         await settled();
         clock.advance(100);
@@ -365,7 +368,7 @@ describe('command gateway', () => {
     it('when nothing at all is settled, the first commands are sent again, and the others once those have got through', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
-      for (let count = 0; count < 1_000; count += 1) watched(gateway.propose(body(), must));
+      for (let count = 0; count < 1_000; count += 1) watched(gateway.propose(body(), unsheddable));
       const sentWithin = async (ms: number): Promise<number> => {
         const before = route.sequences.flat().length;
         clock.advance(ms);
@@ -381,7 +384,7 @@ describe('command gateway', () => {
     });
   });
 
-  describe('a decision of this leadership only', () => {
+  describe('a command with the once option', () => {
     const once = { sheddable: false, once: true };
 
     it('is never sent to another leader, nor again to the same', async () => {
@@ -395,7 +398,7 @@ describe('command gateway', () => {
       expect(moved.state).toBe('outcomeUnknown');
       const refused = watched(gateway.propose(body(), once));
       await settled();
-      second.batches[0]?.told('unknown');
+      second.batches[0]?.onOutcome('unknown');
       await settled();
       expect(refused.state).toBe('outcomeUnknown');
       clock.advance(10_000);
@@ -403,7 +406,7 @@ describe('command gateway', () => {
       expect(second.sequences).toEqual([[2]]);
     });
 
-    it('is not sent again for silence', async () => {
+    it('is not resent when no answer arrives', async () => {
       const gateway = gatewayWith();
       gateway.routeChanged(route);
       watched(gateway.propose(body(), once));
@@ -414,22 +417,22 @@ describe('command gateway', () => {
     });
   });
 
-  it('stop: what was sent has an unknown outcome, what was not has none; nothing is sent any more', async () => {
+  it('stop fails sent commands with outcomeUnknown and unsent ones with shuttingDown, and sends nothing more', async () => {
     const gateway = gatewayWith({ maxInFlight: 1 });
     gateway.routeChanged(route);
-    const answers = [gateway.propose(body(), must), gateway.propose(body(), must)].map(watched);
+    const answers = [gateway.propose(body(), unsheddable), gateway.propose(body(), unsheddable)].map(watched);
     await settled();
     gateway.stop();
     gateway.stop();
     await settled();
     expect(answers.map(({ state }) => state)).toEqual(['outcomeUnknown', 'shuttingDown']);
-    route.batches[0]?.told('unknown');
+    route.batches[0]?.onOutcome('unknown');
     gateway.routeChanged(new TestRoute());
     clock.advance(10_000);
     await settled();
     expect(route.batches).toHaveLength(1);
-    await expect(gateway.propose(body(), must)).rejects.toBeInstanceOf(RequestRefusedError);
+    await expect(gateway.propose(body(), unsheddable)).rejects.toBeInstanceOf(RequestRefusedError);
     expect(gateway.depth).toMatchObject({ pending: 0, bytes: 0 });
-    expect(codeOf(await gateway.propose(body(), must).catch((error: unknown) => error))).toBe('shuttingDown');
+    expect(codeOf(await gateway.propose(body(), unsheddable).catch((error: unknown) => error))).toBe('shuttingDown');
   });
 });

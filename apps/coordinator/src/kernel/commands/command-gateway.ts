@@ -48,7 +48,7 @@ export class CommandGateway {
   /** The commands that are not settled (applied or dropped) yet, in sequence order. */
   private readonly pending = new SlidingWindow<Pending>();
   /** Commands that were sent before and must be resent. */
-  private readonly again = new Set<Pending>();
+  private readonly toResend = new Set<Pending>();
   private pendingBytes = 0;
   private jobsInFlight = 0;
   private nextSequence = 1;
@@ -64,7 +64,7 @@ export class CommandGateway {
     this.flush();
   });
   /** Set while sending is paused after a refusal. */
-  private cancelHold: CancelTimer | undefined;
+  private cancelBackoff: CancelTimer | undefined;
   private refusalsInARow = 0;
   private stopped = false;
   private readonly cancelResend: CancelTimer;
@@ -99,11 +99,11 @@ export class CommandGateway {
   /** Called when the route to the leader changes or reconnects. Resends all unsettled commands, in order. */
   routeChanged(route: CommandRoute | undefined): void {
     this.route = route;
-    this.endHold();
+    this.endBackoff();
     this.refusalsInARow = 0;
     for (const pending of [...this.pending.values()]) {
       if (pending.options.once === true) this.drop(pending, refused('outcomeUnknown'));
-      else if (pending.sends > 0) this.again.add(pending);
+      else if (pending.sends > 0) this.toResend.add(pending);
     }
     this.scheduleFlush();
   }
@@ -137,7 +137,7 @@ export class CommandGateway {
     if (this.stopped) return;
     this.stopped = true;
     this.cancelResend();
-    this.endHold();
+    this.endBackoff();
     for (const pending of [...this.pending.values()]) {
       this.drop(pending, refused(pending.sends === 0 ? 'shuttingDown' : 'outcomeUnknown'));
     }
@@ -199,19 +199,19 @@ export class CommandGateway {
 
   private forget(pending: Pending): void {
     this.pending.delete(pending.sequence);
-    this.again.delete(pending);
+    this.toResend.delete(pending);
     this.pendingBytes -= pending.bytes.length;
     if (pending.sequence < this.nextToSend) this.jobsInFlight -= pending.jobs;
     pending.cancelTimeout();
   }
 
   private scheduleFlush(): void {
-    if (this.route !== undefined && this.cancelHold === undefined) this.flusher.ask();
+    if (this.route !== undefined && this.cancelBackoff === undefined) this.flusher.request();
   }
 
   private flush(): void {
     const { route } = this;
-    if (route === undefined || this.stopped || this.cancelHold !== undefined) return;
+    if (route === undefined || this.stopped || this.cancelBackoff !== undefined) return;
     const toSend = this.takeSendable();
     for (let from = 0; from < toSend.length;) {
       let bytes = 0;
@@ -226,8 +226,8 @@ export class CommandGateway {
 
   /** Returns the commands to resend, in sequence order, followed by the new commands that fit in the send window. */
   private takeSendable(): Pending[] {
-    const sendable = [...this.again].sort((a, b) => a.sequence - b.sequence);
-    this.again.clear();
+    const sendable = [...this.toResend].sort((a, b) => a.sequence - b.sequence);
+    this.toResend.clear();
     const end = Math.min(this.nextSequence, this.lowestPending() + this.options.maxInFlight);
     for (; this.nextToSend < end; this.nextToSend += 1) {
       const pending = this.pending.get(this.nextToSend);
@@ -263,40 +263,42 @@ export class CommandGateway {
       const { sheddable, once } = pending.options;
       if (outcome === 'shed' && sheddable && pending.sends === 1) this.drop(pending, overloaded());
       else if (once === true) this.drop(pending, refused('outcomeUnknown'));
-      else this.again.add(pending);
+      else this.toResend.add(pending);
     }
-    this.hold();
+    this.backOff();
   }
 
   /** Pauses sending. The pause doubles with each consecutive refusal, up to a limit. */
-  private hold(): void {
-    if (this.cancelHold !== undefined) return;
-    const mostMs = this.refusalsInARow < ELECTION_REFUSALS ? HOLD_IN_ELECTION_MS : HOLD_MAX_MS;
-    const delayMs = Math.min(HOLD_MIN_MS * 2 ** this.refusalsInARow, mostMs);
+  private backOff(): void {
+    if (this.cancelBackoff !== undefined) return;
+    const maxDelayMs = this.refusalsInARow < ELECTION_REFUSALS ? BACKOFF_IN_ELECTION_MS : BACKOFF_MAX_MS;
+    const delayMs = Math.min(BACKOFF_MIN_MS * 2 ** this.refusalsInARow, maxDelayMs);
     this.refusalsInARow += 1;
-    this.cancelHold = this.modules.timers.after(delayMs, () => {
-      this.endHold();
+    this.cancelBackoff = this.modules.timers.after(delayMs, () => {
+      this.endBackoff();
       this.scheduleFlush();
     });
   }
 
-  private endHold(): void {
-    this.cancelHold?.();
-    this.cancelHold = undefined;
+  private endBackoff(): void {
+    this.cancelBackoff?.();
+    this.cancelBackoff = undefined;
   }
 
   private resendLost(): void {
     if (this.pending.size === 0 || this.modules.isCatchingUp()) return;
     const before = this.modules.clock.monotonicMs() - this.options.resendAfterMs;
-    const silent = this.lastSettledMs <= before;
-    const end = silent ? Math.min(this.nextToSend, this.lowestPending() + SENT_AGAIN_IN_SILENCE) : this.nextToSend;
+    const isStalled = this.lastSettledMs <= before;
+    const end = isStalled
+      ? Math.min(this.nextToSend, this.lowestPending() + MAX_RESENT_WHILE_STALLED)
+      : this.nextToSend;
     let found = 0;
     for (const pending of this.pending.values()) {
       if (pending.sequence >= end) break;
       const { once } = pending.options;
-      if (once === true || pending.sends === 0 || pending.sentAtMs > before || this.again.has(pending)) continue;
-      if (!silent && pending.batch >= this.newestSettledBatch) continue;
-      this.again.add(pending);
+      if (once === true || pending.sends === 0 || pending.sentAtMs > before || this.toResend.has(pending)) continue;
+      if (!isStalled && pending.batch >= this.newestSettledBatch) continue;
+      this.toResend.add(pending);
       found += 1;
     }
     if (found === 0) return;
@@ -309,16 +311,16 @@ export class CommandGateway {
  * How many of the oldest commands are resent while no command at all is being applied. Once they get through, the
  * others count as overtaken and are resent too. Resending thousands each time would swamp a host that is short of CPU.
  */
-const SENT_AGAIN_IN_SILENCE = 64;
+const MAX_RESENT_WHILE_STALLED = 64;
 /** The first backoff after a refusal: short enough to go unnoticed after a leader change, long enough not to spin. */
-const HOLD_MIN_MS = 20;
-const HOLD_MAX_MS = 500;
+const BACKOFF_MIN_MS = 20;
+const BACKOFF_MAX_MS = 500;
 /**
  * The backoff limit for the first `ELECTION_REFUSALS` refusals, about one second in all. A new leader refuses commands
  * for up to a few hundred milliseconds, and a freely growing backoff could double that wait for callers. Refusals that
  * last longer have another cause than an election.
  */
-const HOLD_IN_ELECTION_MS = 40;
+const BACKOFF_IN_ELECTION_MS = 40;
 const ELECTION_REFUSALS = 25;
 /**
  * The retry delay suggested to refused callers: about the time for an election, or for a full leader queue to drain.

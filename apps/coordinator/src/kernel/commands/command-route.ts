@@ -10,5 +10,5 @@ export type SendOutcome =
 /** Where commands currently go: into the local log on the leader, or over the link to the leader on a follower. */
 export interface CommandRoute {
   /** Sends encoded commands in order. `onOutcome` is called at most once, and a replaced route may never call it. */
-  send(commands: readonly Uint8Array[], told: (outcome: SendOutcome) => void): void;
+  send(commands: readonly Uint8Array[], onOutcome: (outcome: SendOutcome) => void): void;
 }

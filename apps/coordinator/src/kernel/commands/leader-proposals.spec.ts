@@ -25,7 +25,7 @@ function setUp() {
 }
 
 describe('leader proposals', () => {
-  it('a batch is told once, when the last of it was applied', () => {
+  it('the outcome of a batch is reported once, when its last command was applied', () => {
     const { proposals, outcomes, submit } = setUp();
     const [a = 0, b = 0] = submit('a', 'b');
     const [c = 0] = submit('c');
@@ -37,7 +37,7 @@ describe('leader proposals', () => {
     expect(proposals.outstandingCount).toBe(0);
   });
 
-  it('shed is a batch of which nothing was proposed; one that was taken in part is not', () => {
+  it('a batch counts as shed only if none of its commands was proposed', () => {
     const { proposals, outcomes, submit } = setUp();
     proposals.refused(submit('a', 'b'), 'overloaded');
     const [c = 0, ...rest] = submit('c', 'd', 'e');
@@ -68,7 +68,7 @@ describe('leader proposals', () => {
     expect(stamped).toEqual(['a@1000', 'b@1000', 'c@2000']);
   });
 
-  it('a batch of nothing is settled at once', () => {
+  it('an empty batch is settled at once', () => {
     const { outcomes, submit } = setUp();
     submit();
     expect(outcomes).toEqual(['applied']);
@@ -76,7 +76,7 @@ describe('leader proposals', () => {
 });
 
 describe('routes', () => {
-  it('the own log passes on what becomes of the batch', () => {
+  it('the local route reports the outcome of the batch', () => {
     const { proposals, outcomes, proposed } = setUp();
     ownLogRoute(proposals).send([command('a')], (outcome) => outcomes.push(outcome));
     proposals.refused(
@@ -94,7 +94,7 @@ describe('routes', () => {
     return outcomes;
   };
 
-  it('over the link: applied, shed by its status alone, and unknown for every other answer and for none', async () => {
+  it('the leader link reports applied, shed for RESOURCE_EXHAUSTED only, and unknown for any other error', async () => {
     expect(await overLink(() => Promise.resolve({ commandsProposed: {}, error: null }))).toEqual(['applied']);
     expect(await overLink(() => Promise.resolve({ error: { code: RESOURCE_EXHAUSTED } }))).toEqual(['shed']);
     expect(await overLink(() => Promise.resolve({ error: { code: 14 } }))).toEqual(['unknown']);

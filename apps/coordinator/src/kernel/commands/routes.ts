@@ -5,8 +5,8 @@ import type { LeaderProposals } from './leader-proposals.js';
 /** The leader's route: commands go straight into the local log. */
 export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
   return {
-    send: (commands, told) => {
-      proposals.submit(commands, told);
+    send: (commands, onOutcome) => {
+      proposals.submit(commands, onOutcome);
     },
   };
 }
@@ -17,14 +17,14 @@ export const RESOURCE_EXHAUSTED = 8;
 /** A follower's route: commands are forwarded to the leader. */
 export function leaderLinkRoute(link: LeaderLink): CommandRoute {
   return {
-    send: (commands, told) => {
+    send: (commands, onOutcome) => {
       link.sendCommands(commands).then(
         ({ error }) => {
-          if (!error) told('applied');
-          else told(error.code === RESOURCE_EXHAUSTED ? 'shed' : 'unknown');
+          if (!error) onOutcome('applied');
+          else onOutcome(error.code === RESOURCE_EXHAUSTED ? 'shed' : 'unknown');
         },
         () => {
-          told('unknown');
+          onOutcome('unknown');
         },
       );
     },

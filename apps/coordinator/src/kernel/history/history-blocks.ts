@@ -15,15 +15,15 @@ const MAX_BYTES = 512 * 1024;
  */
 export function toBlocks(slot: number, records: readonly JobRecord[], firstPart = 0): readonly HistoryBlock[] {
   const blocks: HistoryBlock[] = [];
-  const add = (some: readonly JobRecord[]): void => {
-    const bytes = some.length > MAX_JOBS ? undefined : encodeJobRecords(some);
-    if (bytes !== undefined && (bytes.length <= MAX_BYTES || some.length === 1)) {
-      blocks.push(describeBlock({ slot, part: firstPart + blocks.length, records: bytes }, some));
+  const add = (batch: readonly JobRecord[]): void => {
+    const bytes = batch.length > MAX_JOBS ? undefined : encodeJobRecords(batch);
+    if (bytes !== undefined && (bytes.length <= MAX_BYTES || batch.length === 1)) {
+      blocks.push(describeBlock({ slot, part: firstPart + blocks.length, records: bytes }, batch));
       return;
     }
-    const half = Math.min(MAX_JOBS, Math.ceil(some.length / 2));
-    add(some.slice(0, half));
-    add(some.slice(half));
+    const half = Math.min(MAX_JOBS, Math.ceil(batch.length / 2));
+    add(batch.slice(0, half));
+    add(batch.slice(half));
   };
   if (records.length > 0) add(records);
   return blocks;

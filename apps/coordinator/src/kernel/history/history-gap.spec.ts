@@ -77,13 +77,13 @@ class Harness {
 }
 
 describe('a gap in history', () => {
-  it('is filled with the blocks of its slots, from the member whose snapshot made it, and then forgotten', async () => {
+  it('is filled with the missing blocks from the member that sent the snapshot, and then closed', async () => {
     const harness = new Harness();
     const { history } = harness.peer('c3', [1, 10, 20, 30, 40]);
     harness.history.retired(11, [record(10)]);
     await harness.gap.open(31, 'c3');
     expect([harness.gap.isOpen, harness.asked]).toEqual([true, []]);
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 100);
     expect(harness.ids).toEqual([10, 20, 30].map(idOf));
     expect([harness.gap.isOpen, harness.store.extent]).toEqual([false, { throughSlot: 31, missing: undefined }]);
@@ -95,23 +95,23 @@ describe('a gap in history', () => {
     expect(blocksOf(harness.history)).toEqual(blocksOf(history));
   });
 
-  it('a new member fetches everything, what was taken over from an earlier version too', async () => {
+  it('a new member fetches everything, including jobs migrated from an earlier version', async () => {
     const harness = new Harness();
     const peer = harness.peer('c2', [50]);
     await peer.history.fetched([{ slot: 0, part: 3, records: encodeJobRecords([record(7)]) }], { slot: 0, part: 4 });
     await harness.gap.open(60, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 100);
     expect([harness.gap.isOpen, harness.ids]).toEqual([false, [7, 50].map(idOf)]);
   });
 
-  it('a transfer that breaks goes on where it ended, with another member', async () => {
+  it('a broken transfer resumes from another member', async () => {
     const harness = new Harness();
     const jobs = [10, 20, 30, 40, 50];
     harness.peer('c2', jobs, { breaksAfter: 2, bytes: 400_000 });
     harness.peer('c3', jobs, { bytes: 400_000 });
     await harness.gap.open(60, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 200);
     expect([harness.ids, harness.store.jobCount]).toEqual([jobs.map(idOf), 5]);
     expect(harness.asked.map(([peer, { fromSlot, fromPart }]) => [peer, fromSlot, fromPart])).toEqual([
@@ -120,25 +120,25 @@ describe('a gap in history', () => {
     ]);
   });
 
-  it('is taken up after a restart', async () => {
+  it('is filled after a restart', async () => {
     const harness = new Harness();
     await harness.gap.open(100, 'c2');
     harness.gap.stop();
     harness.peer('c2', [7]);
     harness.history = harness.historyOf(harness.store);
     harness.gap = harness.newGap();
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 100);
     expect([harness.ids, harness.gap.isOpen]).toEqual([[idOf(7)], false]);
   });
 
-  it('a member that misses some of it, or is behind, is no source, and the others are tried again until one is', async () => {
+  it('members that miss part of the range or are behind are skipped, and retried until one can serve it', async () => {
     const harness = new Harness();
     const lacking = harness.peer('c2', [10]);
     await lacking.history.skipTo(40, 'c1');
     const behind = harness.peer('c3', [10, 20, 30], { appliedSlot: 59 });
     await harness.gap.open(60, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 5_000, 100);
     expect([harness.ids, harness.gap.isOpen]).toEqual([[], true]);
     behind.appliedSlot = 60;
@@ -146,30 +146,30 @@ describe('a gap in history', () => {
     expect([harness.ids, harness.gap.isOpen]).toEqual([[10, 20, 30].map(idOf), false]);
   });
 
-  it('a member that misses only what is not asked for is a source', async () => {
+  it('a member whose own gap is outside the requested range can serve it', async () => {
     const harness = new Harness();
     const lacking = harness.peer('c2', [10, 20]);
     await lacking.history.skipTo(40, 'c1');
     await harness.gap.open(21, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 100);
     expect([harness.ids, harness.gap.isOpen]).toEqual([[10, 20].map(idOf), false]);
   });
 
-  it('one that becomes wider while it is filled is filled to its new end', async () => {
+  it('a gap that widens during the fetch is filled to its new end', async () => {
     const harness = new Harness();
     harness.peer('c2', [10, 20, 30, 40, 50], { bytes: 400_000 });
     await harness.gap.open(25, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 5);
     await harness.gap.open(60, 'c2');
-    harness.gap.begin();
+    harness.gap.startFilling();
     await advance(harness.clock, 3_000, 10);
     expect([harness.gap.isOpen, harness.store.jobCount]).toEqual([false, 5]);
     expect(harness.ids).toEqual([10, 20, 30, 40, 50].map(idOf));
   });
 
-  it('while it is open a job that is not here is asked for; nobody to say is an error, and no gap asks nobody', async () => {
+  it('a missing job is requested from peers only while the gap is open, and fails if no peer can answer', async () => {
     const harness = new Harness();
     const { history } = harness.peer('c3', [1]);
     await history.skipTo(60, 'c1');
@@ -184,24 +184,28 @@ describe('a gap in history', () => {
     await settled();
   });
 
-  it('another member says whether it has all; one that is silent or away has not', async () => {
+  it('a peer reports whether its history is complete; a silent or unreachable peer counts as incomplete', async () => {
     const harness = new Harness();
     harness.peer('c2', [10]);
     const { history } = harness.peer('c3', [10]);
-    expect(await Promise.all(['c2', 'c3', 'c4'].map((id) => harness.gap.isWholeAt(id)))).toEqual([true, true, false]);
+    expect(await Promise.all(['c2', 'c3', 'c4'].map((id) => harness.gap.isCompleteAt(id)))).toEqual([
+      true,
+      true,
+      false,
+    ]);
     await history.skipTo(40, 'c1');
-    expect(await harness.gap.isWholeAt('c3')).toBe(false);
+    expect(await harness.gap.isCompleteAt('c3')).toBe(false);
     harness.fetch = async function* () {
       yield await new Promise<never>(() => undefined);
     };
-    const answer = harness.gap.isWholeAt('c2');
+    const answer = harness.gap.isCompleteAt('c2');
     await advance(harness.clock, 1_000, 100);
     expect(await answer).toBe(false);
   });
 });
 
 describe('serving history', () => {
-  it('messages hold a bounded number of bytes, one block at least, also of what is not on the disk yet', async () => {
+  it('responses are bounded in size, hold at least one block, and include unwritten blocks', async () => {
     const harness = new Harness();
     const { history } = harness.peer('c2', [1, 2, 3], { bytes: 300_000 });
     await history.written();

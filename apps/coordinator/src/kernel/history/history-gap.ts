@@ -21,7 +21,7 @@ export interface HistoryGapModules {
 const RETRY_MS = 1_000;
 const RETRY_AFTER_MS = 500;
 /** How long another member may take to answer whether its history is complete. */
-const ANSWER_MS = 1_000;
+const ANSWER_TIMEOUT_MS = 1_000;
 
 /**
  * Fills the gap that installing a snapshot leaves in the history. A snapshot holds only the active state, so this
@@ -55,7 +55,7 @@ export class HistoryGap {
   }
 
   /** Starts fetching the missing blocks in the background. Called at startup and after a snapshot was installed. */
-  begin(): void {
+  startFilling(): void {
     void this.fill();
   }
 
@@ -76,16 +76,16 @@ export class HistoryGap {
         }
         return undefined;
       } catch (error) {
-        this.modules.logger.debug({ error, peer }, 'a member could not say whether a job is in its history');
+        this.modules.logger.debug({ error, peer }, 'a member could not look up a job in its history');
       }
     }
     throw new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS });
   }
 
   /** Whether the peer has the records of all finished jobs. False if it doesn't answer in time. */
-  isWholeAt(peer: NodeId): Promise<boolean> {
+  isCompleteAt(peer: NodeId): Promise<boolean> {
     return new Promise((resolve) => {
-      const cancelTimeout = this.modules.timers.after(ANSWER_MS, () => resolve(false));
+      const cancelTimeout = this.modules.timers.after(ANSWER_TIMEOUT_MS, () => resolve(false));
       void this.knowsAllJobs(peer).then(resolve).finally(cancelTimeout);
     });
   }
@@ -121,7 +121,7 @@ export class HistoryGap {
     if (!this.isOpen || this.stopped) return;
     this.modules.logger.warn(
       {},
-      'records of finished jobs are missing here and no other member gives them now: tried again',
+      'records of finished jobs are missing and no other member can supply them now: retrying',
     );
     this.cancelRetry = this.modules.timers.after(RETRY_MS, () => void this.fill());
   }
@@ -143,11 +143,11 @@ export class HistoryGap {
         count += blocks.length;
       }
       await history.fetched([], { slot: throughSlot + 1, part: 0 });
-      logger.info({ peer, blocks: count }, 'finished jobs that were missing here are back');
+      logger.info({ peer, blocks: count }, 'fetched the missing finished jobs');
       return true;
     } catch (error) {
       const incomplete = error instanceof RpcError && error.reason === 'HISTORY_INCOMPLETE';
-      logger.debug({ error, peer, incomplete }, 'a member did not give all of its history');
+      logger.debug({ error, peer, incomplete }, 'a member did not send all of the requested history');
       return false;
     }
   }

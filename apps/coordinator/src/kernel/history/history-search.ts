@@ -7,12 +7,12 @@ import { termsOfFilter } from './history-terms.js';
  * The most records scanned for one page when the index can't narrow the filter. The page is then short and has a
  * cursor.
  */
-const MAX_LOOKED_AT = 10_000;
+const MAX_SCANNED_PER_PAGE = 10_000;
 const LISTED_AT_ONCE = 500;
 const MAX_LISTED_AT_ONCE = 20_000;
 const FOUND_BY_INDEX = 2_000;
 /** How many records are scanned before yielding to the event loop. */
-const LOOKED_AT_ONCE = 100;
+const SCANNED_AT_ONCE = 100;
 
 export interface SearchedHistory {
   readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed'>;
@@ -45,15 +45,15 @@ export async function searchHistory(
   const terms = termsOfFilter(filter);
   const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
-  let looked = 0;
+  let scanned = 0;
   for await (const place of places) {
     const jobId = idOf(place);
     const record = recordOf(jobId, place.block);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) records.push(record);
-    looked += 1;
-    if (records.length >= limit || looked >= MAX_LOOKED_AT) return { records, nextBeforeJobId: jobId };
-    if (looked % LOOKED_AT_ONCE === 0) await othersTurn();
+    scanned += 1;
+    if (records.length >= limit || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
+    if (scanned % SCANNED_AT_ONCE === 0) await yieldToEventLoop();
   }
   return { records, nextBeforeJobId: undefined };
 }
@@ -65,17 +65,17 @@ export async function* scanHistory(history: SearchedHistory, filter: JobFilter):
   const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
-  const portion: JobRecord[] = [];
-  let looked = 0;
+  const batch: JobRecord[] = [];
+  let scanned = 0;
   for await (const place of allPlaces(store, parseJobId(nextBeforeJobId))) {
     const record = recordOf(idOf(place), place.block);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
-    if (record !== undefined && matchesFilter(record, filter)) portion.push(record);
-    if ((looked += 1) % LISTED_AT_ONCE !== 0) continue;
-    yield portion.splice(0);
-    await othersTurn();
+    if (record !== undefined && matchesFilter(record, filter)) batch.push(record);
+    if ((scanned += 1) % LISTED_AT_ONCE !== 0) continue;
+    yield batch.splice(0);
+    await yieldToEventLoop();
   }
-  yield portion;
+  yield batch;
 }
 
 async function* allPlaces(
@@ -102,7 +102,7 @@ async function* placesWith(
     const { jobs, next } = store.jobsWith(terms, below, from);
     yield* jobs;
     from = next;
-    await othersTurn();
+    await yieldToEventLoop();
   } while (from !== undefined);
 }
 
@@ -127,11 +127,11 @@ async function belowTime(
     const record = place && recordOf(idOf(place), place.block);
     if (place === undefined || record === undefined || record.submittedAtMs < timeMs) low = middle;
     else high = place.slot;
-    await othersTurn();
+    await yieldToEventLoop();
   }
   return newest.slot <= low ? before : { slot: low + 1, index: 0 };
 }
 
-function othersTurn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -17,9 +17,9 @@ export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 
  * The target size of one response. With one job per block that is several hundred blocks, and more would stall a
  * leader.
  */
-const MAX_PART_BYTES = 128 * 1024;
+const MAX_RESPONSE_BYTES = 128 * 1024;
 /** The pause between two responses. */
-const PART_INTERVAL_MS = 3;
+const RESPONSE_INTERVAL_MS = 3;
 
 /**
  * Streams this coordinator's history to a member that misses blocks. If this coordinator also misses part of the range
@@ -43,18 +43,18 @@ export async function* serveHistory(
     const { missing } = history;
     const lacksSome = missing !== undefined && missing.from.slot <= askedThrough && missing.throughSlot >= from.slot;
     if (lacksSome || appliedSlot() < askedThrough) throw incomplete();
-    const blocks = history.blocksFrom(from, askedThrough, MAX_PART_BYTES);
+    const blocks = history.blocksFrom(from, askedThrough, MAX_RESPONSE_BYTES);
     const last = blocks.at(-1);
     if (last === undefined) return;
     yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })) };
     from = { slot: last.slot, part: last.part + 1 };
-    await new Promise<void>((resolve) => timers.after(PART_INTERVAL_MS, resolve));
+    await new Promise<void>((resolve) => timers.after(RESPONSE_INTERVAL_MS, resolve));
   }
 }
 
 function incomplete(): Error {
   return failedPrecondition(
     'HISTORY_INCOMPLETE',
-    'This coordinator misses records of finished jobs itself: ask another one.',
+    'The history of this coordinator is incomplete too: ask another one.',
   );
 }

@@ -41,7 +41,7 @@ function setUp() {
 }
 
 describe('history', () => {
-  it('a job is found from the moment it is given: before its write, and after', async () => {
+  it('a job can be found as soon as it is added, before and after its write', async () => {
     const { store, history, held, flushes } = setUp();
     held.writes = true;
     history.retired(7, [record(1), record(2)]);
@@ -73,7 +73,7 @@ describe('history', () => {
     expect([store.jobCount, store.extent.throughSlot]).toEqual([2, 8]);
   });
 
-  it('what a replay of the log brings again is passed over, after a restart too', async () => {
+  it('slots that a log replay adds again are skipped, also after a restart', async () => {
     const { store, history, open } = setUp();
     const entries = [3, 4, 6, 9].map((slot) => ({ slot, jobs: records(2, slot * 10) }));
     for (const { slot, jobs } of entries.slice(0, 3)) history.retired(slot, jobs);
@@ -122,7 +122,7 @@ describe('history', () => {
     }
   });
 
-  it('of a job that ended twice the last end is told, written or not', async () => {
+  it('a job that finished twice has its latest record, whether written or not', async () => {
     const { history } = setUp();
     history.retired(1, [record(1, { state: 'failed' }), record(2)]);
     await history.written();
@@ -135,7 +135,7 @@ describe('history', () => {
     expect(history.find(record(1).jobId)?.state).toBe('succeeded');
   });
 
-  it('pages hold each job once, newest first, however blocks lie', async () => {
+  it('pages hold each job once, newest first, however the jobs are spread over blocks', async () => {
     const { history } = setUp();
     history.retired(
       10,
@@ -159,7 +159,7 @@ describe('history', () => {
   it.each([
     ['in memory', () => new MemoryHistoryStore()],
     ['on the disk', (path: string) => openHistoryStore(path)],
-  ])('%s: every filter gives what a look at all jobs gives, in pages, also from below a job', async (_where, open) => {
+  ])('%s: every filter returns the same jobs as a full scan, across pages and from a cursor', async (_where, open) => {
     const path = mkdtempSync(join(tmpdir(), 'synod-history-'));
     const clock = new VirtualClock();
     const limits = { maxRecords: 1e9, keptForMs: 1e15 };
@@ -223,7 +223,7 @@ describe('history', () => {
     rmSync(path, { recursive: true });
   });
 
-  it('a few jobs among many are found without a look at the others', async () => {
+  it('a few jobs among many are found without reading the other blocks', async () => {
     const { store, history } = setUp();
     const firing = { scheduleId: 'backup', nominalMs: 1, origin: 'timer' as const };
     for (let slot = 1; slot <= 30; slot += 1) {
@@ -241,7 +241,7 @@ describe('history', () => {
     expect([ids(found), blocksRead]).toEqual([[record(3_000).jobId], 1]);
   });
 
-  it('a damaged block is passed over, and lists go on behind it', async () => {
+  it('a damaged block is skipped, and the list continues after it', async () => {
     const { store, history } = setUp();
     history.retired(10, records(3, 1));
     history.retired(11, records(3, 4));
@@ -308,7 +308,7 @@ describe('list of jobs', () => {
     }
   }
 
-  it('active and retired jobs are one list, newest first, each once, however they lie', async () => {
+  it('active and retired jobs form one list, newest first, without duplicates', async () => {
     const modules = jobsInBoth(10);
     const listed = await pages(modules, everything);
     expect(listed.flat()).toEqual(modules.all);
@@ -329,7 +329,7 @@ describe('list of jobs', () => {
     expect(listed).toEqual([[record(3).jobId]]);
   });
 
-  it('an old job that goes on has its place behind the retired ones that are newer, and no other', async () => {
+  it('an old active job is listed only after all newer retired jobs were scanned', async () => {
     const { store, history } = setUp();
     // Without the index, the search scans all jobs, page by page.
     Object.assign(store, { isIndexed: false });
@@ -346,7 +346,7 @@ describe('list of jobs', () => {
     expect(listed).toEqual([[], [old.jobId]]);
   });
 
-  it('a job that runs again is not listed as it ended before', async () => {
+  it('a job that runs again is not listed with its earlier result', async () => {
     const { history } = setUp();
     history.retired(50, [record(1, { state: 'failed' })]);
     const state = new TestState();
@@ -357,7 +357,7 @@ describe('list of jobs', () => {
     expect(ids((await listJobs({ view: state.machine, history }, failed)).jobs)).toEqual([record(1).jobId]);
   });
 
-  it('a page of large jobs is cut to what a message holds, and the next goes on behind it', async () => {
+  it('a page of large jobs is cut to fit in a message, and the next page continues after it', async () => {
     const payload = Buffer.alloc(250_000).toString('base64');
     const spec = aSpec({ task: { kind: 'handler', handler: 'noop', payload } });
     const { history } = setUp();
@@ -371,19 +371,19 @@ describe('list of jobs', () => {
     expect(Math.max(...listed.map((page) => page.length)) * payload.length).toBeLessThan(8 * 2 ** 20);
   });
 
-  it('a job that retires between the two looks is listed', async () => {
+  it('a job that retires between the reads of the state and the history is listed', async () => {
     const { history } = setUp();
     const state = new TestState('c1', { maxFinishedJobs: 0 });
     state.apply({ type: 'openAgentSession', worker: aWorker('w1'), held: [] });
     const [jobId = ''] = state.submit(1);
     state.assign(jobId, 'w1');
-    let looked = false;
+    let scanned = false;
     const view = {
       job: (jobId: string) => state.machine.job(jobId),
       findJobs: (...args: Parameters<typeof state.machine.findJobs>) => {
         const jobs = state.machine.findJobs(...args);
-        if (!looked) retire(history, state.finish(jobId, 'w1', anEnd()));
-        looked = true;
+        if (!scanned) retire(history, state.finish(jobId, 'w1', anEnd()));
+        scanned = true;
         return jobs;
       },
     };

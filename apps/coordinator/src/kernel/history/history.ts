@@ -65,7 +65,7 @@ export class History {
   private readonly waiting: HistoryBlock[] = [];
   private waitingBytes = 0;
   private lastWrite: Promise<void> = Promise.resolve();
-  private writesUnderWay = 0;
+  private writesInProgress = 0;
   private throughSlot: number;
   private readonly decoded = new DecodedBlocks(decodeJobRecords);
 
@@ -96,13 +96,13 @@ export class History {
       this.waiting.push(block);
       this.waitingBytes += block.records.length;
     }
-    if (this.waitingBytes >= MAX_GATHERED_BYTES && this.writesUnderWay === 0) void this.written();
+    if (this.waitingBytes >= MAX_GATHERED_BYTES && this.writesInProgress === 0) void this.written();
     else this.gather();
   }
 
   /** Writes all waiting blocks. Resolves when the write has finished, even if it failed. */
   written(): Promise<void> {
-    this.writesUnderWay += 1;
+    this.writesInProgress += 1;
     this.lastWrite = this.lastWrite.then(() => this.write());
     return this.lastWrite;
   }
@@ -201,7 +201,7 @@ export class History {
     this.index().catch((error: unknown) => {
       this.modules.logger.warn(
         { error },
-        'finished jobs could not be indexed: filters look at all of them until the next start',
+        'finished jobs could not be indexed: filters scan all of them until the next start',
       );
     });
     this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => {
@@ -268,10 +268,10 @@ export class History {
       this.waiting.splice(0, blocks.length);
       for (const { records } of blocks) this.waitingBytes -= records.length;
     } catch (error) {
-      this.modules.logger.warn({ error, blocks: blocks.length }, 'finished jobs could not be kept: tried again');
+      this.modules.logger.warn({ error, blocks: blocks.length }, 'finished jobs could not be written: retrying');
       this.gather();
     } finally {
-      this.writesUnderWay -= 1;
+      this.writesInProgress -= 1;
     }
   }
 

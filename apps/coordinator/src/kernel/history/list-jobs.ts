@@ -9,7 +9,7 @@ export interface ListJobsModules {
 }
 
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
-const LOOKED_AT_ONCE = 10_000;
+const SCANNED_AT_ONCE = 10_000;
 /** The size limit of a page. Messages between client and coordinator may have 8 MiB. */
 const MAX_PAGE_BYTES = 4 * 1024 * 1024;
 const ATTEMPT_FRAME_BYTES = 300;
@@ -47,7 +47,7 @@ export async function listJobs(
 async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];
   for (let before = query.beforeJobId; ;) {
-    const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, LOOKED_AT_ONCE);
+    const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, SCANNED_AT_ONCE);
     found.push(...jobs);
     if (next === undefined || found.length >= query.limit) return found;
     before = next;

@@ -45,7 +45,7 @@ function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
 }
 
 describe('feature levels', () => {
-  it('the highest that all support begins as soon as a leader leads, and is proposed once', async () => {
+  it('a new leader proposes the highest level that all members support, once', async () => {
     const { featureLevels, proposed, pass } = setUp(3, { c2: 2, c3: 3 });
     startLeaderTask(featureLevels);
     startLeaderTask(featureLevels);
@@ -53,7 +53,7 @@ describe('feature levels', () => {
     expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 2 }]);
   });
 
-  it('a member that is not heard holds it back, and so does the own limit', async () => {
+  it("an unreachable member blocks a raise, and the leader's own level caps it", async () => {
     const { featureLevels, proposed, pass, heardAtMs } = setUp(2, { c2: 3, c3: 3 });
     heardAtMs.delete('c3');
     startLeaderTask(featureLevels);
@@ -63,7 +63,7 @@ describe('feature levels', () => {
     expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 2 }]);
   });
 
-  it('one proposal is under way at a time, and one that failed is made again', async () => {
+  it('only one proposal is in flight at a time, and a failed proposal is retried', async () => {
     const { featureLevels, proposed, answering, pass } = setUp(2, { c2: 2 });
     let refuse: (error: Error) => void = () => undefined;
     answering(

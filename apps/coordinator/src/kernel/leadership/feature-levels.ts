@@ -18,7 +18,7 @@ export interface FeatureLevelsModules {
 }
 
 /** Checking is cheap, and should be frequent: a new group refuses newer commands until its level has been raised. */
-const LOOK_INTERVAL_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 
 /**
  * A leader task that raises the group's feature level, through the log, to the highest level that every member
@@ -29,26 +29,26 @@ export class FeatureLevels implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
 
   constructor(private readonly modules: FeatureLevelsModules) {
-    this.loops = [new LeaderLoop(() => this.look(), modules)];
+    this.loops = [new LeaderLoop(() => this.check(), modules)];
   }
 
-  private look(): number | Promise<number> {
+  private check(): number | Promise<number> {
     const { view, ownLevel, peers, clock } = this.modules;
     // The level never falls, so there is nothing left to check.
     if (view.featureLevel >= ownLevel) return Infinity;
     const nowMs = clock.monotonicMs();
     const level = Math.min(ownLevel, ...peers().map((peer) => (isHeard(peer, nowMs) ? peer.featureLevel : 0)));
-    return level > view.featureLevel ? this.raise(level) : LOOK_INTERVAL_MS;
+    return level > view.featureLevel ? this.raise(level) : CHECK_INTERVAL_MS;
   }
 
   private async raise(level: number): Promise<number> {
     const { logger, propose } = this.modules;
     try {
       await propose({ type: 'setFeatureLevel', level });
-      logger.info({ featureLevel: level }, 'all members support this feature level: it begins');
+      logger.info({ featureLevel: level }, 'all members support this feature level: it is now active');
     } catch (error) {
-      logger.info({ error, featureLevel: level }, 'the feature level was not raised; whoever leads tries again');
+      logger.info({ error, featureLevel: level }, 'the feature level was not raised; the leader will retry');
     }
-    return LOOK_INTERVAL_MS;
+    return CHECK_INTERVAL_MS;
   }
 }

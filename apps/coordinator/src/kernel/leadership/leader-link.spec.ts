@@ -59,7 +59,7 @@ describe('leader link', () => {
     expect(link.requestCount).toBe(0);
   });
 
-  it('a link that breaks rejects what it carried, is made again, and says so', async () => {
+  it('a broken link rejects its open requests, reconnects, and reports that it is ready', async () => {
     const { clock, link, call, calls, readyCount } = setUp();
     link.setLeader('c2');
     const lost = watched(link.sendCommands([Buffer.from('a')]));
@@ -70,7 +70,7 @@ describe('leader link', () => {
     expect([calls.length, readyCount(), link.isUp]).toEqual([2, 2, true]);
   });
 
-  it('an unreachable leader is tried less and less often, and as often as ever once it answered', () => {
+  it('reconnects to an unreachable leader back off, and an answer resets the backoff', () => {
     const { clock, link, calls, call } = setUp();
     link.setLeader('c2');
     const openedAt: number[] = [];
@@ -93,7 +93,7 @@ describe('leader link', () => {
     expect(calls).toHaveLength(before + 1);
   });
 
-  it('another leader: the old link ends, and what its broken call says later harms nobody', async () => {
+  it('a leader change closes the old link, and its late events are ignored', async () => {
     const { clock, link, calls, call } = setUp();
     link.setLeader('c2');
     link.setLeader('c2');
@@ -123,7 +123,7 @@ describe('leader link', () => {
     expect([calls.length, link.isUp]).toEqual([2, false]);
   });
 
-  it('a read that the leader refuses is no read point', async () => {
+  it('a read index request that the leader refuses is rejected', async () => {
     const { link, call } = setUp();
     link.setLeader('c2');
     const read = watched(link.readIndex());

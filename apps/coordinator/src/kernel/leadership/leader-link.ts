@@ -109,14 +109,14 @@ export class LeaderLink {
   ): Promise<{ slot: number; hash: string }[]> {
     const wire = hashes.map(({ slot, hash }) => ({ slot: String(slot), hash }));
     const response = await this.request({ stateHashes: { nodeId, hashes: wire } });
-    if (!response.stateHashesAgreed) throw new LinkBroken('the leader compared nothing');
+    if (!response.stateHashesAgreed) throw new LinkBroken('the leader did not compare the state hashes');
     return response.stateHashesAgreed.hashes.map(({ slot, hash }) => ({ slot: Number(slot), hash }));
   }
 
   /** Asks the leader for its heartbeat information about one worker, or about all online workers if no id is given. */
   async workersHeard(workerId = ''): Promise<readonly WorkerHeard[]> {
     const response = await this.request({ workersHeard: { workerId } });
-    if (!response.workersHeard) throw new LinkBroken('the leader says nothing of workers');
+    if (!response.workersHeard) throw new LinkBroken('the leader returned no worker information');
     return response.workersHeard.workers.map(workerHeardFromWire);
   }
 

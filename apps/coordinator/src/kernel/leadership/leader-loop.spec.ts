@@ -3,15 +3,15 @@ import { advance, settled } from '../../testing/basics.spec-support.js';
 import { LeaderLoop } from './leader-loop.js';
 
 /** A loop whose passes return the given results in order, and then Infinity. */
-function setUp(...found: (number | Promise<number>)[]) {
+function setUp(...results: (number | Promise<number>)[]) {
   const clock = new VirtualClock();
   const startMs = clock.monotonicMs();
-  const looks: number[] = [];
-  const look = () => {
-    looks.push(clock.monotonicMs() - startMs);
-    return found.shift() ?? Infinity;
+  const passes: number[] = [];
+  const pass = () => {
+    passes.push(clock.monotonicMs() - startMs);
+    return results.shift() ?? Infinity;
   };
-  return { clock, looks, loop: new LeaderLoop(look, { clock, timers: clock }) };
+  return { clock, passes, loop: new LeaderLoop(pass, { clock, timers: clock }) };
 }
 
 /** A promise for work in progress, and a function that finishes the work. */
@@ -21,24 +21,24 @@ function work() {
   return { done, end: (restMs: number) => end(restMs) };
 }
 
-describe('the loop of a leader', () => {
-  it('looks when it begins to lead, then when the last look said so or when woken, once for many wakes', async () => {
-    const { clock, looks, loop } = setUp(100, 100);
+describe('leader loop', () => {
+  it('runs a pass when it starts, after the returned delay, and once for many wakes', async () => {
+    const { clock, passes, loop } = setUp(100, 100);
     loop.wake();
     await advance(clock, 50);
     expect([loop.lead(), loop.lead()]).toEqual([true, false]);
     await advance(clock, 100);
-    expect(looks).toEqual([50, 150]);
+    expect(passes).toEqual([50, 150]);
     for (let times = 0; times < 3; times += 1) loop.wake();
     await settled();
-    expect(looks).toEqual([50, 150, 150]);
+    expect(passes).toEqual([50, 150, 150]);
     await advance(clock, 1_000);
-    expect(looks).toHaveLength(3);
+    expect(passes).toHaveLength(3);
   });
 
-  it('looks at nothing while something is under way, nor in the rest that follows; then it does', async () => {
+  it('runs no pass during asynchronous work or the pause that follows it', async () => {
     const { done, end } = work();
-    const { clock, looks, loop } = setUp(done);
+    const { clock, passes, loop } = setUp(done);
     loop.lead();
     await advance(clock, 100);
     loop.wake();
@@ -47,15 +47,15 @@ describe('the loop of a leader', () => {
     await settled();
     loop.wake();
     await advance(clock, 20);
-    expect(looks).toEqual([0]);
+    expect(passes).toEqual([0]);
     await advance(clock, 10);
-    expect(looks).toEqual([0, 130]);
+    expect(passes).toEqual([0, 130]);
   });
 
-  it('what an earlier leadership had under way ends nothing of this one', async () => {
+  it('ignores the completion of work from an earlier leadership', async () => {
     const before = work();
     const now = work();
-    const { clock, looks, loop } = setUp(before.done, now.done);
+    const { clock, passes, loop } = setUp(before.done, now.done);
     loop.lead();
     await settled();
     const stillLeading = loop.stillLeading();
@@ -63,22 +63,22 @@ describe('the loop of a leader', () => {
     expect(clock.pendingEvents).toBe(0);
     loop.lead();
     await settled();
-    expect([loop.leading, stillLeading(), looks.length]).toEqual([true, false, 2]);
+    expect([loop.leading, stillLeading(), passes.length]).toEqual([true, false, 2]);
     before.end(0);
     await settled();
-    expect(looks).toHaveLength(2);
+    expect(passes).toHaveLength(2);
     now.end(0);
     await settled();
-    expect(looks).toHaveLength(3);
+    expect(passes).toHaveLength(3);
   });
 
-  it('that yields looks no more, whatever was due', async () => {
-    const { clock, looks, loop } = setUp(10);
+  it('runs no pass after it yields, even if one was due', async () => {
+    const { clock, passes, loop } = setUp(10);
     loop.lead();
     await settled();
     loop.wake();
     loop.yield();
     await advance(clock, 100);
-    expect(looks).toHaveLength(1);
+    expect(passes).toHaveLength(1);
   });
 });

@@ -12,7 +12,7 @@ export interface LeaderLoopModules {
  * - A promise, which must never reject: work is in progress. The next pass waits for the promise, and then for the
  *   milliseconds that it resolves with, even if the loop is woken.
  */
-export type Look = () => number | Promise<number>;
+export type LoopPass = () => number | Promise<number>;
 
 /** Runs a function repeatedly while this node leads. Passes, including their asynchronous work, never overlap. */
 export class LeaderLoop {
@@ -22,13 +22,13 @@ export class LeaderLoop {
    */
   private current = 0;
   private leaderships = 0;
-  private underWay = false;
+  private busy = false;
   private restsUntilMs = 0;
   private armedForMs = Infinity;
   private cancelNext: CancelTimer = () => undefined;
 
   constructor(
-    private readonly look: Look,
+    private readonly pass: LoopPass,
     private readonly modules: LeaderLoopModules,
   ) {}
 
@@ -43,7 +43,7 @@ export class LeaderLoop {
   lead(): boolean {
     if (this.leading) return false;
     this.current = this.leaderships += 1;
-    this.underWay = false;
+    this.busy = false;
     this.restsUntilMs = 0;
     this.wake();
     return true;
@@ -66,7 +66,7 @@ export class LeaderLoop {
    * by then.
    */
   wake(waitMs = 0): void {
-    if (!this.leading || this.underWay) return;
+    if (!this.leading || this.busy) return;
     const nowMs = this.modules.clock.monotonicMs();
     const atMs = Math.max(nowMs + waitMs, this.restsUntilMs);
     if (atMs >= this.armedForMs) return;
@@ -80,13 +80,13 @@ export class LeaderLoop {
 
   private next(): void {
     this.armedForMs = Infinity;
-    const found = this.look();
-    if (typeof found === 'number') return this.wake(found);
+    const result = this.pass();
+    if (typeof result === 'number') return this.wake(result);
     const stillLeading = this.stillLeading();
-    this.underWay = true;
-    void found.then((restMs) => {
+    this.busy = true;
+    void result.then((restMs) => {
       if (!stillLeading()) return;
-      this.underWay = false;
+      this.busy = false;
       this.restsUntilMs = this.modules.clock.monotonicMs() + restMs;
       this.wake();
     });

@@ -2,7 +2,7 @@ import type { Timers } from '@synod/base';
 import type { Leadership } from '../replica/replica-host.js';
 
 /** The longest that `nextChange` waits before it lets the caller retry. */
-const LOOK_AGAIN_MS = 50;
+const MAX_WAIT_MS = 50;
 
 /** Holds this node's view of the leadership, and notifies listeners when it changes. */
 export class LeadershipBoard {
@@ -38,7 +38,7 @@ export class LeadershipBoard {
         this.waiting.delete(wake);
         resolve();
       };
-      const cancel = timers.after(LOOK_AGAIN_MS, wake);
+      const cancel = timers.after(MAX_WAIT_MS, wake);
       this.waiting.add(wake);
     });
   }

@@ -3,7 +3,7 @@ import { settled, watched } from '../../testing/basics.spec-support.js';
 import { LeadershipBoard } from './leadership-board.js';
 import { ReadGate } from './read-gate.js';
 
-interface Question {
+interface ReadPointRequest {
   answer: (slot: number) => void;
   fail: () => void;
 }
@@ -12,8 +12,8 @@ interface Question {
 class TestGate {
   readonly clock = new VirtualClock();
   readonly board = new LeadershipBoard();
-  readonly here: Question[] = [];
-  readonly atLeader: Question[] = [];
+  readonly here: ReadPointRequest[] = [];
+  readonly atLeader: ReadPointRequest[] = [];
   readonly awaited: { slot: number; reach: () => void }[] = [];
   serving = false;
   diskIsFull = false;
@@ -32,9 +32,9 @@ class TestGate {
   }
 }
 
-function ask(questions: Question[]): Promise<number> {
+function ask(requests: ReadPointRequest[]): Promise<number> {
   return new Promise((answer, reject) => {
-    questions.push({
+    requests.push({
       answer,
       fail: () => {
         reject(new Error('not leading'));
@@ -65,7 +65,7 @@ describe('read gate', () => {
     expect([test.here.length, test.atLeader.length]).toEqual([1, 0]);
   });
 
-  it('P7: a read that comes while a question is under way is not served by it, but shares the next', async () => {
+  it('P7: a read that arrives while a request is in flight waits for the next request', async () => {
     const test = new TestGate();
     const first = test.read();
     await settled();
@@ -85,7 +85,7 @@ describe('read gate', () => {
     expect(test.atLeader).toHaveLength(2);
   });
 
-  it('a question that failed is asked again at the next change of leadership, where the leader is then', async () => {
+  it('a failed request is retried with the new leader at the next change of leadership', async () => {
     const test = new TestGate();
     const read = test.read();
     await settled();
@@ -107,7 +107,7 @@ describe('read gate', () => {
     expect(read.state).toBe('resolved');
   });
 
-  it('without a leader a read is refused after its patience, and leaves neither a waiter, a timer nor a loop behind', async () => {
+  it('without a leader a read times out, and leaves no waiter, timer or loop behind', async () => {
     const test = new TestGate();
     const read = test.read(200);
     await settled();
@@ -128,7 +128,7 @@ describe('read gate', () => {
     expect([test.gate.waitingCount, test.board.waitingCount]).toEqual([0, 0]);
   });
 
-  it('after all readers of a question gave up, the next reader is served', async () => {
+  it('after all reads of a request have timed out, the next read is served', async () => {
     const test = new TestGate();
     test.read(10);
     await settled();
@@ -145,7 +145,7 @@ describe('read gate', () => {
     expect(read.state).toBe('resolved');
   });
 
-  it('on a full disk is refused at once: nothing would be applied here', async () => {
+  it('a read on a full disk is refused at once, because nothing would be applied', async () => {
     const test = new TestGate();
     test.diskIsFull = true;
     const read = test.read();
@@ -153,7 +153,7 @@ describe('read gate', () => {
     expect([read.state, test.gate.waitingCount]).toEqual(['diskFull', 0]);
   });
 
-  it('stop refuses those who wait, and whoever comes later', async () => {
+  it('stop refuses waiting reads and later ones', async () => {
     const test = new TestGate();
     const read = test.read();
     await settled();
@@ -165,7 +165,7 @@ describe('read gate', () => {
 });
 
 describe('leadership board', () => {
-  it('a wait for a change that does not come ends by itself, and is forgotten', async () => {
+  it('a wait for a change times out, and its waiter is removed', async () => {
     const clock = new VirtualClock();
     const board = new LeadershipBoard();
     const waits = [watched(board.nextChange(clock)), watched(board.nextChange(clock))];

@@ -35,16 +35,16 @@ const RETRY_AFTER_MS = 500;
  */
 export class ReadGate {
   /** The reads that the request in flight will serve. All of them arrived before it was sent. */
-  private asking = new Set<Waiter>();
+  private currentBatch = new Set<Waiter>();
   /** The reads that arrived after that request was sent, and wait for the next one. */
-  private gathering = new Set<Waiter>();
+  private nextBatch = new Set<Waiter>();
   private running = false;
   private stopped = false;
 
   constructor(private readonly modules: ReadGateModules) {}
 
   get waitingCount(): number {
-    return this.asking.size + this.gathering.size;
+    return this.currentBatch.size + this.nextBatch.size;
   }
 
   /**
@@ -60,44 +60,44 @@ export class ReadGate {
     return new Promise((resolve, reject) => {
       const waiter: Waiter = { resolve, reject, cancelTimeout: () => undefined };
       waiter.cancelTimeout = this.modules.timers.after(patienceMs, () => {
-        this.asking.delete(waiter);
-        this.gathering.delete(waiter);
+        this.currentBatch.delete(waiter);
+        this.nextBatch.delete(waiter);
         reject(new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS }));
       });
-      this.gathering.add(waiter);
+      this.nextBatch.add(waiter);
       if (!this.running) void this.run();
     });
   }
 
   stop(): void {
     this.stopped = true;
-    for (const waiter of [...this.asking, ...this.gathering]) {
+    for (const waiter of [...this.currentBatch, ...this.nextBatch]) {
       waiter.cancelTimeout();
       waiter.reject(new RequestRefusedError({ code: 'shuttingDown' }));
     }
-    this.asking.clear();
-    this.gathering.clear();
+    this.currentBatch.clear();
+    this.nextBatch.clear();
   }
 
   private async run(): Promise<void> {
     this.running = true;
-    while (this.gathering.size > 0) {
-      await this.ask();
-      for (const waiter of this.asking) {
+    while (this.nextBatch.size > 0) {
+      await this.awaitReadPoint();
+      for (const waiter of this.currentBatch) {
         waiter.cancelTimeout();
         waiter.resolve();
       }
-      this.asking.clear();
+      this.currentBatch.clear();
     }
     this.running = false;
   }
 
   /** Requests a read point and waits until it is applied. Retries until that succeeds or no read is waiting. */
-  private async ask(): Promise<void> {
+  private async awaitReadPoint(): Promise<void> {
     do {
       // A retry is a new request, so it can also serve the reads that arrived since the last one.
-      for (const waiter of this.gathering) this.asking.add(waiter);
-      this.gathering.clear();
+      for (const waiter of this.nextBatch) this.currentBatch.add(waiter);
+      this.nextBatch.clear();
       try {
         const slot = this.modules.serving() ? await this.modules.readHere() : await this.modules.readAtLeader();
         return await this.modules.appliedThrough(slot);

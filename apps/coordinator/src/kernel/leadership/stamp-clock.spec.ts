@@ -25,13 +25,13 @@ class Scene {
     this.monotonicMs += durationMs;
   }
 
-  hear(...wallOffsetsMs: readonly number[]): void {
+  receiveOffsets(...wallOffsetsMs: readonly number[]): void {
     this.peers = wallOffsetsMs.map((wallOffsetMs) => ({ learner: false, heardAtMs: this.monotonicMs, wallOffsetMs }));
   }
 }
 
-describe('the clock of stamps', () => {
-  it('is the wall clock, also when that is put right by as much as clocks may differ', () => {
+describe('stamp clock', () => {
+  it('is the wall clock, also when that is corrected within the allowed skew', () => {
     const scene = new Scene();
     expect(scene.stamps.wallMs()).toBe(scene.wallMs);
     scene.pass(60_000);
@@ -42,7 +42,7 @@ describe('the clock of stamps', () => {
   });
 
   it.each([HOUR, -HOUR, 501])(
-    'does not follow a jump of %d ms that the others did not make, however long it stands',
+    'does not follow a jump of %d ms that the other clocks did not make, however long it lasts',
     (jumpMs) => {
       const scene = new Scene();
       const before = scene.stamps.wallMs();
@@ -50,7 +50,7 @@ describe('the clock of stamps', () => {
       expect(scene.stamps.wallMs()).toBe(before);
       for (let second = 1; second <= 60; second += 1) {
         scene.pass(1_000);
-        scene.hear(-jumpMs, -jumpMs);
+        scene.receiveOffsets(-jumpMs, -jumpMs);
         expect(scene.stamps.wallMs()).toBe(before + second * 1_000);
       }
       scene.wallMs -= jumpMs;
@@ -58,36 +58,36 @@ describe('the clock of stamps', () => {
     },
   );
 
-  it('follows once most members, heard since, have the new time', () => {
+  it('follows a jump once a majority has reported the new time', () => {
     const scene = new Scene();
     const before = scene.stamps.wallMs();
     scene.wallMs += HOUR;
     expect(scene.stamps.wallMs()).toBe(before);
     scene.pass(1_000);
-    scene.hear(0, -HOUR);
+    scene.receiveOffsets(0, -HOUR);
     expect(scene.stamps.wallMs()).toBe(before + 1_000);
     scene.pass(1_000);
     expect(scene.stamps.wallMs()).toBe(scene.wallMs);
   });
 
-  it('does not take what was heard before the jump for an agreement', () => {
+  it('does not count reports from before the jump as agreement', () => {
     const scene = new Scene();
     const before = scene.stamps.wallMs();
-    scene.hear(0, 0);
+    scene.receiveOffsets(0, 0);
     scene.wallMs += HOUR;
     expect(scene.stamps.wallMs()).toBe(before);
     scene.pass(10_000);
     expect(scene.stamps.wallMs()).toBe(before + 10_000);
   });
 
-  it('begins with the wall clock when this node leads and has followed nobody', () => {
+  it('starts from the wall clock when this node leads and has followed no leader', () => {
     const scene = new Scene();
     scene.stamps.setLeading(true);
     expect(scene.stamps.wallMs()).toBe(scene.wallMs);
   });
 
   it.each([60_000, -60_000])(
-    'goes on from the stamps of the leader before, when the own clock is %d ms off them and nobody says who is right',
+    "continues from the previous leader's stamps when the local clock is %d ms off and no majority decides",
     (offsetMs) => {
       const scene = new Scene();
       const before = scene.wallMs - offsetMs;
@@ -99,7 +99,7 @@ describe('the clock of stamps', () => {
       expect(scene.stamps.wallMs()).toBe(before + 30_000);
       for (let second = 1; second <= 10; second += 1) {
         scene.pass(1_000);
-        scene.hear(-offsetMs);
+        scene.receiveOffsets(-offsetMs);
         expect(scene.stamps.wallMs()).toBe(before + 30_000 + second * 1_000);
       }
     },
@@ -111,21 +111,21 @@ describe('the clock of stamps', () => {
     scene.stamps.setLeading(true);
     scene.stamps.wallMs();
     scene.pass(2_000);
-    scene.hear(0, 0);
+    scene.receiveOffsets(0, 0);
     expect([scene.stamps.wallMs(), scene.warnings]).toEqual([scene.wallMs, []]);
     scene.wallMs += HOUR;
     scene.stamps.wallMs();
     expect(scene.warnings).toEqual([expect.stringContaining('the wall clock jumped')]);
   });
 
-  it('that is ahead of most members waits for them at half the speed, and never stands still', () => {
+  it('runs at half speed while it is ahead of the majority, and never stops', () => {
     const scene = new Scene();
     scene.stamps.followed(scene.wallMs + 60_000);
     scene.stamps.setLeading(true);
     let last = scene.stamps.wallMs();
     for (let second = 1; second <= 130; second += 1) {
       scene.pass(1_000);
-      scene.hear(0, 60_000);
+      scene.receiveOffsets(0, 60_000);
       const next = scene.stamps.wallMs();
       expect(next - last).toBeGreaterThanOrEqual(500);
       last = next;

@@ -44,7 +44,7 @@ export class StampClock implements Clock {
   /** The last time that `wallMs` returned. While undefined, the wall clock is trusted. */
   private last: Reading | undefined;
   /** The previous leader's newest stamp, and the monotonic time at which it was applied here. */
-  private heard: Reading | undefined;
+  private previousLeader: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
   /**
@@ -59,8 +59,8 @@ export class StampClock implements Clock {
    * Records the state's time after another leader's entry was applied. Ignores entries that didn't advance the time.
    */
   followed(timeMs: number): void {
-    if (this.leading || timeMs <= (this.heard?.wallMs ?? 0)) return;
-    this.heard = { wallMs: timeMs, monotonicMs: this.modules.clock.monotonicMs() };
+    if (this.leading || timeMs <= (this.previousLeader?.wallMs ?? 0)) return;
+    this.previousLeader = { wallMs: timeMs, monotonicMs: this.modules.clock.monotonicMs() };
   }
 
   /** Must be called before a new leader stamps anything, which is why this class is not a leader task. */
@@ -68,10 +68,10 @@ export class StampClock implements Clock {
     if (leading === this.leading) return;
     this.leading = leading;
     if (!leading) {
-      this.heard = this.last;
+      this.previousLeader = this.last;
       return;
     }
-    this.last = this.heard;
+    this.last = this.previousLeader;
     this.isInherited = true;
     this.jumpedAtMs = undefined;
   }
@@ -91,24 +91,21 @@ export class StampClock implements Clock {
     if (this.jumpedAtMs === undefined) {
       this.jumpedAtMs = monotonicMs;
       if (this.isInherited)
-        logger.info({ jumpMs }, 'stamps go on from the last entry until most members have the time of this clock');
+        logger.info({ jumpMs }, 'timestamps continue from the last entry until a majority agrees with this clock');
       else
         logger.warn(
           { jumpMs },
-          'the wall clock jumped: stamps go on by the old one until most members have the new time',
+          'the wall clock jumped: timestamps continue from the old time until a majority agrees with the new time',
         );
     }
     if (monotonicMs - this.jumpedAtMs < CONFIRM_MS || !this.isConfirmed(this.jumpedAtMs)) {
-      return this.goOn(expectedMs, monotonicMs);
+      return this.advanceTo(expectedMs, monotonicMs);
     }
     if (jumpMs < 0) {
       const passedMs = monotonicMs - this.last.monotonicMs;
-      return this.goOn(Math.max(wallMs, this.last.wallMs + passedMs * SPEED_WHILE_AHEAD), monotonicMs);
+      return this.advanceTo(Math.max(wallMs, this.last.wallMs + passedMs * SPEED_WHILE_AHEAD), monotonicMs);
     }
-    logger[this.isInherited ? 'info' : 'warn'](
-      { jumpMs },
-      'most members have the time of this clock: stamps follow it',
-    );
+    logger[this.isInherited ? 'info' : 'warn']({ jumpMs }, 'a majority agrees with this clock: timestamps follow it');
     return this.follow(wallMs, monotonicMs);
   }
 
@@ -119,7 +116,7 @@ export class StampClock implements Clock {
     return wallMs;
   }
 
-  private goOn(wallMs: number, monotonicMs: number): number {
+  private advanceTo(wallMs: number, monotonicMs: number): number {
     this.last = { wallMs, monotonicMs };
     return Math.round(wallMs);
   }

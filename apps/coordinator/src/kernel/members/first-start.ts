@@ -25,8 +25,8 @@ export async function firstStart(directory: string, wallMs: number): Promise<Fir
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
-  const made = { storageId: randomUUID(), base: baseAt(wallMs) };
-  await writeFile(`${file}.new`, `${JSON.stringify(made)}\n`, { flush: true });
+  const created = { storageId: randomUUID(), base: baseAt(wallMs) };
+  await writeFile(`${file}.new`, `${JSON.stringify(created)}\n`, { flush: true });
   await renameDurably(`${file}.new`, file);
-  return made;
+  return created;
 }

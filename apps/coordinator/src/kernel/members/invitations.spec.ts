@@ -2,7 +2,7 @@ import { admit, invite, newInviteKey } from './invitations.js';
 
 const NOW = 1_700_000_000_000;
 
-it('an invitation is good until its time, for the group that gave it, as it was printed', () => {
+it('a join token is valid until it expires, only for the group that issued it, and only unmodified', () => {
   const key = newInviteKey();
   const token = invite(key, NOW + 60_000);
   expect(admit(key, ` ${token}\n`, NOW)).toBe('invited');

@@ -42,7 +42,7 @@ function group(members: readonly Member[], whole: readonly string[]) {
     clock,
     timers: clock,
     logger: quiet,
-    hasWholeHistory: (id) => Promise.resolve(has.has(id)),
+    hasCompleteHistory: (id) => Promise.resolve(has.has(id)),
   });
   return { clock, manager, has, ids: () => set.members.map(({ nodeId }) => nodeId).join(' ') };
 }
@@ -59,7 +59,7 @@ describe('a member that is removed', () => {
     expect(ids()).toBe('c1 c3');
   });
 
-  it('leaves when it has no more than the others', async () => {
+  it('leaves when no member has a complete history', async () => {
     const { manager, ids } = group(THREE, []);
     expect(await manager.remove('c3')).toBe(true);
     expect(ids()).toBe('c1 c2');

@@ -6,7 +6,7 @@ import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
 import { failedPrecondition, rpcError, unavailable } from '@synod/rpc';
 import type { LeaderTask } from '../leadership/leader-tasks.js';
-import { UNHEARD_AFTER_MS } from '../replica/fitness.js';
+import { UNREACHABLE_AFTER_MS } from '../replica/fitness.js';
 import type { ReplicaHost } from '../replica/replica-host.js';
 import { admit, invite, newInviteKey } from './invitations.js';
 import type { Roster } from './roster.js';
@@ -16,7 +16,7 @@ export interface MemberManagerModules {
   readonly view: Pick<JobsView, 'featureLevel'>;
   readonly roster: Roster;
   /** Whether the given member is reachable and has the records of all finished jobs. */
-  readonly hasWholeHistory: (id: NodeId) => Promise<boolean>;
+  readonly hasCompleteHistory: (id: NodeId) => Promise<boolean>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -24,13 +24,13 @@ export interface MemberManagerModules {
 
 type Change = (members: readonly Member[]) => readonly Member[];
 
-const LOOK_INTERVAL_MS = 250;
+const CHECK_INTERVAL_MS = 250;
 const RETRY_MS = 20;
 /**
  * A membership change takes only a round trip or two. The timeout is generous, so that a change reported as failed
  * doesn't take effect afterwards.
  */
-const CHANGE_PATIENCE_MS = 10_000;
+const CHANGE_TIMEOUT_MS = 10_000;
 /**
  * A joining member gets its vote when it lacks at most this many slots, few enough to catch up before its next reply.
  */
@@ -42,13 +42,13 @@ export const CAUGHT_UP_SLOTS = 200;
 export class MemberManager implements LeaderTask {
   readonly runsWhileHeld = true;
   private cancel: CancelTimer = () => undefined;
-  private looking = false;
+  private changing = false;
 
   constructor(private readonly modules: MemberManagerModules) {}
 
   onLeadershipGained(): void {
     this.cancel();
-    this.cancel = this.modules.timers.every(LOOK_INTERVAL_MS, () => void this.look());
+    this.cancel = this.modules.timers.every(CHECK_INTERVAL_MS, () => void this.applyDueChange());
   }
 
   onLeadershipLost(): void {
@@ -57,15 +57,15 @@ export class MemberManager implements LeaderTask {
 
   /** Creates a join token that is valid until `untilMs`. */
   async invite(untilMs: number): Promise<string> {
-    const set = this.present();
+    const set = this.currentSet();
     const key = set.inviteKey ?? newInviteKey();
     if (set.inviteKey === undefined) await this.change((members) => members, key);
-    return invite(this.present().inviteKey ?? key, untilMs);
+    return invite(this.currentSet().inviteKey ?? key, untilMs);
   }
 
   /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
   async join(joining: Member, token: string): Promise<MemberSet> {
-    const set = this.present();
+    const set = this.currentSet();
     const admission = admit(set.inviteKey, token, this.modules.clock.wallMs());
     if (admission !== 'invited') throw notInvited(admission);
     const known = set.members.find(({ nodeId }) => nodeId === joining.nodeId);
@@ -73,26 +73,28 @@ export class MemberManager implements LeaderTask {
     if (known?.votes === true) throw idTaken(joining.nodeId);
     const { replaces } = joining;
     if (replaces !== undefined && set.members.every(({ nodeId }) => nodeId !== replaces)) {
-      throw refusedJoin(`${replaces} is no member: there are ${idsOf(set.members).join(', ')}. Leave --replaces out.`);
+      throw refusedJoin(
+        `${replaces} is not a member: the members are ${idsOf(set.members).join(', ')}. Leave --replaces out.`,
+      );
     }
     if (set.members.length >= MAX_MEMBERS) throw refusedJoin(`A group has ${MAX_MEMBERS} members at most.`);
     await this.change((members) => [...members.filter(({ nodeId }) => nodeId !== joining.nodeId), joining]);
     this.modules.logger.info({ member: joining.nodeId, address: joining.address }, 'a coordinator joins');
-    return this.present();
+    return this.currentSet();
   }
 
   /** Removes a member, and resolves when the group no longer needs its data. Returns false if `id` was not a member. */
   async remove(id: NodeId): Promise<boolean> {
     const { host, roster, logger } = this.modules;
-    const set = this.present();
+    const set = this.currentSet();
     if (set.members.every(({ nodeId }) => nodeId !== id)) {
       await this.settled();
       return false;
     }
     const others = set.members.filter(({ nodeId }) => nodeId !== id);
-    const why = await this.whyNotWith(others);
+    const why = await this.whyNoQuorum(others);
     if (why !== '') throw failedPrecondition('REMOVAL_REFUSED', why);
-    const whyNotYet = await this.whyNotYetWith(others);
+    const whyNotYet = await this.whyHistoryWouldBeLost(others);
     if (whyNotYet !== '') throw unavailable('HISTORY_INCOMPLETE', whyNotYet);
     if (id === roster.selfId) {
       await host.transferLeadership(undefined);
@@ -108,15 +110,15 @@ export class MemberManager implements LeaderTask {
    * Explains why a group of these members would have no quorum; empty if it would have one. Only messages received
    * after this call count, because a member that answered a moment ago may be down by now.
    */
-  private async whyNotWith(members: readonly Member[]): Promise<string> {
+  private async whyNoQuorum(members: readonly Member[]): Promise<string> {
     const { clock } = this.modules;
     const voters = idsOf(members.filter(({ votes }) => votes));
     if (voters.length === 0) return 'It is the only coordinator with a vote: nothing would be left.';
     const askedMs = clock.monotonicMs();
     for (;;) {
-      const silent = voters.filter((id) => !this.isHeardSince(id, askedMs));
+      const silent = voters.filter((id) => !this.hasRespondedSince(id, askedMs));
       if (silent.length * 2 < voters.length) return '';
-      if (clock.monotonicMs() - askedMs < UNHEARD_AFTER_MS) await this.pause(RETRY_MS);
+      if (clock.monotonicMs() - askedMs < UNREACHABLE_AFTER_MS) await this.pause(RETRY_MS);
       else return tooFew(voters.length, silent);
     }
   }
@@ -125,24 +127,24 @@ export class MemberManager implements LeaderTask {
    * Explains why changing to these members would lose finished jobs; empty if it wouldn't. A new member votes long
    * before it has fetched the history, so the last member with a complete history must stay until then.
    */
-  private async whyNotYetWith(members: readonly Member[]): Promise<string> {
+  private async whyHistoryWouldBeLost(members: readonly Member[]): Promise<string> {
     const stays = (id: NodeId): boolean => members.some(({ nodeId }) => nodeId === id);
-    const ids = idsOf(this.present().members);
+    const ids = idsOf(this.currentSet().members);
     if (ids.every(stays)) return '';
-    const answers = await Promise.all(ids.map((id) => this.modules.hasWholeHistory(id)));
-    const whole = ids.filter((_id, index) => answers[index]);
-    if (whole.length === 0 || whole.some(stays)) return '';
-    return `Only ${whole.join(' and ')} has all finished jobs: the others still fetch them. Try again in a moment.`;
+    const answers = await Promise.all(ids.map((id) => this.modules.hasCompleteHistory(id)));
+    const complete = ids.filter((_id, index) => answers[index]);
+    if (complete.length === 0 || complete.some(stays)) return '';
+    return `Only ${complete.join(' and ')} has all finished jobs: the others still fetch them. Try again in a moment.`;
   }
 
-  private isHeardSince(id: NodeId, sinceMs: number): boolean {
+  private hasRespondedSince(id: NodeId, sinceMs: number): boolean {
     const { host, roster } = this.modules;
     const heardAtMs = host.status()?.peers.find(({ nodeId }) => nodeId === id)?.heardAtMs;
     return id === roster.selfId || (heardAtMs !== undefined && heardAtMs > sinceMs);
   }
 
   /** Returns the current member set. Throws unless this node leads and the feature level allows membership changes. */
-  private present(): MemberSet {
+  private currentSet(): MemberSet {
     const { host, view, roster } = this.modules;
     const status = host.status();
     if (!host.serving || status === undefined) {
@@ -155,23 +157,23 @@ export class MemberManager implements LeaderTask {
   }
 
   /** Applies `update` to the current members and proposes the result, retrying until it takes effect or times out. */
-  private async change(make: Change, inviteKey?: string): Promise<void> {
+  private async change(update: Change, inviteKey?: string): Promise<void> {
     const { host, clock } = this.modules;
-    for (const endMs = clock.monotonicMs() + CHANGE_PATIENCE_MS; clock.monotonicMs() < endMs;) {
-      const { version, members, inviteKey: key = inviteKey } = this.present();
-      const next = { version: version + 1, members: make(members), ...(key === undefined ? {} : { inviteKey: key }) };
+    for (const endMs = clock.monotonicMs() + CHANGE_TIMEOUT_MS; clock.monotonicMs() < endMs;) {
+      const { version, members, inviteKey: key = inviteKey } = this.currentSet();
+      const next = { version: version + 1, members: update(members), ...(key === undefined ? {} : { inviteKey: key }) };
       const outcome = await host.changeMembers(next);
       if (outcome === 'changed') return;
       if (outcome === 'lost') throw unavailable('LEADERSHIP_LOST', 'The leader changed meanwhile: try again.');
       await this.pause(RETRY_MS);
     }
-    throw rpcError('ABORTED', 'CHANGE_TIMED_OUT', 'Another change of members is under way: try again in a moment.');
+    throw rpcError('ABORTED', 'CHANGE_TIMED_OUT', 'Another membership change is in progress: try again in a moment.');
   }
 
   private async settled(): Promise<void> {
     const { host, clock } = this.modules;
-    for (const endMs = clock.monotonicMs() + CHANGE_PATIENCE_MS; clock.monotonicMs() < endMs;) {
-      this.present();
+    for (const endMs = clock.monotonicMs() + CHANGE_TIMEOUT_MS; clock.monotonicMs() < endMs;) {
+      this.currentSet();
       if (host.status()?.setIsSettled === true) return;
       await this.pause(RETRY_MS);
     }
@@ -179,21 +181,21 @@ export class MemberManager implements LeaderTask {
     throw rpcError('ABORTED', 'CHANGE_TIMED_OUT', message);
   }
 
-  private async look(): Promise<void> {
+  private async applyDueChange(): Promise<void> {
     const { host, view, logger } = this.modules;
-    if (this.looking || !host.serving || view.featureLevel < MEMBERS_CHANGE_LEVEL) return;
-    const change = this.due();
+    if (this.changing || !host.serving || view.featureLevel < MEMBERS_CHANGE_LEVEL) return;
+    const change = this.dueChange();
     if (change === undefined) return;
-    this.looking = true;
+    this.changing = true;
     try {
-      const members = change(this.present().members);
-      const why = (await this.whyNotWith(members)) || (await this.whyNotYetWith(members));
+      const members = change(this.currentSet().members);
+      const why = (await this.whyNoQuorum(members)) || (await this.whyHistoryWouldBeLost(members));
       if (why === '') await this.change(change);
-      else logger.warn({ why }, 'a change of members has to wait');
+      else logger.warn({ why }, 'a membership change has to wait');
     } catch (error) {
-      logger.debug({ error }, 'a change of members has to wait');
+      logger.debug({ error }, 'a membership change has to wait');
     } finally {
-      this.looking = false;
+      this.changing = false;
     }
   }
 
@@ -201,7 +203,7 @@ export class MemberManager implements LeaderTask {
    * Returns the next automatic change, if any: promoting learners that have caught up, or recording members' new
    * addresses.
    */
-  private due(): Change | undefined {
+  private dueChange(): Change | undefined {
     const { host, roster, logger } = this.modules;
     const status = host.status();
     if (status === undefined) return undefined;
@@ -245,7 +247,7 @@ function idsOf(members: readonly Member[]): NodeId[] {
 }
 
 function notInvited(admission: 'expired' | 'unknown'): Error {
-  const why = admission === 'expired' ? 'The invitation has expired' : 'This group has not given that invitation';
+  const why = admission === 'expired' ? 'The join token has expired' : 'This group did not issue that join token';
   return rpcError('PERMISSION_DENIED', 'NOT_INVITED', `${why}: \`synod cluster invite\` prints a new one.`);
 }
 

@@ -68,7 +68,7 @@ export class Roster {
   /**
    * Records an unconfirmed address, which is used until the member reports its own. The member need not be known yet.
    */
-  maybeAt(id: NodeId, address: string): void {
+  suggestAddress(id: NodeId, address: string): void {
     this.moved.set(id, { address, bySelf: false });
     this.changed();
   }
@@ -76,10 +76,10 @@ export class Roster {
   /** Records the address that a member reported for itself. */
   foundAt(id: NodeId, address: string): void {
     const known = this.get(id);
-    const isNews = known?.address !== address;
-    if (known === undefined || (!isNews && this.moved.get(id)?.bySelf !== false)) return;
+    const hasMoved = known?.address !== address;
+    if (known === undefined || (!hasMoved && this.moved.get(id)?.bySelf !== false)) return;
     this.moved.set(id, { address, bySelf: true });
-    if (isNews) this.changed();
+    if (hasMoved) this.changed();
   }
 
   /** The members that reported a different address than the log has, with the new address. */

@@ -11,7 +11,7 @@ it.each([
   ['that joins and needs a snapshot', { votes: false }, { needsSnapshot: true }, 'catchingUp'],
   ['that joins and has heard of no leader', { votes: false }, { leader: undefined }, 'catchingUp'],
   ['that was removed', undefined, {}, 'shuttingDown'],
-])('why a member %s turns callers away, and is not ready then', (_which, self, progress, why) => {
+])('whether a member %s refuses requests and reports that it is not ready', (_which, self, progress, why) => {
   expect(whyTurnAway(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
   const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
   const own = () => ({ disk: 'ok', replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;

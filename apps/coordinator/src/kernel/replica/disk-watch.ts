@@ -12,7 +12,7 @@ export interface DiskWatchModules {
 }
 
 /** In this interval, even a busy coordinator writes less than the distance between two disk-level thresholds. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** How often to recreate the ballast file if it is missing and the disk has room. */
 const BALLAST_INTERVAL_MS = 60_000;
@@ -21,14 +21,14 @@ const BALLAST_INTERVAL_MS = 60_000;
 const ADVICE: Readonly<Record<DiskLevel, string>> = {
   ok: 'there is room on the disk again',
   low: 'little room on the disk: this coordinator gives up leadership; free or add space on the file system of its data directory',
-  full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of its data directory, it goes on by itself',
+  full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of its data directory; it then resumes by itself',
 };
 
 /** Polls the free space of the data directory, to detect a full disk before a write fails on it (P15). */
 export class DiskWatch {
   private last: DiskHealth | undefined;
-  private looking = false;
-  private making = false;
+  private polling = false;
+  private creatingBallast = false;
   private cancel: CancelTimer = () => undefined;
   private cancelBallast: CancelTimer = () => undefined;
 
@@ -46,11 +46,11 @@ export class DiskWatch {
   }
 
   async start(): Promise<void> {
-    await this.look();
+    await this.poll();
     const { timers } = this.modules;
-    this.cancel = timers.every(LOOK_INTERVAL_MS, () => void this.look());
-    this.cancelBallast = timers.every(BALLAST_INTERVAL_MS, () => void this.keepBallast());
-    void this.keepBallast();
+    this.cancel = timers.every(POLL_INTERVAL_MS, () => void this.poll());
+    this.cancelBallast = timers.every(BALLAST_INTERVAL_MS, () => void this.ensureBallast());
+    void this.ensureBallast();
   }
 
   stop(): void {
@@ -58,38 +58,38 @@ export class DiskWatch {
     this.cancelBallast();
   }
 
-  private async keepBallast(): Promise<void> {
-    if (this.making || this.level !== 'ok') return;
-    this.making = true;
+  private async ensureBallast(): Promise<void> {
+    if (this.creatingBallast || this.level !== 'ok') return;
+    this.creatingBallast = true;
     try {
       await this.modules.makeBallast(this.directory);
     } catch (error) {
       this.modules.logger.warn(
         { error },
-        'the ballast file could not be made: a full disk may then reportUnhealthy a start',
+        'the ballast file could not be created: a full disk may prevent the next start',
       );
     } finally {
-      this.making = false;
+      this.creatingBallast = false;
     }
   }
 
   /** Reads the free space. Checks never overlap, because on a hung disk each one would block another thread. */
-  private async look(): Promise<void> {
-    if (this.looking) return;
-    this.looking = true;
+  private async poll(): Promise<void> {
+    if (this.polling) return;
+    this.polling = true;
     try {
       const before = this.level;
       this.last = await this.modules.diskHealth(this.directory);
       const { level, freeBytes } = this.last;
-      if (level !== before) this.tell(level, freeBytes);
+      if (level !== before) this.logLevel(level, freeBytes);
     } catch (error) {
       this.modules.logger.warn({ error }, 'free disk space is unknown');
     } finally {
-      this.looking = false;
+      this.polling = false;
     }
   }
 
-  private tell(level: DiskLevel, freeBytes: number): void {
+  private logLevel(level: DiskLevel, freeBytes: number): void {
     const { logger } = this.modules;
     const fields = { disk: level, freeBytes, directory: this.directory };
     if (level === 'ok') logger.info(fields, ADVICE.ok);

@@ -19,7 +19,7 @@ const status = (changes: Partial<ReplicaStatus>): ReplicaStatus =>
   ({ unfitReason: '', needsSnapshot: false, installingSnapshot: false, peers: [], ...changes }) as ReplicaStatus;
 
 describe('why there is no leader', () => {
-  it('names each member that can not lead or is not heard, and why', () => {
+  it('names each member that cannot lead or is unreachable, and why', () => {
     const peers = [
       peer('c1', { unfitReason: 'diskFull' }),
       peer('c2', { heardAtMs: 3_000 }),
@@ -32,7 +32,7 @@ describe('why there is no leader', () => {
     );
   });
 
-  it('a member that needs a snapshot says so; where all is well nothing is said', () => {
+  it('names a member that needs a snapshot, and is empty when all members are healthy', () => {
     expect(whyNoLeader('c1', status({ needsSnapshot: true, peers: [peer('c2')] }), 10_100)).toBe(
       'c1: needs a snapshot',
     );
@@ -40,7 +40,7 @@ describe('why there is no leader', () => {
     expect(whyNoLeader('c1', undefined, 0)).toBe('');
   });
 
-  it('a peer is heard for two seconds after its last word', () => {
+  it('a peer counts as reachable for two seconds after its last message', () => {
     expect(isHeard(peer('c2'), 11_999)).toBe(true);
     expect(isHeard(peer('c2'), 12_000)).toBe(false);
   });

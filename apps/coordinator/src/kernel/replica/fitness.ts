@@ -1,7 +1,7 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 
 /** A peer counts as unreachable after this long without a message, which is several poll rounds. */
-export const UNHEARD_AFTER_MS = 2_000;
+export const UNREACHABLE_AFTER_MS = 2_000;
 
 /** Human-readable text for each `unfitReason`. */
 const EXPLAINED: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const EXPLAINED: Readonly<Record<string, string>> = {
 
 /** Whether a message from the peer arrived recently. `nowMs` must come from the replica's monotonic clock. */
 export function isHeard({ heardAtMs }: PeerStatus, nowMs: number): boolean {
-  return heardAtMs !== undefined && nowMs - heardAtMs < UNHEARD_AFTER_MS;
+  return heardAtMs !== undefined && nowMs - heardAtMs < UNREACHABLE_AFTER_MS;
 }
 
 /**

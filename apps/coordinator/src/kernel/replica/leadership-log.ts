@@ -14,11 +14,16 @@ export function logLeadership(
   const { leader } = now;
   const round = now.ballot.round;
   if (before?.role === 'leader' && now.role !== 'leader') {
-    const why = unfitReason !== '' ? unfitReason : leader === undefined ? 'no quorum supports it' : 'another one stood';
+    const why =
+      unfitReason !== ''
+        ? unfitReason
+        : leader === undefined
+          ? 'no quorum supports it'
+          : 'another member started an election';
     return logger.warn({ why, leader, round }, 'this coordinator no longer leads');
   }
   if (now.role === 'candidate' && before?.role !== 'candidate') {
-    return logger.info({ round, lost: before?.leader }, 'no leader is heard: this coordinator stands');
+    return logger.info({ round, lost: before?.leader }, 'no leader is reachable: this coordinator starts an election');
   }
   if (now.serving && before?.serving !== true) return logger.info({ round }, 'this coordinator leads');
   if (now.role === 'follower' && leader !== undefined && leader !== before?.leader) {

@@ -34,7 +34,7 @@ export class LogTrimmer {
   }
 
   /** Called when the checkpoint of this slot is durable. Trims the log if the trim policy allows it. */
-  look(imageSlot: Slot): void {
+  checkpointFlushed(imageSlot: Slot): void {
     const { status, nowMs, diskLevel, servedSlots, options, trim } = this.modules;
     const replica = status();
     if (replica === undefined || replica.stopped) return;

@@ -37,7 +37,7 @@ describe('node health', () => {
     expect(tick()).toEqual({ happy: true, reason: '' });
   });
 
-  it('a process that did not run for half a second counts as well again when it has run for 200 ms', () => {
+  it('a process that stalled for over half a second is healthy again after running for 200 ms', () => {
     const { tick, health } = setUp();
     tick();
     expect(tick(500).happy).toBe(true);
@@ -48,16 +48,16 @@ describe('node health', () => {
 });
 
 describe('disk watch', () => {
-  it('one look at a time, however long it takes; an error leaves the last word standing', async () => {
+  it('polls never overlap, and an error keeps the last known level', async () => {
     const clock = new VirtualClock();
-    const looks: { resolve: (health: DiskHealth) => void; reject: (error: Error) => void }[] = [];
+    const polls: { resolve: (health: DiskHealth) => void; reject: (error: Error) => void }[] = [];
     const diskHealth = () =>
       new Promise<DiskHealth>((resolve, reject) => {
-        looks.push({ resolve, reject });
+        polls.push({ resolve, reject });
       });
-    const said: string[] = [];
-    const tell = (_fields: unknown, message: string) => said.push(message);
-    const logger = { ...quiet, info: tell, error: tell };
+    const logged: string[] = [];
+    const log = (_fields: unknown, message: string) => logged.push(message);
+    const logger = { ...quiet, info: log, error: log };
     let ballasts = 0;
     const watch = new DiskWatch('d', {
       timers: clock,
@@ -69,29 +69,29 @@ describe('disk watch', () => {
       },
     });
     const started = watch.start();
-    looks[0]?.resolve({ freeBytes: 1, totalBytes: 2, level: 'full', happy: false });
+    polls[0]?.resolve({ freeBytes: 1, totalBytes: 2, level: 'full', happy: false });
     await started;
     expect(watch.level).toBe('full');
-    expect([ballasts, said.length]).toEqual([0, 1]);
+    expect([ballasts, logged.length]).toEqual([0, 1]);
     clock.advance(60_000);
-    expect(looks).toHaveLength(2);
-    looks[1]?.reject(new Error('EIO'));
+    expect(polls).toHaveLength(2);
+    polls[1]?.reject(new Error('EIO'));
     await settled();
     expect([watch.level, watch.freeBytes]).toEqual(['full', 1]);
     clock.advance(2_000);
-    looks[2]?.resolve({ freeBytes: 2, totalBytes: 2, level: 'ok', happy: true });
+    polls[2]?.resolve({ freeBytes: 2, totalBytes: 2, level: 'ok', happy: true });
     await settled();
     expect(watch.level).toBe('ok');
-    expect(said).toHaveLength(2);
+    expect(logged).toHaveLength(2);
     clock.advance(120_000);
     await settled();
     expect(ballasts).toBe(1);
     watch.stop();
     clock.advance(60_000);
-    expect(looks.length).toBeGreaterThan(2);
-    const after = looks.length;
+    expect(polls.length).toBeGreaterThan(2);
+    const after = polls.length;
     clock.advance(60_000);
-    expect(looks).toHaveLength(after);
+    expect(polls).toHaveLength(after);
   });
 });
 
@@ -99,7 +99,7 @@ describe('replay', () => {
   const entryAt = (slot: number) => ({ slot, ballot: { round: 1, priority: 0, nodeId: 'c1' }, entry: noop });
   const noop = { kind: 'noop' } as const;
 
-  it('every chosen slot behind the checkpoint is applied once, in order, chunk by chunk, with a pause after each', async () => {
+  it('every chosen slot after the checkpoint is applied once, in order, with a pause after each chunk', async () => {
     const applied: number[] = [];
     const chunks: number[] = [];
     const read = (from: number, through: number) =>

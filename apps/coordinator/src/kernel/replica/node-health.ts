@@ -9,7 +9,7 @@ const MAX_TICK_GAP_MS = 500;
 /** After a stall, the node is healthy again once it has run for this long without another one. */
 const RECOVERY_MS = 200;
 
-const HAPPY: HostHealth = { happy: true, reason: '' };
+const HEALTHY: HostHealth = { happy: true, reason: '' };
 const DISK: HostHealth = { happy: false, reason: 'disk' };
 /** A failed write is fatal, so nothing is written until the disk has room again (P15). */
 const DISK_FULL: HostHealth = { happy: false, reason: 'diskFull', mayWrite: false };
@@ -26,7 +26,7 @@ export interface NodeHealthModules {
 /** Decides whether this process is healthy enough to lead. The replica host calls `check` on every tick. */
 export class NodeHealth {
   private lastTickMs: number | undefined;
-  private wellFromMs = 0;
+  private healthyFromMs = 0;
   private isHung = false;
 
   constructor(private readonly modules: NodeHealthModules) {}
@@ -41,24 +41,24 @@ export class NodeHealth {
     const gapMs = this.lastTickMs === undefined ? 0 : now - this.lastTickMs;
     this.lastTickMs = now;
     if (gapMs > MAX_TICK_GAP_MS) {
-      this.wellFromMs = now + RECOVERY_MS;
+      this.healthyFromMs = now + RECOVERY_MS;
       this.modules.logger.warn(
         { gapMs: Math.round(gapMs) },
         'this process did not run for a while and gives up leadership: is its host overloaded, or was it paused?',
       );
     }
-    this.tellHung();
+    this.logDiskChange();
     return this.current();
   }
 
   current(): HostHealth {
     if (this.modules.diskLevel() === 'full') return DISK_FULL;
     if (this.diskIsSlow || this.modules.diskLevel() === 'low') return DISK;
-    if ((this.lastTickMs ?? 0) < this.wellFromMs) return EVENT_LOOP;
-    return HAPPY;
+    if ((this.lastTickMs ?? 0) < this.healthyFromMs) return EVENT_LOOP;
+    return HEALTHY;
   }
 
-  private tellHung(): void {
+  private logDiskChange(): void {
     const { diskIsSlow } = this;
     if (diskIsSlow === this.isHung) return;
     this.isHung = diskIsSlow;
@@ -66,8 +66,8 @@ export class NodeHealth {
     if (diskIsSlow) {
       this.modules.logger.warn(
         { flushMs },
-        'a write has been under way for too long and this coordinator gives up leadership: look at its disk and the kernel log',
+        'a write is taking too long and this coordinator gives up leadership: look at its disk and the kernel log',
       );
-    } else this.modules.logger.info({ flushMs }, 'writes end in time again');
+    } else this.modules.logger.info({ flushMs }, 'writes finish in time again');
   }
 }

@@ -13,11 +13,11 @@ type Script = (input: Input) => readonly Effect[];
 function setUp(script: Script = () => []) {
   const clock = new VirtualClock();
   const inputs: Input[] = [];
-  const told: string[] = [];
+  const calls: string[] = [];
   const leaderships: Leadership[] = [];
   const writes: { resolve: () => void; reject: (error: Error) => void }[] = [];
   const died: string[] = [];
-  const core = { script, patienceMs: 50 };
+  const core = { script, tickIntervalMs: 50 };
   const replica = {
     step: (input: Input) => {
       inputs.push(input);
@@ -25,7 +25,7 @@ function setUp(script: Script = () => []) {
     },
     status: () => ({}),
     get nextTickMs() {
-      return clock.monotonicMs() + core.patienceMs;
+      return clock.monotonicMs() + core.tickIntervalMs;
     },
   } as unknown as Replica;
   const damaged: number[] = [];
@@ -41,31 +41,31 @@ function setUp(script: Script = () => []) {
     timers: clock,
     logger: quiet,
     health: () => ({ happy: true, reason: '' }),
-    send: ({ header }) => told.push(`send to ${header.to}`),
+    send: ({ header }) => calls.push(`send to ${header.to}`),
     snapshots: {
-      fetch: (peer, aboveSlot) => told.push(`fetch from ${peer} above ${String(aboveSlot)}`),
-      install: (slot) => told.push(`install ${String(slot)}`),
-      discard: (slot) => told.push(`discard ${String(slot)}`),
+      fetch: (peer, aboveSlot) => calls.push(`fetch from ${peer} above ${String(aboveSlot)}`),
+      install: (slot) => calls.push(`install ${String(slot)}`),
+      discard: (slot) => calls.push(`discard ${String(slot)}`),
     },
     die: (reason, cause) => died.push(`${cause}: ${reason}`),
     listener: {
-      applied: (slot) => told.push(`applied ${String(slot)}`),
-      refused: (ids, reason) => told.push(`refused ${ids.join()} ${reason}`),
+      applied: (slot) => calls.push(`applied ${String(slot)}`),
+      refused: (ids, reason) => calls.push(`refused ${ids.join()} ${reason}`),
       leadershipChanged: (leadership) => leaderships.push(leadership),
-      membersHeard: (set) => told.push(`heard of members ${set.version}`),
+      membersReported: (set) => calls.push(`heard of members ${set.version}`),
     },
   });
   const start = (): void => {
     host.start(replica, new Map([['c2', 'disk-2']]));
   };
-  return { clock, host, start, core, inputs, told, leaderships, writes, died, damaged };
+  return { clock, host, start, core, inputs, calls, leaderships, writes, died, damaged };
 }
 
 const types = (inputs: readonly Input[]): string[] => inputs.map(({ type }) => type);
 const reply = { type: 'apply', slot: 1, ballot: ballot(1), entry: { kind: 'noop' }, proposalIds: undefined } as const;
 
 describe('replica host', () => {
-  it('the first input of the core is a tick: what comes before the start is not heard', async () => {
+  it('the first input of the core is a tick, and inputs before the start are dropped', async () => {
     const { host, start, inputs } = setUp();
     host.receive({} as never);
     host.propose([]);
@@ -83,7 +83,7 @@ describe('replica host', () => {
     const ticks = () => inputs.flatMap((input) => (input.type === 'timerTick' ? [input.nowMs] : []));
     start();
     const startMs = clock.monotonicMs();
-    core.patienceMs = 30;
+    core.tickIntervalMs = 30;
     clock.advance(79);
     expect(ticks()).toEqual([0, 50].map((ms) => startMs + ms));
     clock.advance(1);
@@ -97,11 +97,11 @@ describe('replica host', () => {
     expect(ticks()).toEqual([0, 50, 80, 90].map((ms) => startMs + ms));
   });
 
-  it('effects are carried out in order, and inputs that they cause wait for the end of the step', () => {
-    const { host, start, core, told, inputs } = setUp();
+  it('effects are executed in order, and inputs that they cause wait for the end of the step', () => {
+    const { host, start, core, calls, inputs } = setUp();
     start();
     core.script = ({ type }) => {
-      told.push(type);
+      calls.push(type);
       if (type !== 'propose') return [];
       return [
         reply,
@@ -111,7 +111,7 @@ describe('replica host', () => {
       ];
     };
     host.propose([]);
-    expect(told).toEqual(['propose', 'applied 1', 'send to c2', 'refused 3 overloaded', 'entriesLoaded']);
+    expect(calls).toEqual(['propose', 'applied 1', 'send to c2', 'refused 3 overloaded', 'entriesLoaded']);
     expect(inputs.at(-1)).toEqual({
       type: 'entriesLoaded',
       token: 4,
@@ -119,7 +119,7 @@ describe('replica host', () => {
     });
   });
 
-  it('a persisted write is told with its token when it is durable, and not before', async () => {
+  it('a write is reported to the core with its token when it is durable, and not before', async () => {
     const { host, start, core, inputs, writes } = setUp();
     start();
     core.script = ({ type }) => (type === 'propose' ? [{ type: 'persist', token: 11, writes: [] }] : []);
@@ -131,7 +131,7 @@ describe('replica host', () => {
     expect(inputs.at(-1)).toEqual({ type: 'storageDone', token: 11, ok: true });
   });
 
-  it('a failed flush is told, and what the core calls fatal ends the process without another step', async () => {
+  it('a failed flush is reported to the core, and a fatal effect ends the process without another step', async () => {
     const { host, start, core, inputs, writes, died, clock } = setUp();
     start();
     core.script = ({ type }) => (type === 'propose' ? [{ type: 'persist', token: 1, writes: [] }] : []);
@@ -148,7 +148,7 @@ describe('replica host', () => {
   });
 
   it('an invariant that does not hold ends the process at once: no later effect, no later input', () => {
-    const { host, start, core, died, told, clock, inputs } = setUp();
+    const { host, start, core, died, calls, clock, inputs } = setUp();
     start();
     core.script = () => {
       throw new Error('I5 each slot applied once');
@@ -156,10 +156,10 @@ describe('replica host', () => {
     host.propose([]);
     expect(died).toEqual(['invariantBroken: I5 each slot applied once']);
     clock.advance(100);
-    expect([told, inputs.length]).toEqual([[], 2]);
+    expect([calls, inputs.length]).toEqual([[], 2]);
   });
 
-  it('an entry of a newer program ends the process, and is no broken invariant', () => {
+  it('an entry from a newer version ends the process, and does not count as a broken invariant', () => {
     const { host, start, core, died } = setUp();
     start();
     core.script = () => {
@@ -188,7 +188,7 @@ describe('replica host', () => {
     expect(await stateOf(host.read())).toBe('NotLeading');
   });
 
-  it('leadership is told as it changes', () => {
+  it('leadership changes are reported to the listener', () => {
     const { host, start, core, leaderships } = setUp();
     start();
     expect([host.serving, host.leadership]).toEqual([false, undefined]);
@@ -198,8 +198,8 @@ describe('replica host', () => {
     expect(leaderships).toEqual([{ role: 'leader', ballot: ballot(2), leader: 'c1', serving: true }]);
   });
 
-  it('what the core decides about snapshots is carried out, and what became of it is an input', () => {
-    const { host, start, core, told, inputs } = setUp();
+  it('snapshot effects are executed, and their results become inputs', () => {
+    const { host, start, core, calls, inputs } = setUp();
     start();
     core.script = ({ type }) =>
       type === 'propose'
@@ -210,7 +210,7 @@ describe('replica host', () => {
           ]
         : [];
     host.propose([]);
-    expect(told).toEqual(['fetch from c2 above 7', 'install 9', 'discard 9']);
+    expect(calls).toEqual(['fetch from c2 above 7', 'install 9', 'discard 9']);
     host.snapshotReceived(9);
     host.snapshotFailed('c2');
     host.snapshotInstalled(9);
@@ -235,7 +235,7 @@ describe('replica host', () => {
     expect(inputs.at(-1)).toEqual({ type: 'entriesLoaded', token: 4, entries: [], damagedSlot: 7 });
   });
 
-  it('a transfer of the lead is answered by its own id, and refused by the stop and before the start', async () => {
+  it('a leadership transfer is answered by its own id, and refused before the start and on stop', async () => {
     const { host, start, core, inputs } = setUp();
     expect(await host.transferLeadership('c2')).toBe('notLeader');
     start();
@@ -250,7 +250,7 @@ describe('replica host', () => {
     expect(await second).toBe('notLeader');
   });
 
-  it('storage ids of peers are known from the disk, and as they are first heard (I10)', () => {
+  it('storage ids of peers come from the disk and from first contact (I10)', () => {
     const { host, start, core } = setUp();
     start();
     const peer = { kind: 'peer', nodeId: 'c3', storageId: 'disk-3' } as const;

@@ -30,7 +30,7 @@ export interface ReplicaListener {
   refused(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void;
   leadershipChanged(leadership: Leadership): void;
   /** A peer reported a newer member set than the local log has reached. */
-  membersHeard(set: MemberSet): void;
+  membersReported(set: MemberSet): void;
 }
 
 /** The outcome of a membership change. `lost` means that this node lost leadership before the outcome was known. */
@@ -235,7 +235,7 @@ export class ReplicaHost {
    */
   private tickOnTime(): void {
     const { clock, timers } = this.modules;
-    this.takeIn(this.tick());
+    this.step(this.tick());
     if (this.replica === undefined || this.stopped) return;
     this.cancelTick = timers.after(Math.max(1, this.replica.nextTickMs - clock.monotonicMs()), () => {
       this.tickOnTime();
@@ -251,12 +251,12 @@ export class ReplicaHost {
 
   private dispatch(input: Input): void {
     if (this.replica === undefined || this.stopped) return;
-    if (this.modules.clock.monotonicMs() - this.lastTickMs >= MAX_TIME_LAG_MS) this.takeIn(this.tick());
-    this.takeIn(input);
+    if (this.modules.clock.monotonicMs() - this.lastTickMs >= MAX_TIME_LAG_MS) this.step(this.tick());
+    this.step(input);
   }
 
-  /** Steps the core with an input. Inputs that effects produce are queued, so that `step` is never re-entered. */
-  private takeIn(input: Input): void {
+  /** Steps the core with an input. Inputs that effects produce are queued, so that the core is never re-entered. */
+  private step(input: Input): void {
     const { replica } = this;
     if (replica === undefined || this.stopped) return;
     this.inputs.push(input);
@@ -264,19 +264,19 @@ export class ReplicaHost {
     this.stepping = true;
     try {
       for (let next = this.inputs.shift(); next !== undefined; next = this.inputs.shift()) {
-        for (const effect of replica.step(next)) this.carryOut(effect);
+        for (const effect of replica.step(next)) this.execute(effect);
       }
     } catch (error) {
       this.stopped = true;
-      const cause = isOfNewerProgram(error) ? 'programOutdated' : 'invariantBroken';
-      this.modules.logger.error({ error, cause }, 'this coordinator can not go on: it stops');
+      const cause = needsNewerVersion(error) ? 'programOutdated' : 'invariantBroken';
+      this.modules.logger.error({ error, cause }, 'this coordinator cannot continue and stops');
       this.modules.die(error instanceof Error ? error.message : 'unknown failure', cause);
     } finally {
       this.stepping = false;
     }
   }
 
-  private carryOut(effect: Effect): void {
+  private execute(effect: Effect): void {
     switch (effect.type) {
       case 'persist':
         return this.persist(effect);
@@ -290,8 +290,8 @@ export class ReplicaHost {
         this.memberChanges.get(effect.set)?.(effect.reason);
         this.memberChanges.delete(effect.set);
         return;
-      case 'membersHeard':
-        return this.modules.listener.membersHeard(effect.set);
+      case 'membersReported':
+        return this.modules.listener.membersReported(effect.set);
       case 'loadEntries':
         return this.load(effect);
       case 'proposalsRefused':
@@ -318,7 +318,7 @@ export class ReplicaHost {
         this.stopped = true;
         this.modules.logger.error(
           { code: effect.code, reason: effect.reason },
-          'the replica cannot go on: this coordinator stops',
+          'the replica cannot continue: this coordinator stops',
         );
         return this.modules.die(effect.reason, effect.code);
       default:
@@ -406,6 +406,6 @@ export class NotLeading extends Error {
 }
 
 /** Whether the error means that the log is intact but holds an entry that only a newer version can apply. */
-function isOfNewerProgram(error: unknown): boolean {
+function needsNewerVersion(error: unknown): boolean {
   return error instanceof TypedError && (error.code === 'featureLevelUnsupported' || error.code === 'unknownCommand');
 }

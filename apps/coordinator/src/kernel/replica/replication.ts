@@ -113,7 +113,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     applied: (slot, entry, proposalIds) => {
       state.apply(slot, entry);
       proposals.applied(proposalIds);
-      behind.trimmer.applied(entry);
+      background.trimmer.applied(entry);
     },
     refused: (proposalIds, reason) => {
       proposals.refused(proposalIds, reason);
@@ -121,24 +121,24 @@ export function buildReplication(modules: ReplicationModules): Replication {
     leadershipChanged: (leadership) => {
       board.changed(leadership);
     },
-    membersHeard: (set) => {
+    membersReported: (set) => {
       modules.roster.learn(set);
     },
   });
   const { stampClock, proposals } = buildProposals(modules, { state, host, board });
   const reads = buildReads(timers, { state, host, link, board }, refusal);
-  const behind = buildBehind(modules, { state, host, link, propose });
+  const background = buildBackground(modules, { state, host, link, propose });
   state.onApplied((applied, envelopes) => {
     for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
       gateway.settled(sequence, reply);
-    behind.comparison.applied(applied.slot, () => state.stateHash());
-    behind.checkpointWriter.applied();
+    background.comparison.applied(applied.slot, () => state.stateHash());
+    background.checkpointWriter.applied();
     // Entries replayed at startup don't count as client activity, because no caller is waiting for them.
-    if (host.leadership !== undefined) behind.pacing.applied(envelopes);
+    if (host.leadership !== undefined) background.pacing.applied(envelopes);
   });
   state.onReplaced(() => {
     gateway.stateReplaced();
-    behind.comparison.replaced();
+    background.comparison.replaced();
   });
   followMembers(state, modules.roster);
   board.onChange((leadership) => {
@@ -149,9 +149,9 @@ export function buildReplication(modules: ReplicationModules): Replication {
     const flushed = modules.checkpoint.state?.slot ?? 0;
     // Report the checkpoints that were written during the replay, before the core existed.
     if (flushed > recovered.imageSlot) host.checkpointFlushed(flushed);
-    behind.comparison.start();
+    background.comparison.start();
   };
-  const { pacing, checkpointWriter, comparison, featureLevels } = behind;
+  const { pacing, checkpointWriter, comparison, featureLevels } = background;
   return {
     state,
     host,
@@ -249,7 +249,7 @@ function buildHost(
 /**
  * Builds the components that follow the applied state: checkpoints, log trimming, state comparison and feature levels.
  */
-function buildBehind(
+function buildBackground(
   modules: ReplicationModules,
   components: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
 ): Pick<Replication, 'pacing' | 'checkpointWriter' | 'comparison' | 'featureLevels'> & {
@@ -276,14 +276,14 @@ function buildBehind(
     store: checkpoint,
     encode: encodeStateChange,
     prepared: async (slot) => {
-      await Promise.all([modules.historyWritten(), noteChosen(modules.log, host, slot)]);
+      await Promise.all([modules.historyWritten(), persistChosen(modules.log, host, slot)]);
     },
     source: () => state.machine,
     mayWrite: () => modules.diskLevel() !== 'full',
     newPacer: () => checkpointPacer(pacing, state),
     flushed: (slot) => {
       host.checkpointFlushed(slot);
-      trimmer.look(slot);
+      trimmer.checkpointFlushed(slot);
     },
     failed: (error) => {
       logger.error({ error }, 'the checkpoint of the state could not be written: this coordinator stops');
@@ -330,7 +330,7 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
 /**
  * Durably records that the slots through `slot` are chosen. That mark normally piggybacks on other writes and may lag.
  */
-async function noteChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
+async function persistChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
   const status = host.status();
   // Before the replica starts, only replayed slots are applied, and those are already marked as chosen on disk.
   if (status === undefined || status.stopped) return;
@@ -348,7 +348,7 @@ async function stopDiffering(
   agreed: StateAt,
 ): Promise<void> {
   host.stop();
-  logger.error({ own, agreed }, 'this member has another state than the majority at the same slot: it stops');
+  logger.error({ own, agreed }, 'this member has a different state than the majority at the same slot: it stops');
   try {
     await checkpointWriter.pause();
     await checkpoint.discard();

@@ -88,7 +88,7 @@ describe('comparison of states (I11)', () => {
     expect(group.stopped).toEqual(['c1']);
   });
 
-  it('two of three differ and the third is away: half of them is no majority, nobody stops, and it is said', async () => {
+  it('two of three differ and the third is unreachable: no member stops, and an error is logged', async () => {
     const group = new Members(3);
     group.apply(1_000, { c1: 'a', c2: 'b' });
     await advance(group.clock, 5_000, 100);
@@ -99,7 +99,7 @@ describe('comparison of states (I11)', () => {
     expect(group.stopped).toEqual(['c1']);
   });
 
-  it('three states of three members convict nobody: the whole cluster never stops', async () => {
+  it('three members with three different states all keep running', async () => {
     const group = new Members(3);
     group.apply(1_000, { c1: 'a', c2: 'b', c3: 'c' });
     await advance(group.clock, 5_000, 100);
@@ -107,7 +107,7 @@ describe('comparison of states (I11)', () => {
     expect(group.errors).toHaveLength(1);
   });
 
-  it('five members: a majority of all is asked for, not of those that answered', async () => {
+  it('five members: a majority of all members is required, not of those that answered', async () => {
     const group = new Members(5);
     group.apply(1_000, { c1: 'a', c2: 'a', c3: 'b' });
     await advance(group.clock, 3_000, 100);
@@ -117,7 +117,7 @@ describe('comparison of states (I11)', () => {
     expect(group.stopped).toEqual(['c3']);
   });
 
-  it('without a leader it is asked again later; what strangers say counts for nothing', async () => {
+  it('the comparison is retried once there is a leader, and reports from non-members are ignored', async () => {
     const group = new Members(3);
     group.reachable = false;
     group.apply(1_000, { c1: 'a', c2: 'b', c3: 'a' });

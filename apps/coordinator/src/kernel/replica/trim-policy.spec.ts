@@ -16,7 +16,7 @@ const facts = (changes: Partial<TrimFacts> = {}): TrimFacts => ({
 const target = (changes: Partial<TrimFacts> = {}) => trimTarget(facts(changes), options);
 
 describe('trim policy', () => {
-  it('keeps the last slots behind the checkpoint', () => {
+  it('keeps the last slots below the checkpoint', () => {
     expect(target()).toBe(900);
   });
 
@@ -24,7 +24,7 @@ describe('trim policy', () => {
     expect(target({ bytesPerSlot: 1_000 })).toBe(990);
   });
 
-  it('leaves alone what is not worth a trim, and a log that is short', () => {
+  it('does not trim a few slots, or a short log', () => {
     expect(target({ trimmedThroughSlot: 891 })).toBeUndefined();
     expect(target({ trimmedThroughSlot: 890 })).toBe(900);
     expect(target({ imageSlot: 50 })).toBeUndefined();
@@ -34,16 +34,16 @@ describe('trim policy', () => {
     expect(target({ connected: [995, 700] })).toBe(700);
   });
 
-  it('a connected member that is far behind holds nothing: a snapshot is cheaper (P19)', () => {
+  it('no slots are kept for a connected member that is far behind: a snapshot is cheaper (P19)', () => {
     expect(target({ connected: [599] })).toBe(900);
     expect(target({ connected: [600] })).toBe(600);
   });
 
-  it('a member that fetches a snapshot keeps what comes behind it, however long it takes (P19)', () => {
+  it('the slots after a snapshot are kept while a member fetches it, however long that takes (P19)', () => {
     expect(target({ connected: [3], served: [400] })).toBe(400);
   });
 
-  it('a disk that is low keeps the least, whoever is behind', () => {
+  it('with little disk space, no extra slots are kept for lagging members', () => {
     expect(target({ connected: [700], served: [400], diskIsLow: true })).toBe(900);
   });
 

@@ -150,5 +150,5 @@ async function install(modules: CatchUpModules, gap: HistoryGap, given: Installa
   await checkpoint.replace(given.checkpoint, given.records());
   state.replace(given.machine);
   checkpointWriter.resume();
-  gap.begin();
+  gap.startFilling();
 }

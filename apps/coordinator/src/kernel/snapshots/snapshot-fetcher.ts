@@ -54,7 +54,7 @@ export interface SnapshotFetcherModules {
 }
 
 /** A transfer is aborted when the member sends nothing for this long. */
-const SILENCE_MS = 10_000;
+const IDLE_TIMEOUT_MS = 10_000;
 /** Pause after a failure, before the next member is asked. */
 const FAILURE_PAUSE_MS = 500;
 
@@ -110,13 +110,13 @@ export class SnapshotFetcher implements SnapshotPort {
 
   install(slot: Slot): void {
     const { ready } = this;
-    assert(ready !== undefined && ready.offer.slot === slot, 'the snapshot that is installed is here');
+    assert(ready !== undefined && ready.offer.slot === slot, 'the snapshot to install has been received');
     this.installing = true;
     void this.runInstall(ready);
   }
 
   discard(slot: Slot): void {
-    this.modules.logger.info({ slot }, 'the snapshot is of no use any more and is dropped');
+    this.modules.logger.info({ slot }, 'the snapshot is no longer needed and is discarded');
     const dropped = this.ready;
     this.ready = undefined;
     void dropped?.snapshot.close();
@@ -135,7 +135,7 @@ export class SnapshotFetcher implements SnapshotPort {
       await this.cleared;
       if (!this.modules.hasRoom()) throw new Error('there is no room on the disk for a snapshot');
       const { offer, incoming } = await this.receive(peer, aboveSlot, abort);
-      logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot is here and is being restored');
+      logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot was received and is being restored');
       // Whether the snapshot turns out intact or damaged, there is nothing left to resume.
       this.download = undefined;
       const snapshot = await incoming.complete();
@@ -149,7 +149,7 @@ export class SnapshotFetcher implements SnapshotPort {
         logger.error({ error, peer }, 'a snapshot is damaged and is dropped');
         this.download = undefined;
         this.clear();
-      } else logger.warn({ error, peer, kept: this.download?.incoming.nextChunk ?? 0 }, 'a snapshot did not come');
+      } else logger.warn({ error, peer, kept: this.download?.incoming.nextChunk ?? 0 }, 'a snapshot transfer failed');
       this.pauseAndFail(peer);
     }
   }
@@ -182,7 +182,7 @@ export class SnapshotFetcher implements SnapshotPort {
   private async receiveFrom(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<void> {
     const { timers } = this.modules;
     const watch = (): CancelTimer =>
-      timers.after(SILENCE_MS, () => {
+      timers.after(IDLE_TIMEOUT_MS, () => {
         abort.abort();
       });
     const resumeSnapshotId = this.download?.offer.snapshotId ?? '';
@@ -204,7 +204,7 @@ export class SnapshotFetcher implements SnapshotPort {
     const { clusterId, groupId } = this.modules;
     const offer = { clusterId, groupId, ...offerOf(response) };
     if (this.download?.offer.snapshotId !== offer.snapshotId) {
-      if (offer.slot <= aboveSlot) throw new Error('the snapshot is of a slot that is known already');
+      if (offer.slot <= aboveSlot) throw new Error('the snapshot is not newer than the local state');
       this.download = undefined;
       this.download = { offer, incoming: await this.modules.inbox.receive(offer) };
     }
@@ -224,7 +224,7 @@ export class SnapshotFetcher implements SnapshotPort {
     await snapshot.close();
     this.ready = undefined;
     this.installing = false;
-    this.modules.logger.info({ slot, from }, 'a snapshot took the place of the state');
+    this.modules.logger.info({ slot, from }, 'a snapshot replaced the state');
     this.clear();
     this.modules.installed(slot);
   }

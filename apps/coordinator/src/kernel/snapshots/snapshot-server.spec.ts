@@ -13,13 +13,13 @@ class Bench {
   readonly clock = new VirtualClock();
   readonly received: WireFetchSnapshotResponseInput[] = [];
   closed = 0;
-  made: (snapshot: OutgoingSnapshot | undefined) => void = () => undefined;
+  created: (snapshot: OutgoingSnapshot | undefined) => void = () => undefined;
   failed: (error: Error) => void = () => undefined;
   readonly server = new SnapshotServer({
     source: {
       latest: () =>
         new Promise((resolve, reject) => {
-          this.made = resolve;
+          this.created = resolve;
           this.failed = reject;
         }),
       forgetOutgoing: () => Promise.resolve(),
@@ -61,13 +61,13 @@ class Bench {
   }
 }
 
-describe('the server of snapshots', () => {
-  it('says every two seconds that it is at work, so that a large snapshot is waited for', async () => {
+describe('snapshot server', () => {
+  it('sends a keepalive every two seconds while a snapshot is being created', async () => {
     const bench = new Bench();
     const reading = bench.read();
     await advance(bench.clock, 61_000);
     expect(bench.preparing).toBe(30);
-    bench.made(bench.snapshot);
+    bench.created(bench.snapshot);
     await advance(bench.clock, 1_000);
     await expect(reading).resolves.toBe('end');
     expect(bench.chunks).toEqual([0, 1, 2]);
@@ -75,11 +75,11 @@ describe('the server of snapshots', () => {
     expect(bench.clock.pendingEvents).toBe(0);
   });
 
-  it('leaves time between two chunks to those who wait for other answers', async () => {
+  it('pauses between two chunks', async () => {
     const bench = new Bench();
     const reading = bench.read();
     await advance(bench.clock, 0);
-    bench.made(bench.snapshot);
+    bench.created(bench.snapshot);
     await advance(bench.clock, 9);
     expect(bench.chunks).toEqual([0]);
     await advance(bench.clock, 25);
@@ -88,19 +88,19 @@ describe('the server of snapshots', () => {
     await expect(reading).resolves.toBe('end');
   });
 
-  it('closes a snapshot that was made for a member that has gone', async () => {
+  it('closes a snapshot that was created for a member that has disconnected', async () => {
     const bench = new Bench();
     const stream = bench.server.serve('c2', REQUEST);
     const first = stream.next();
     await advance(bench.clock, 2_000);
     await expect(first).resolves.toEqual({ done: false, value: { preparing: true } });
     const gone = stream.return(undefined);
-    bench.made(bench.snapshot);
+    bench.created(bench.snapshot);
     await gone;
     expect({ closed: bench.closed, transfers: bench.server.transferCount }).toEqual({ closed: 1, transfers: 0 });
   });
 
-  it('passes on that none can be made', async () => {
+  it('fails the stream when the snapshot cannot be created', async () => {
     const bench = new Bench();
     const reading = bench.read();
     await advance(bench.clock, 0);
@@ -109,7 +109,7 @@ describe('the server of snapshots', () => {
     expect(bench.server.transferCount).toBe(0);
   });
 
-  it('refuses a third transfer, with a time after which to ask again', async () => {
+  it('refuses a third concurrent transfer', async () => {
     const bench = new Bench();
     void bench.read();
     void bench.read();

@@ -59,15 +59,15 @@ export class SnapshotServer {
     }
     this.transfers += 1;
     let hold: Hold | undefined;
-    let making: Promise<OutgoingSnapshot | undefined> = Promise.resolve(undefined);
+    let creating: Promise<OutgoingSnapshot | undefined> = Promise.resolve(undefined);
     let snapshot: OutgoingSnapshot | undefined;
     try {
       const aboveSlot = unsignedFromWire(request.aboveSlot, 'above_slot');
       // Keep the log after the checkpoint from being trimmed while the snapshot is being created.
       hold = this.holdFor(peer, this.modules.status()?.imageSlot ?? 0);
-      making = this.modules.source.latest({ aboveSlot, resumeId: request.resumeSnapshotId });
-      yield* this.whilePending(making);
-      snapshot = await making;
+      creating = this.modules.source.latest({ aboveSlot, resumeId: request.resumeSnapshotId });
+      yield* this.keepalives(creating);
+      snapshot = await creating;
       if (snapshot === undefined) {
         throw notFound('SNAPSHOT_UNAVAILABLE', `this coordinator has no checkpoint above slot ${String(aboveSlot)}`);
       }
@@ -78,8 +78,8 @@ export class SnapshotServer {
       if (hold !== undefined) hold.streams -= 1;
       if (snapshot === undefined) this.holds.delete(peer);
       // Close the snapshot even if the peer disconnected while it was being created.
-      await making.then(
-        (made) => made?.close(),
+      await creating.then(
+        (created) => created?.close(),
         () => undefined,
       );
     }
@@ -88,20 +88,20 @@ export class SnapshotServer {
   /**
    * Yields keepalives until `creating` settles, because creating a large snapshot takes longer than the peer's timeout.
    */
-  private async *whilePending(making: Promise<unknown>): AsyncGenerator<WireFetchSnapshotResponseInput> {
-    const settled = making.then(
+  private async *keepalives(creating: Promise<unknown>): AsyncGenerator<WireFetchSnapshotResponseInput> {
+    const settled = creating.then(
       () => true,
       () => true,
     );
     let cancel: CancelTimer = () => undefined;
-    const timeForAToken = (): Promise<false> =>
+    const keepaliveDue = (): Promise<false> =>
       new Promise((resolve) => {
         cancel = this.modules.timers.after(PREPARING_INTERVAL_MS, () => {
           resolve(false);
         });
       });
     try {
-      while (!(await Promise.race([settled, timeForAToken()]))) {
+      while (!(await Promise.race([settled, keepaliveDue()]))) {
         yield { preparing: true };
       }
     } finally {
@@ -125,7 +125,7 @@ export class SnapshotServer {
       }
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      logger.error({ error, snapshotId }, 'a snapshot for others is damaged on the disk, and is made anew');
+      logger.error({ error, snapshotId }, 'a snapshot for others is damaged on the disk and will be recreated');
       await source.forgetOutgoing(snapshotId);
       throw unavailable('SNAPSHOT_DAMAGED', 'the snapshot could not be read here: ask again');
     }

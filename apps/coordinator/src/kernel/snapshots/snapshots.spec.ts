@@ -44,7 +44,9 @@ describe('checkpoint and snapshots (N=3)', () => {
 
   /** Waits until every checkpoint has caught up, and then trims every log to it, as would happen over time. */
   const trimAll = async (): Promise<void> => {
-    await group.until('images', () => group.all.every((node) => status(node).imageSlot === state(node).appliedSlot));
+    await group.until('checkpoints', () =>
+      group.all.every((node) => status(node).imageSlot === state(node).appliedSlot),
+    );
     for (const node of group.all) node.replication.host.trim(state(node).appliedSlot);
     await group.until('trims', () => group.all.every((node) => status(node).trimmedThroughSlot > 0));
   };
@@ -59,14 +61,14 @@ describe('checkpoint and snapshots (N=3)', () => {
 
   const trimAllBut = async (behind: TestNode): Promise<void> => {
     const others = group.all.filter((node) => node !== behind);
-    await group.until('images', () => others.every((node) => status(node).imageSlot === state(node).appliedSlot));
+    await group.until('checkpoints', () => others.every((node) => status(node).imageSlot === state(node).appliedSlot));
     for (const node of others) node.replication.host.trim(state(node).appliedSlot);
     await group.until('trims', () =>
       others.every((node) => status(node).trimmedThroughSlot > state(behind).appliedSlot),
     );
   };
 
-  it('a restart loads the checkpoint and replays what the log has behind it', async () => {
+  it('a restart loads the checkpoint and replays the log after it', async () => {
     const jobIds = await submitted(5);
     await trimAll();
     const more = await submitted(5);
@@ -94,7 +96,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('a member that fell behind a trimmed log installs a snapshot, and goes on by the log', async () => {
+  it('a member that fell behind a trimmed log installs a snapshot, and continues from the log', async () => {
     const [behind] = group.followers() as [TestNode];
     await leaveBehind(behind, () => submitted(50));
     await group.until('a snapshot', () => group.snapshotChunks > 0);
@@ -140,7 +142,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     expect(group.snapshotChunks).toBeGreaterThan(0);
   });
 
-  it('a checkpoint whose records are whole but of two states is found by its hash, and dropped', async () => {
+  it('a checkpoint with intact records from two different states fails its hash check and is discarded', async () => {
     await submitted(10);
     await trimAll();
     const { id } = group.followers()[0] as TestNode;
@@ -154,7 +156,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('a damaged checkpoint over a whole log is made again from the log, without a snapshot', async () => {
+  it('a damaged checkpoint is rebuilt from an untrimmed log, without a snapshot', async () => {
     const jobIds = await submitted(10);
     await converged();
     const { id } = group.followers()[0] as TestNode;
@@ -170,7 +172,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     await group.until('another checkpoint', () => status(again).imageSlot === state(again).appliedSlot);
   });
 
-  it('a transfer that breaks goes on where it ended, and no chunk crosses twice', async () => {
+  it('a broken transfer resumes, and no chunk is sent twice', async () => {
     const [behind] = group.followers() as [TestNode];
     group.breakSnapshotAfter = 2;
     await leaveBehind(behind, () => submitted(200));
@@ -219,7 +221,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     expect(group.snapshotChunks).toBeGreaterThan(0);
   });
 
-  it('events of the gap are not to be had: an older cursor is refused, and goes on from the snapshot', async () => {
+  it('events that a snapshot skipped are unavailable: an older cursor is refused, and a new one works', async () => {
     const [behind] = group.followers() as [TestNode];
     await submitted();
     await converged();
@@ -285,7 +287,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('a level that all members support begins through the log; while one is away it does not', async () => {
+  it('a feature level is raised through the log once all members support it and are reachable', async () => {
     const { id } = group.followers()[0] as TestNode;
     const level = group.featureLevel + 1;
     group.featureLevel = level;
@@ -305,7 +307,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('P15: a member without room promises nothing, writes no checkpoint, and says so; it goes on when there is room', async () => {
+  it('P15: a member with a full disk reports it and writes no checkpoint, and resumes when there is room', async () => {
     const [full] = group.followers() as [TestNode];
     full.diskLevel = 'full';
     await group.pass(50);

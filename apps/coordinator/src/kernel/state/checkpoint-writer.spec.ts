@@ -72,7 +72,7 @@ class Harness {
 const keysOf = (batch: CheckpointBatch | undefined) => batch?.changes.map(({ key }) => key);
 
 describe('checkpoint writer', () => {
-  it('a batch is of one applied slot, with its hash and all that changed until then', async () => {
+  it('a batch has one applied slot, its hash, and all changes up to it', async () => {
     const { apply, clock, written, flushed } = bound(new Harness());
     apply('a');
     apply('b', 'a');
@@ -84,7 +84,7 @@ describe('checkpoint writer', () => {
     expect(flushed).toEqual([2]);
   });
 
-  it('many changes are not waited with, but cut only when the turn of the event loop is over', async () => {
+  it('many changes are written without the delay, but only after this turn of the event loop', async () => {
     const harness = new Harness();
     harness.apply('a', 'b', 'c', 'd', 'e');
     expect(harness.changed.size).toBe(5);
@@ -93,7 +93,7 @@ describe('checkpoint writer', () => {
     expect(harness.writer.stats).toMatchObject({ batches: 1, records: 5, lastBatchRecords: 5 });
   });
 
-  it('much that changed is hashed in parts, with turns for others between them, before the batch is cut', async () => {
+  it('many changes are hashed in slices, with pauses, before the batch is cut', async () => {
     const harness = new Harness();
     harness.apply(...Array.from({ length: 25 }, (_, at) => `r${at}`));
     await new Promise((resolve) => setImmediate(resolve));
@@ -104,7 +104,7 @@ describe('checkpoint writer', () => {
     expect(keysOf(harness.written[0])).toContain('late');
   });
 
-  it('one batch is under way: what changes meanwhile gathers, once for each record', async () => {
+  it('one batch is written at a time, and changes made meanwhile are merged by record', async () => {
     const harness = new Harness();
     harness.holds = true;
     harness.apply('a', 'b', 'c', 'd', 'e');
@@ -119,7 +119,7 @@ describe('checkpoint writer', () => {
     expect(harness.flushed).toEqual([1, 51]);
   });
 
-  it('no checkpoint comes before the records that left the state are on the disk', async () => {
+  it('no checkpoint is written before the history of the jobs that left the state is on disk', async () => {
     const harness = new Harness();
     let written = (): void => undefined;
     harness.history = new Promise((resolve) => (written = resolve));
@@ -145,7 +145,7 @@ describe('checkpoint writer', () => {
     expect(prepared / harness.writer.stats.lastBatchRecords).toBeGreaterThan(0.85);
   });
 
-  it('paused, it ends the batch under way and cuts none; resumed, it goes on', async () => {
+  it('pause finishes the current batch and starts no other until resume', async () => {
     const harness = new Harness();
     harness.holds = true;
     harness.apply('a', 'b', 'c', 'd', 'e');
@@ -166,7 +166,7 @@ describe('checkpoint writer', () => {
     expect(harness.written.map(({ slot }) => slot)).toEqual([1, 2]);
   });
 
-  it('a stop waits for the batch under way and writes a last one of all that is applied', async () => {
+  it('stop waits for the current batch and writes a final one with all applied changes', async () => {
     const harness = new Harness();
     harness.holds = true;
     harness.apply('a', 'b', 'c', 'd', 'e');
@@ -190,7 +190,7 @@ describe('checkpoint writer', () => {
     expect(harness.written).toEqual([]);
   });
 
-  it('a disk without room is written nothing, not even at the stop; what changed is written when there is room (P15)', async () => {
+  it('nothing is written to a full disk, even on stop; the changes are written once there is room (P15)', async () => {
     const harness = new Harness();
     harness.mayWrite = false;
     harness.apply('a', 'b', 'c', 'd', 'e');
@@ -205,7 +205,7 @@ describe('checkpoint writer', () => {
     expect(harness.written).toHaveLength(1);
   });
 
-  it('a failed write is told, and no checkpoint of it is', async () => {
+  it('a failed write is reported as failed, and not as flushed', async () => {
     const harness = new Harness();
     harness.holds = true;
     harness.apply('a', 'b', 'c', 'd', 'e');

@@ -87,7 +87,7 @@ export class CheckpointWriter {
   private due = false;
   private scheduled = false;
   private cancelDelay: CancelTimer | undefined;
-  private underWay: Promise<void> = Promise.resolve();
+  private currentWrite: Promise<void> = Promise.resolve();
   private batches = 0;
   private records = 0;
   private lastBatchRecords = 0;
@@ -114,30 +114,30 @@ export class CheckpointWriter {
     this.scheduled = true;
     setImmediate(() => {
       this.scheduled = false;
-      this.begin();
+      this.startBatch();
     });
   }
 
   /** Resolves when the batch in progress, if any, has been written. */
   async written(): Promise<void> {
-    await this.underWay;
+    await this.currentWrite;
   }
 
   /** Waits for the batch in progress, and then writes any remaining changes. Resolves when they are on disk. */
   async flush(): Promise<void> {
-    await this.underWay;
+    await this.currentWrite;
     this.due = true;
-    this.begin();
-    await this.underWay;
+    this.startBatch();
+    await this.currentWrite;
   }
 
   /** Starts no more batches until `resume`. Resolves when the batch in progress has finished. */
   async pause(): Promise<void> {
-    if (this.phase === 'stopped') return this.underWay;
-    const { underWay } = this;
+    if (this.phase === 'stopped') return this.currentWrite;
+    const { currentWrite } = this;
     this.phase = 'paused';
     this.disarm();
-    await underWay;
+    await currentWrite;
   }
 
   resume(): void {
@@ -148,21 +148,21 @@ export class CheckpointWriter {
 
   /** Writes a final batch with all applied changes. Skips it while paused, because the state is then being replaced. */
   async stop(): Promise<void> {
-    if (this.phase === 'stopped') return this.underWay;
+    if (this.phase === 'stopped') return this.currentWrite;
     const wasPaused = this.phase === 'paused';
     this.phase = 'stopped';
     this.disarm();
-    await this.underWay;
+    await this.currentWrite;
     if (wasPaused || this.modules.source().changedCount === 0 || !this.modules.mayWrite()) return;
-    this.underWay = this.write();
-    await this.underWay;
+    this.currentWrite = this.write();
+    await this.currentWrite;
   }
 
   private arm(): void {
     this.cancelDelay ??= this.modules.timers.after(this.options.maxDelayMs, () => {
       this.cancelDelay = undefined;
       this.due = true;
-      this.begin();
+      this.startBatch();
     });
   }
 
@@ -172,13 +172,13 @@ export class CheckpointWriter {
     this.cancelDelay = undefined;
   }
 
-  private begin(): void {
+  private startBatch(): void {
     if (this.phase !== 'idle' || !this.due) return;
     this.disarm();
     if (this.modules.source().changedCount === 0) return;
     if (!this.modules.mayWrite()) return this.arm();
     this.phase = 'writing';
-    this.underWay = this.write().then(() => {
+    this.currentWrite = this.write().then(() => {
       if (this.phase !== 'writing') return;
       this.phase = 'idle';
       // Schedule the changes that accumulated during the write.

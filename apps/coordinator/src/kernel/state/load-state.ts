@@ -3,7 +3,7 @@ import type { Slot } from '@synod/consensus';
 import type { JobsStateMachine } from '@synod/jobs';
 import type { CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { replay } from '../replica/replay.js';
-import { isReleasedCheckpoint, takeOverCheckpoint } from '../storage/released/checkpoint.js';
+import { isReleasedCheckpoint, migrateCheckpoint } from '../storage/released/checkpoint.js';
 import { restoreState } from './restore-state.js';
 import type { ReplicatedState } from './replicated-state.js';
 import type { RestoreModules } from './restore-state.js';
@@ -38,7 +38,7 @@ export async function loadState(
   try {
     const isReleased = await isReleasedCheckpoint(checkpoint);
     const machine = isReleased
-      ? await takeOverCheckpoint(checkpoint, state.slot, modules)
+      ? await migrateCheckpoint(checkpoint, state.slot, modules)
       : await restoreState(state, checkpoint.records(), modules);
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
     logger.info({ slot: state.slot, records: state.records, tookMs }, 'checkpoint of the state loaded');

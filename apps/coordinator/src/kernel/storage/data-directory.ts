@@ -18,7 +18,7 @@ import type { HistoryLimits } from '../history/history.js';
 import type { Member } from '../members/member.js';
 import { membersOf, Roster } from '../members/roster.js';
 import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
-import { takeOverHistory } from './released/take-over-history.js';
+import { migrateHistory } from './released/migrate-history.js';
 
 export interface DurableOptions {
   readonly directory: string;
@@ -85,7 +85,7 @@ export async function openDurable(
   if ((await releaseBallastIfFull(options.directory)) === 'released') {
     logger.error(
       { directory: options.directory },
-      'no room on the disk: the ballast file was given up so that this coordinator can start; free or add space',
+      'no room on the disk: the ballast file was deleted so that this coordinator can start; free or add space',
     );
   }
   const opened: { close(): Promise<void> }[] = [];
@@ -109,14 +109,14 @@ export async function openDurable(
     });
     opened.push(snapshots);
     const finished = join(options.directory, 'history');
-    await takeOverHistory(finished, checkpoint.state?.slot ?? 0, logger);
+    await migrateHistory(finished, checkpoint.state?.slot ?? 0, logger);
     const blocks = openHistoryStore(join(finished, 'blocks'));
     const limits = options.history ?? DEFAULT_HISTORY_LIMITS;
     const history = new History(blocks, { clock, timers, logger, groupId: GROUP_ID, limits });
     opened.push({ close: () => history.stop() });
 
     const roster = new Roster(options.id, membersOf(log.identity));
-    for (const { id, address } of movedTo(log.identity, options)) roster.maybeAt(id, address);
+    for (const { id, address } of movedTo(log.identity, options)) roster.suggestAddress(id, address);
     return { log, checkpoint, snapshots, history, roster };
   } catch (error) {
     for (const store of opened.reverse()) await store.close();

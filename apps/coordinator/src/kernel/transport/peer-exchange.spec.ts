@@ -79,7 +79,7 @@ describe('peer sender', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(3);
   });
 
-  it('a transport that takes no more is not written to until it does; what waits is bounded, the rest is dropped', async () => {
+  it('a blocked stream is not written to until it drains, and messages beyond the queue limit are dropped', async () => {
     const { sender, calls, rounds } = setUp();
     const [call] = calls as [TestCall];
     call.accepts = false;
@@ -94,7 +94,7 @@ describe('peer sender', () => {
     expect([sent.length, sent.at(-1)]).toEqual([1 + 4_096, 4_096]);
   });
 
-  it('a broken stream that drains late lets nothing through on the one that took its place', async () => {
+  it('a late drain event from a broken stream does not unblock its replacement', async () => {
     const { clock, sender, calls, rounds } = setUp();
     calls[0]?.emit('error', new Error('reset'));
     clock.advance(100);
@@ -107,7 +107,7 @@ describe('peer sender', () => {
     expect(rounds()).toEqual([[1]]);
   });
 
-  it('a broken stream is told once, drops what waits, and is made again after a moment', async () => {
+  it('a broken stream is reported once, drops its queue, and reconnects after a delay', async () => {
     const { clock, sender, calls, disconnected, rounds } = setUp();
     sender.send(poll(1));
     calls[0]?.emit('error', new Error('reset'));
@@ -121,7 +121,7 @@ describe('peer sender', () => {
     expect([calls.length, rounds()]).toEqual([2, [[3]]]);
   });
 
-  it('a peer that stays away is told once, however often it is tried; one that came back and left again is told again', () => {
+  it('an unreachable peer is reported once across retries, and again after it has reconnected and left', () => {
     const { clock, calls, disconnected } = setUp();
     const breakLast = () => {
       calls.at(-1)?.emit('error', new Error('refused'));
@@ -135,7 +135,7 @@ describe('peer sender', () => {
     expect(disconnected).toEqual(['c2', 'c2']);
   });
 
-  it('stop cancels the stream, tells nobody, and makes none again', async () => {
+  it('stop cancels the stream without reporting it or reconnecting', async () => {
     const { clock, sender, calls, disconnected } = setUp();
     sender.stop();
     clock.advance(10_000);
@@ -144,7 +144,7 @@ describe('peer sender', () => {
     expect([calls.length, calls[0]?.cancelled, disconnected]).toEqual([1, true, []]);
   });
 
-  it('a peer whose group has taken the place of this one says so; any other end of a stream says nothing of it', () => {
+  it('only a GROUP_SUPERSEDED error reports that the group was replaced', () => {
     const { clock, calls, superseded } = setUp();
     calls[0]?.emit('error', unavailable('STOPPING', 'it stops'));
     clock.advance(1_000);

@@ -58,7 +58,7 @@ export class PeerSender {
   });
   private stopped = false;
   private refusal = '';
-  private toldDisconnected = false;
+  private reportedDisconnect = false;
   private cancelReconnect: CancelTimer = () => undefined;
 
   constructor(private readonly modules: PeerSenderModules) {}
@@ -77,7 +77,7 @@ export class PeerSender {
   send(message: Message): void {
     if (this.call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES) return;
     this.queue.push(message);
-    if (!this.blocked) this.flusher.ask();
+    if (!this.blocked) this.flusher.request();
   }
 
   private connect(): void {
@@ -89,7 +89,7 @@ export class PeerSender {
       this.answered(messages);
     });
     call.on('metadata', () => {
-      if (this.call === call) this.toldDisconnected = false;
+      if (this.call === call) this.reportedDisconnect = false;
     });
     call.on('drain', () => {
       if (this.call !== call) return;
@@ -113,7 +113,7 @@ export class PeerSender {
     this.refusal = reason;
     this.modules.logger.error(
       { peer: this.modules.peer, reason },
-      'this coordinator and a peer do not let each other in',
+      'authentication between this coordinator and a peer failed',
     );
   }
 
@@ -123,8 +123,8 @@ export class PeerSender {
     this.queue = [];
     if (this.stopped) return;
     this.modules.logger.debug({ peer: this.modules.peer }, 'the stream to a peer broke');
-    if (!this.toldDisconnected) this.modules.disconnected(this.modules.peer);
-    this.toldDisconnected = true;
+    if (!this.reportedDisconnect) this.modules.disconnected(this.modules.peer);
+    this.reportedDisconnect = true;
     this.cancelReconnect = this.modules.timers.after(RECONNECT_DELAY_MS, () => {
       this.connect();
     });
@@ -134,7 +134,10 @@ export class PeerSender {
     try {
       for (const message of messages) this.modules.received(decodePaxosMessage(message));
     } catch (error) {
-      this.modules.logger.warn({ error, peer: this.modules.peer }, 'the answer of a coordinator makes no sense here');
+      this.modules.logger.warn(
+        { error, peer: this.modules.peer },
+        'a response from another coordinator could not be processed',
+      );
     }
   }
 

@@ -7,14 +7,14 @@ import { buildTransport } from './transport.js';
 
 const member = (nodeId: string) => ({ nodeId, address: '127.0.0.1:1', storageId: nodeId, votes: true });
 
-describe('a coordinator that still follows a leader which is none of its members', () => {
+describe('a coordinator that follows a leader that is not in its roster', () => {
   const clock = new VirtualClock();
   const modules = { timers: clock, logger: quiet, security: { insecure: false } };
   const roster = new Roster('c1', { version: 1, members: [member('c1')] });
   const transport = buildTransport(roster, '127.0.0.1:1', modules);
   afterAll(() => transport.stop());
 
-  it('lives on without a link, and has one once it knows that member', async () => {
+  it('keeps running without a link, and connects once it knows that member', async () => {
     let links = 0;
     const link = new LeaderLink({
       ...modules,

@@ -18,12 +18,12 @@ import type { Roster } from '../members/roster.js';
 import { PeerSender } from './peer-exchange.js';
 
 /** Sends a message to a node that is not in the roster, as a response on the stream that the node opened. */
-export type AnswerStranger = (message: Message) => void;
+export type SendReply = (message: Message) => void;
 
 export interface Transport {
   send(message: Message): void;
   /** Registers an incoming stream from a node as a way to answer it. Returns a function that unregisters the stream. */
-  heard(from: NodeId, answer: AnswerStranger): () => void;
+  registerStream(from: NodeId, answer: SendReply): () => void;
   /** Opens a stream to the leader. Undefined if the leader is not in the roster, as when it is removing itself. */
   openForward(leader: NodeId): ForwardCall | undefined;
   jobClient(coordinatorId: NodeId): InstanceType<(typeof services)['JobService']> | undefined;
@@ -72,7 +72,7 @@ export function buildTransport(
   const { paxos, forward, transfers, jobs, cluster, access } = pools;
   const addressOf = (id: NodeId): string => roster.get(id)?.address ?? noMember(id);
   const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
-  const strangers = new Map<NodeId, AnswerStranger>();
+  const replyStreams = new Map<NodeId, SendReply>();
   let stopped = false;
   const connect = (listener: TransportListener): void => {
     const { others } = roster;
@@ -83,7 +83,7 @@ export function buildTransport(
     }
     for (const peer of others) {
       if (senders.has(peer.id)) continue;
-      const open = () => paxos.get(peer.address).exchange(whereabouts(address));
+      const open = () => paxos.get(peer.address).exchange(addressMetadata(address));
       const sender = new PeerSender({
         peer: peer.id,
         open,
@@ -102,13 +102,13 @@ export function buildTransport(
     send: (message) => {
       const { to } = message.header;
       const known = senders.get(to);
-      if (known === undefined) strangers.get(to)?.(message);
+      if (known === undefined) replyStreams.get(to)?.(message);
       else known.sender.send(message);
     },
-    heard: (from, answer) => {
-      strangers.set(from, answer);
+    registerStream: (from, answer) => {
+      replyStreams.set(from, answer);
       return () => {
-        if (strangers.get(from) === answer) strangers.delete(from);
+        if (replyStreams.get(from) === answer) replyStreams.delete(from);
       };
     },
     openForward: (leader) => roster.get(leader) && forward.get(addressOf(leader)).forward(),
@@ -152,10 +152,10 @@ function clientPools(security: RpcSecurity) {
 
 /** Reports a removed member as unreachable, so that callers treat it like any member that doesn't answer. */
 function noMember(id: NodeId): never {
-  throw unavailable('UNREACHABLE', `${id} is no member of this cluster any more.`);
+  throw unavailable('UNREACHABLE', `${id} is no longer a member of this cluster.`);
 }
 
-function whereabouts(address: string): Metadata {
+function addressMetadata(address: string): Metadata {
   const metadata = new Metadata();
   metadata.set(ADDRESS_HEADER, address);
   return metadata;

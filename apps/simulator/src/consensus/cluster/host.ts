@@ -350,7 +350,7 @@ export class SimulatedHost implements DurableView {
         return listener.onReadsRefused(effect.readIds, effect.leader);
       case 'roleChanged':
         return this.changeRole(effect);
-      case 'membersHeard':
+      case 'membersReported':
       case 'membersRefused':
         // Nothing to do: the operator polls the leader's status and retries its changes.
         return;

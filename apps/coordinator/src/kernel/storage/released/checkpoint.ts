@@ -16,7 +16,7 @@ export async function isReleasedCheckpoint(checkpoint: Pick<CheckpointStore, 're
  * new one is durable. Its state hash uses another algorithm and can't be verified, so only the store's checksums
  * protect it.
  */
-export async function takeOverCheckpoint(
+export async function migrateCheckpoint(
   checkpoint: Pick<CheckpointStore, 'records' | 'replace'>,
   slot: number,
   modules: RestoreModules,

@@ -69,7 +69,7 @@ describe('a data directory of version 0.1', () => {
     return state.machine;
   };
 
-  it('opens whole, and its checkpoint with the log behind it gives the state that the whole log gives', async () => {
+  it('opens, and its checkpoint plus the later entries give the same state as the whole log', async () => {
     const fromCheckpoint = await recovered(durable.checkpoint);
     await close();
     await open();
@@ -81,7 +81,7 @@ describe('a data directory of version 0.1', () => {
     expect([fromCheckpoint.stateHash(), again.stateHash()]).toEqual([fromLog.stateHash(), fromLog.stateHash()]);
   });
 
-  it('knows all that it knew: jobs, limits of queues, schedules, and a worker that still runs something', async () => {
+  it('keeps its jobs, queue limits, schedules, and a worker with a running attempt', async () => {
     const state = await recovered(durable.checkpoint);
     const jobs = state.listJobs({ states: [], queue: '' }, undefined, 100);
     expect(jobs.map((job) => [job.state, job.spec.task.kind, job.spec.queue].join(' '))).toEqual([

@@ -6,7 +6,7 @@ import { deleteFinishedRecords, openHistoryStore, readFinishedRecords } from '@s
 import { toBlocks } from '../../history/history-blocks.js';
 
 const JOBS_AT_ONCE = 5_000;
-const JOBS_PER_LINE = 100_000;
+const JOBS_PER_LOG_LINE = 100_000;
 
 /**
  * Migrates the finished jobs that version 0.1 kept in `directory` into blocks. Does nothing if there is no old file.
@@ -14,23 +14,23 @@ const JOBS_PER_LINE = 100_000;
  * The blocks get slot 0, which precedes the whole log. The old file is deleted last, so an interrupted migration starts
  * over. `throughSlot` is the checkpoint's slot: replaying the log adds the jobs that left the state after it.
  */
-export async function takeOverHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
+export async function migrateHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
   if (!existsSync(join(directory, 'data.mdb'))) return;
   const path = join(directory, 'blocks');
   rmSync(path, { recursive: true, force: true });
   const store = openHistoryStore(path);
   try {
-    let parts = 0;
+    let blockCount = 0;
     for await (const encoded of readFinishedRecords(directory, JOBS_AT_ONCE)) {
-      const blocks = toBlocks(0, encoded.map(decodeJobRecord), parts);
+      const blocks = toBlocks(0, encoded.map(decodeJobRecord), blockCount);
       await store.write(blocks, (extent) => extent);
-      parts += blocks.length;
+      blockCount += blocks.length;
       const { jobCount } = store;
-      if (jobCount % JOBS_PER_LINE === 0)
-        logger.info({ jobCount }, 'finished jobs of an earlier version are taken over');
+      if (jobCount % JOBS_PER_LOG_LINE === 0)
+        logger.info({ jobCount }, 'migrating the finished jobs of an earlier version');
     }
     await store.write([], () => ({ throughSlot, missing: undefined }));
-    logger.info({ jobCount: store.jobCount }, 'all finished jobs of an earlier version are taken over');
+    logger.info({ jobCount: store.jobCount }, 'all finished jobs of an earlier version are migrated');
   } finally {
     await store.close();
   }

@@ -7,7 +7,7 @@ import { openHistoryStore } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { quiet } from '../../../testing/basics.spec-support.js';
 import { History } from '../../history/history.js';
-import { takeOverHistory } from './take-over-history.js';
+import { migrateHistory } from './migrate-history.js';
 
 // A history that version 0.1 wrote. Four log entries submitted ten jobs each, and each ten finished in reverse order.
 // Of each ten, the third to finish failed with status 7 and the fifth was cancelled.
@@ -34,17 +34,17 @@ describe('finished jobs of version 0.1', () => {
   };
 
   it('are all there, as they were, and the old file is gone', async () => {
-    await takeOverHistory(directory, 77, quiet);
+    await migrateHistory(directory, 77, quiet);
     expect(existsSync(join(directory, 'data.mdb'))).toBe(false);
     const { history, jobCount } = openHistory();
     expect(jobCount).toBe(JOBS);
     const { records } = await history.list(ALL, undefined, 100);
-    const told = records.map(({ spec: { task }, state }) => [task.kind === 'exec' ? task.args[1] : '', state]);
+    const actual = records.map(({ spec: { task }, state }) => [task.kind === 'exec' ? task.args[1] : '', state]);
     const expected = Array.from({ length: JOBS }, (_none, place) => JOBS - 1 - place).map((number) => {
       const ended = 9 - (number % 10);
       return [`echo ${String(number)}`, ended === 2 ? 'failed' : ended === 4 ? 'cancelled' : 'succeeded'];
     });
-    expect(told).toEqual(expected);
+    expect(actual).toEqual(expected);
     const [newest] = records;
     expect(history.find(newest?.jobId ?? '')).toStrictEqual(newest);
     expect(newest).toStrictEqual({
@@ -57,26 +57,26 @@ describe('finished jobs of version 0.1', () => {
     await history.stop();
   });
 
-  it('are found by what they were, without a look at all of them', async () => {
-    await takeOverHistory(directory, 77, quiet);
+  it('can be filtered by state', async () => {
+    await migrateHistory(directory, 77, quiet);
     const { history } = openHistory();
     const { records } = await history.list({ ...ALL, states: ['failed'] }, undefined, 100);
     expect(records.map(({ state }) => state)).toEqual(['failed', 'failed', 'failed', 'failed']);
     await history.stop();
   });
 
-  it('a start that was killed amid it begins again, and none is there twice', async () => {
-    await takeOverHistory(directory, 77, quiet);
+  it('an interrupted migration starts over without duplicating jobs', async () => {
+    await migrateHistory(directory, 77, quiet);
     writeFileSync(join(directory, 'data.mdb'), RELEASED);
-    await takeOverHistory(directory, 77, quiet);
+    await migrateHistory(directory, 77, quiet);
     const { history, jobCount } = openHistory();
     expect([jobCount, (await history.list(ALL, undefined, 100)).records.length]).toEqual([JOBS, JOBS]);
     await history.stop();
   });
 
-  it('a replay passes over what the checkpoint has, and adds the rest; a start without an old file changes nothing', async () => {
-    await takeOverHistory(directory, 77, quiet);
-    await takeOverHistory(directory, 90, quiet);
+  it('a replay skips the slots in the checkpoint and adds the rest; a start without an old file changes nothing', async () => {
+    await migrateHistory(directory, 77, quiet);
+    await migrateHistory(directory, 90, quiet);
     const { history } = openHistory();
     const [record] = (await history.list(ALL, undefined, 1)).records;
     if (record === undefined) throw new Error('there is none');
@@ -91,7 +91,7 @@ describe('finished jobs of version 0.1', () => {
   it('a new directory has none', async () => {
     const fresh = join(directory, 'fresh');
     mkdirSync(fresh);
-    await takeOverHistory(fresh, 0, quiet);
+    await migrateHistory(fresh, 0, quiet);
     expect(existsSync(join(fresh, 'blocks'))).toBe(false);
   });
 });
