@@ -42,7 +42,7 @@ describe('members that come and go under load', () => {
     await cluster.joinCoordinator('c4', lost);
     await cluster.voters('c1', 'c2', 'c4');
     expect((await cluster.cli(['cluster', 'remove', other])).status).toBe(0);
-    expect((await cluster.cli(['cluster', 'remove', other])).stdout).toContain('is no member');
+    expect((await cluster.cli(['cluster', 'remove', other])).stdout).toContain('is not a member');
     expect(await load.finish(2)).toMatchObject(NO_VIOLATIONS);
   });
 });

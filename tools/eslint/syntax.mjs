@@ -31,7 +31,10 @@ export const NO_SQUEEZED_CODE = [
     selector: 'ObjectExpression > SpreadElement > ObjectExpression',
     message: 'Write these properties directly: a spread hides them from the check for excess properties.',
   },
-  { selector: 'SpreadElement > ArrayExpression', message: 'Write these elements directly, without a spread.' },
+  {
+    selector: 'SpreadElement > ArrayExpression, SpreadElement > TSAsExpression > ArrayExpression',
+    message: 'Write these elements directly, without a spread.',
+  },
   {
     selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement))',
     message: PAIRED_ASSIGNMENT,

@@ -63,7 +63,7 @@ export class Coordinator {
     const { durable, address, httpAddress, directory, security, version, featureLevel, trim, die } = options;
     const { clock, timers, logger } = options;
     const transport = buildTransport(durable.roster, address, { security, timers, logger });
-    const disk = new DiskWatch(directory, { timers, logger, diskHealth, makeBallast: createBallastIfRoom });
+    const disk = new DiskWatch(directory, { timers, logger, diskHealth, createBallast: createBallastIfRoom });
     const kernel = new CoordinatorKernel({
       storage: durable,
       transport,

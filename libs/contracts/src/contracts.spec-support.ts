@@ -154,8 +154,15 @@ const anyTask: fc.Arbitrary<Task> = fc.oneof(
 const anyPlacement: fc.Arbitrary<PlacementRequest> = fc.oneof(
   fc
     .constantFrom<PlacementPolicy>(
-      ...(['leastLoaded', 'consistentHash', 'random', 'roundRobin', 'weightedRoundRobin'] as const),
-      ...(['powerOfChoices', 'boundedHash', 'binPack', 'spread'] as const),
+      'leastLoaded',
+      'consistentHash',
+      'random',
+      'roundRobin',
+      'weightedRoundRobin',
+      'powerOfChoices',
+      'boundedHash',
+      'binPack',
+      'spread',
     )
     .map((placement) => ({ placement })),
   fc.constant({ placement: 'leastLoaded', ownPlacement: true } as const),

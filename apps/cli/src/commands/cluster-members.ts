@@ -96,6 +96,6 @@ function addRemoveCommand(cluster: UsageCommand, session: CliSession): void {
 function removalText(id: string, { wasMember, memberIds }: MemberRemoval): string {
   const members = `the cluster has ${memberIds.join(', ')}`;
   return wasMember
-    ? `${id} is out, and its data directory is needed no more: ${members}\n`
-    : `${id} is no member: ${members}\n`;
+    ? `${id} was removed, and its data directory is no longer needed: ${members}\n`
+    : `${id} is not a member: ${members}\n`;
 }

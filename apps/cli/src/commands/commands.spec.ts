@@ -83,7 +83,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'cluster status': { text: 'leader:  c2', json: { leaderId: 'c2', members: [{ id: 'c1' }, {}, {}] } },
   'cluster transfer': { text: 'c1 leads', json: { leaderId: 'c1', outcome: 'transferred' } },
   'cluster invite': { text: /^word\n$/, json: { token: 'word' } },
-  'cluster remove': { text: 'c3 is out', json: { wasMember: true, memberIds: ['c1', 'c2'] } },
+  'cluster remove': { text: 'c3 was removed', json: { wasMember: true, memberIds: ['c1', 'c2'] } },
   'cluster restart': { text: /^echo c1\necho c3\necho c2\n$/, json: [{ command: ['echo', 'c1'] }, {}, { id: 'c2' }] },
   'cluster backup': { text: 'holds the cluster: 8 B', json: { bytes: 8 } },
   'cluster export': { text: 'maxRunning: 4', json: { queues: { mail: { maxRunning: 4, paused: true } } } },

@@ -2,7 +2,7 @@ import type { NodeId } from '@synod/consensus';
 import { describeError, RequestRefusedError } from '@synod/contracts';
 import type { StatusDescription } from '@synod/wire';
 import type { Kernel } from '../kernel/kernel.js';
-import { hearsMajority } from '../kernel/member-status.js';
+import { reachesMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
 import { whyNoLeader } from '../kernel/replica/fitness.js';
 
@@ -18,7 +18,7 @@ export function describeRefusal(error: unknown, leadershipView: () => Leadership
   const described = describeError(error);
   if (described === undefined || !LEADERLESS_REASONS.has(described.reason)) return described;
   const own = leadershipView();
-  const hasLeader = own.leader !== undefined && hearsMajority(own);
+  const hasLeader = own.leader !== undefined && reachesMajority(own);
   if (hasLeader && described.reason !== 'NO_LEADER') return described;
   const status = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
   const why = whyNoLeader(own.nodeId, own.replica, own.nowMs);

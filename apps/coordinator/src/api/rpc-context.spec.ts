@@ -1,10 +1,10 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { CommandReply } from '@synod/jobs';
-import { expectReply, patienceMs } from './rpc-context.js';
+import { expectReply, leaderWaitMs } from './rpc-context.js';
 
 describe('the RPC context', () => {
   it('a call waits a little less than its client, and never forever', () => {
-    expect([patienceMs(5_000), patienceMs(Infinity), patienceMs(0)]).toEqual([4_900, 30_000, 1]);
+    expect([leaderWaitMs(5_000), leaderWaitMs(Infinity), leaderWaitMs(0)]).toEqual([4_900, 30_000, 1]);
   });
 
   it('a refusal of the state machine is thrown, a reply of another type is a bug', () => {

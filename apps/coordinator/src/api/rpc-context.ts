@@ -18,7 +18,7 @@ export interface RpcContext {
 }
 
 /** How long work without a caller's deadline, such as a backup, waits for a leader. */
-export const READ_PATIENCE_MS = 10_000;
+export const READ_WAIT_MS = 10_000;
 
 /** The longest time that a call waits for a leader, even if it has a later deadline or none. */
 const DEFAULT_WAIT_MS = 30_000;
@@ -27,7 +27,7 @@ const DEFAULT_WAIT_MS = 30_000;
  * How long a call may wait for a leader. This is a little less than the client's deadline, so that the client still
  * receives the reason for a failure.
  */
-export function patienceMs(remainingMs: number): number {
+export function leaderWaitMs(remainingMs: number): number {
   return Math.max(1, Math.min(DEFAULT_WAIT_MS, remainingMs - 100));
 }
 

@@ -2,7 +2,7 @@ import { DEFAULT_REPLICA_OPTIONS, ZERO_BALLOT } from '@synod/consensus';
 import type { Ballot, NodeId, ReplicaStatus, Role } from '@synod/consensus';
 import { ballotToWire } from '@synod/contracts';
 import type { WireBackupStatusInput, WireMemberInput } from '@synod/wire';
-import { isHeard } from './replica/fitness.js';
+import { isReachable } from './replica/fitness.js';
 import { storeToWire } from './store-status.js';
 import type { StoreStatus } from './store-status.js';
 
@@ -137,9 +137,9 @@ function problemOf({ replica, snapshot, historyGap, outdated }: OwnStatus): stri
  * Whether the reachable voters whose disks are not full, counting this one, are a majority. Without that, a leader
  * can't get any entry chosen.
  */
-export function hearsMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'nowMs'>): boolean {
+export function reachesMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'nowMs'>): boolean {
   const voters = (replica?.peers ?? []).filter(({ learner }) => !learner);
-  const able = voters.filter((peer) => isHeard(peer, nowMs) && peer.unfitReason !== 'diskFull').length;
+  const able = voters.filter((peer) => isReachable(peer, nowMs) && peer.unfitReason !== 'diskFull').length;
   return able + (replica?.unfitReason === 'diskFull' ? 0 : 1) > (voters.length + 1) / 2;
 }
 
@@ -149,7 +149,7 @@ export function hearsMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'n
  */
 function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   if (replica === undefined) return undefined;
-  const reachable = replica.peers.filter((peer) => !peer.learner && isHeard(peer, nowMs));
+  const reachable = replica.peers.filter((peer) => !peer.learner && isReachable(peer, nowMs));
   const offsets = reachable.flatMap(({ wallOffsetMs }) => (wallOffsetMs === undefined ? [] : [wallOffsetMs]));
   const voters = replica.peers.filter((peer) => !peer.learner).length + 1;
   const all = [0, ...offsets].sort((a, b) => a - b);

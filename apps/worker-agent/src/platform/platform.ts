@@ -39,7 +39,7 @@ export const hostClock: Clock = {
   wallMs: () => Date.now(),
 };
 
-/** Node fires a timer with a longer delay immediately, so longer waits are split up. */
+/** Node fires a timer with a longer delay immediately. Waits beyond this limit are split up. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 export const hostTimers: Timers = {

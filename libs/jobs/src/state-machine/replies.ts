@@ -6,16 +6,17 @@ import type { ValueOf } from '../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../features/schedules/schedule.js';
 
 const assignmentRefusal = word(
-  ...([
-    'jobChanged',
-    'jobUnknown',
-    'workerGone',
-    'workerFull',
-    'workerUnfit',
-    'workerNotActive',
-    'jobExpired',
-  ] as const),
-  ...(['keyFull', 'queuePaused', 'queueFull', 'rateLimited'] as const),
+  'jobChanged',
+  'jobUnknown',
+  'workerGone',
+  'workerFull',
+  'workerUnfit',
+  'workerNotActive',
+  'jobExpired',
+  'keyFull',
+  'queuePaused',
+  'queueFull',
+  'rateLimited',
 );
 export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
 

@@ -5,7 +5,7 @@ import { clusterKeyIn, onlyFor, rpcError, tokenIn } from '@synod/rpc';
 import type { CallContext, CallGuard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
-import { patienceMs } from '../rpc-context.js';
+import { leaderWaitMs } from '../rpc-context.js';
 import { canAuthenticateProcesses } from './access-options.js';
 import { callerOf, setCaller } from './caller.js';
 import type { Caller } from './caller.js';
@@ -101,7 +101,7 @@ export class Gate {
         digest: secret === undefined ? undefined : digestOf(secret),
       };
       if (!this.needsConfirmation(gated)) return this.admit(gated, whileOpen);
-      return this.confirm(Math.min(CONFIRM_EVERY_MS, patienceMs(call.remainingMs))).then(() =>
+      return this.confirm(Math.min(CONFIRM_EVERY_MS, leaderWaitMs(call.remainingMs))).then(() =>
         this.admit(gated, whileOpen),
       );
     };

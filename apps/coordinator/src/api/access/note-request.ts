@@ -1,6 +1,6 @@
 import type { CallContext } from '@synod/rpc';
 import { isRelayed } from '../relayed.js';
-import { expectReply, patienceMs } from '../rpc-context.js';
+import { expectReply, leaderWaitMs } from '../rpc-context.js';
 import type { RpcContext } from '../rpc-context.js';
 
 /** Longer targets are truncated. Any valid member id fits. */
@@ -19,7 +19,7 @@ export async function noteRequest(
   // The coordinator that first received the call has already added the event.
   if (isRelayed(call)) return;
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
-  const reply = propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+  const reply = propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   if (view.access.mode() === 'tokens') expectReply(await reply, 'requestNoted');
   // Don't wait in an open cluster: backups and leadership transfers must work even if the log can't be written.
   else reply.catch(() => undefined);

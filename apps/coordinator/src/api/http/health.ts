@@ -1,6 +1,6 @@
-import { whyTurnAway } from '../../kernel/members/turn-away.js';
-import { isHeard } from '../../kernel/replica/fitness.js';
-import { hearsMajority } from '../../kernel/member-status.js';
+import { rejectionReason } from '../../kernel/members/turn-away.js';
+import { isReachable } from '../../kernel/replica/fitness.js';
+import { reachesMajority } from '../../kernel/member-status.js';
 import type { OwnStatus } from '../../kernel/member-status.js';
 
 /** The result of one health check. */
@@ -59,7 +59,7 @@ function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStat
   if (leader === coordinatorId && role !== 'leader')
     return { name: 'leader', ok: false, message: 'it is about to lead' };
   if (leader === coordinatorId) {
-    return hearsMajority(own)
+    return reachesMajority(own)
       ? { name: 'leader', ok: true, message: 'it leads' }
       : { name: 'leader', ok: false, message: `it leads, and no majority can follow (${whyNoLeader()})` };
   }
@@ -74,7 +74,7 @@ function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStat
 }
 
 function isInContact({ replica, nowMs }: OwnStatus, leader: string): boolean {
-  return replica?.peers.some((peer) => peer.nodeId === leader && isHeard(peer, nowMs)) === true;
+  return replica?.peers.some((peer) => peer.nodeId === leader && isReachable(peer, nowMs)) === true;
 }
 
 function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appliedSlot }: OwnStatus): HealthCheck {
@@ -84,7 +84,7 @@ function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appli
     return { name, ok: false, message: 'the state waits for a snapshot from another coordinator' };
   }
   const self = replica.set.members.find(({ nodeId }) => nodeId === coordinatorId);
-  if (whyTurnAway(self, () => replica) !== undefined) {
+  if (rejectionReason(self, () => replica) !== undefined) {
     return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and is catching up' };
   }
   return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };

@@ -330,11 +330,10 @@ function observe(app: FastifyInstance, metrics: ExposedMetrics): void {
   const labels = ['method', 'route', 'status'];
   const requests = metrics.counter('synod_http_requests_total', 'HTTP requests that were answered', labels);
   const durations: Histogram = metrics.histogram(
-    ...([
-      'synod_http_request_duration_seconds',
-      'Time from an HTTP request to the end of its response, except for event streams',
-    ] as const),
-    ...([DURATION_BUCKETS, ['method', 'route']] as const),
+    'synod_http_request_duration_seconds',
+    'Time from an HTTP request to the end of its response, except for event streams',
+    DURATION_BUCKETS,
+    ['method', 'route'],
   );
   app.addHook('onResponse', (request, reply, done) => {
     const { path = 'other' } = request.routeOptions.config as { readonly path?: string };

@@ -11,7 +11,7 @@ import type { Permissions } from '../../api/access/permissions.js';
 import { digestOf, newSecret } from '../../api/access/token-secrets.js';
 import { time } from '../../api/http/query-time.js';
 import { isRelayed } from '../../api/relayed.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { clusterReport, ownReport } from './access-report.js';
@@ -60,7 +60,7 @@ export function accessRpcs(modules: AccessRpcModules) {
       permission: { roles: ADMIN.roles },
       http: { method: 'GET', path: '/v1/tokens', tag: 'access', summary: 'List tokens, without their secrets' },
       handler: unary(async (_, call) => {
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         return { tokens: view.access.tokens().map((token) => tokenToWire(token, wallMs())) };
       }),
     },
@@ -86,7 +86,7 @@ export function accessRpcs(modules: AccessRpcModules) {
       http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Get the caller’s identity, role and queues' },
       handler: unary(async (_, call) => {
         // Answer even without a leader: the console calls this first, and is needed most during an outage.
-        await reads.pass(Math.min(GET_CALLER_WAIT_MS, patienceMs(call.remainingMs))).catch(() => undefined);
+        await reads.pass(Math.min(GET_CALLER_WAIT_MS, leaderWaitMs(call.remainingMs))).catch(() => undefined);
         const { principal = '', token } = callerOf(call) ?? {};
         return {
           access: accessModes.toWire[gate.mode],
@@ -139,7 +139,7 @@ export function accessRpcs(modules: AccessRpcModules) {
 
 async function change({ propose }: AccessRpcModules, command: Command, call: CallContext): Promise<void> {
   expectReply(
-    await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call),
+    await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call),
     'accessChanged',
   );
 }
@@ -162,7 +162,7 @@ async function bootstrapToken(modules: AccessRpcModules, proof: string, call: Ca
       `The caller has not written to the data directory of ${coordinatorId}.`,
     );
   }
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   if (gate.mode === 'tokens' && view.access.mode() === undefined) {
     throw unavailable(
       'GROUP_NOT_FOUNDED',
@@ -187,7 +187,7 @@ async function setAccess(modules: AccessRpcModules, mode: AccessMode, call: Call
         `The coordinators would refuse each other: ${obstacles.join('; ')}. Restart them one at a time, with a certificate or the cluster key.`,
       );
     }
-    await modules.reads.pass(patienceMs(call.remainingMs));
+    await modules.reads.pass(leaderWaitMs(call.remainingMs));
     const hasAdmin = modules.view.access
       .tokens()
       .some((it) => it.role === 'admin' && tokenState(it, modules.wallMs()) === 'valid');

@@ -5,7 +5,7 @@ import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireListAuditRequest, WireListAuditResponseInput } from '@synod/wire';
 import { callerOf, checkSpec, maySeeSpec } from '../../api/access/caller.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { timingOfRecord } from '../schedules/index.js';
 
@@ -18,7 +18,7 @@ export async function listAudit(
   call: CallContext,
 ): Promise<WireListAuditResponseInput> {
   const query = listAuditFromWire(request);
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   await checkReader(modules, query, call);
   const isVisible = ({ formerSchedule }: AuditRecord) =>
     formerSchedule === undefined || maySeeSpec(call, formerSchedule.job);

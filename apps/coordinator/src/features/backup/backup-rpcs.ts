@@ -2,7 +2,7 @@ import type { Clock } from '@synod/base';
 import { notFound, serverStream, unary, writeWithBackpressure } from '@synod/rpc';
 import type { NoteRequest } from '../../api/access/note-request.js';
 import { ADMIN, MEMBERS } from '../../api/access/permissions.js';
-import { READ_PATIENCE_MS } from '../../api/rpc-context.js';
+import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Peers } from '../peers/index.js';
@@ -45,7 +45,7 @@ export function backupRpcs(modules: BackupRpcModules) {
           {
             view,
             clock,
-            readPoint: () => reads.pass(READ_PATIENCE_MS),
+            readPoint: () => reads.pass(READ_WAIT_MS),
             propose: (command) => modules.propose(command, { sheddable: false }, call),
           },
           dryRun,

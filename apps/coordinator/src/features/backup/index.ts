@@ -2,7 +2,7 @@ import { callOnOwnConnection, callUnary, messagesOf } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { services } from '@synod/wire';
 import { noteRequest } from '../../api/access/note-request.js';
-import { READ_PATIENCE_MS } from '../../api/rpc-context.js';
+import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel, KernelInternals } from '../../kernel/kernel.js';
 import { GROUP_ID } from '../../kernel/storage/data-directory.js';
@@ -73,7 +73,7 @@ function backupSource(kernel: Kernel & KernelInternals, version: string): Backup
     clock: kernel.clock,
     snapshots: kernel.snapshots,
     readPoint: async () => {
-      await kernel.reads.pass(READ_PATIENCE_MS);
+      await kernel.reads.pass(READ_WAIT_MS);
       return kernel.view.appliedSlot;
     },
     waitForCheckpoint: () => kernel.replication.checkpointWriter.flush(),

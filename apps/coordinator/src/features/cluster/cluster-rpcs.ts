@@ -10,7 +10,7 @@ import { atLeader } from '../../api/at-leader.js';
 import type { AtLeaderModules } from '../../api/at-leader.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { hearsMajority, ownMember } from '../../kernel/member-status.js';
+import { reachesMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
@@ -157,7 +157,7 @@ function transferModules(modules: ClusterRpcModules, call: CallContext): Transfe
  * that this coordinator follows. Empty if there is neither.
  */
 function leaderAmong(members: readonly WireMemberInput[], own: OwnStatus, ownId: NodeId): string {
-  const able = members.filter(({ id, role }) => role !== undefined && (id !== ownId || hearsMajority(own)));
+  const able = members.filter(({ id, role }) => role !== undefined && (id !== ownId || reachesMajority(own)));
   const leaders = able.filter(({ role }) => role === 'MEMBER_ROLE_LEADER');
   leaders.sort((a, b) => Number(b.ballot?.round ?? 0) - Number(a.ballot?.round ?? 0));
   return (leaders[0] ?? able.find(({ id }) => id === own.leader))?.id ?? '';

@@ -1,7 +1,7 @@
 import { watchEventsFromWire } from '@synod/contracts';
 import { serverStream, writeWithBackpressure } from '@synod/rpc';
 import { READ } from '../../api/access/permissions.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { eventsRoute } from './events-route.js';
 import type { EventsRouteModules } from './events-route.js';
@@ -15,7 +15,7 @@ export function eventRpcs(modules: EventsRouteModules) {
       handler: serverStream(async (request, stream, call) => {
         const query = watchEventsFromWire(request);
         // A watch without a cursor must start after every write that was acknowledged before the request.
-        await modules.reads.pass(patienceMs(call.remainingMs));
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
         for await (const response of visibleEvents(
           modules.eventWatch.watch(query, call.signal),
           call,

@@ -6,7 +6,7 @@ import { duration, withTimes } from '../../api/http/query-time.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import { LAST_EVENT_ID, SSE_SCHEMA, SSE_TYPE, sseText } from '../../api/http/sse.js';
 import type { SseEvent } from '../../api/http/sse.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RouteTools } from '../../api/rpc.js';
 import type { EventWatch } from './event-watch.js';
@@ -63,7 +63,7 @@ async function watchEvents(
   const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
   const watch = watchEventsFromWire(request);
   // A watch without a cursor must start after every write that was acknowledged before the request.
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
   // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.
   const first = await responses.next();

@@ -9,7 +9,7 @@ import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from
 import { checkQueue } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
 import type { Route } from '../../api/http/route.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
@@ -138,7 +138,7 @@ async function act(
   call: CallContext,
   action: Action,
 ): Promise<{ result: WireBulkResultInput }> {
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
   const wanted = withStates(selection, action);
   const found = byFilter ? await find(modules, wanted, action, call) : selection.jobIds;

@@ -2,7 +2,7 @@ import { cancelJobFromWire, changeJobFromWire, retryJobFromWire } from '@synod/c
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { SUBMIT } from '../../api/access/permissions.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
@@ -12,7 +12,7 @@ import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
 export function changeRpcs(context: RpcContext) {
   const modulesFor = (call: CallContext) => ({
     ...changingFor(context, call),
-    readPoint: () => context.reads.pass(patienceMs(call.remainingMs)),
+    readPoint: () => context.reads.pass(leaderWaitMs(call.remainingMs)),
   });
   return defineRpcs({
     cancelJob: {

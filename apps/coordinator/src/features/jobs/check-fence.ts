@@ -4,7 +4,7 @@ import { unary } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
 import type { WireCheckFenceRequest, WireCheckFenceResponseInput } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
@@ -17,7 +17,7 @@ export function checkFenceHandler(
 ): UnaryHandler<WireCheckFenceRequest, WireCheckFenceResponseInput> {
   return unary(async (request, call) => {
     const { jobId, fencingToken } = checkFenceFromWire(request);
-    await modules.reads.pass(patienceMs(call.remainingMs));
+    await modules.reads.pass(leaderWaitMs(call.remainingMs));
     const job = await findJobFor(call, modules.findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     return fenceCheckToWire(checkFence(job, fencingToken));

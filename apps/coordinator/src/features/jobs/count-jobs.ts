@@ -5,7 +5,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireCountJobsResponseInput } from '@synod/wire';
 import { READ } from '../../api/access/permissions.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
@@ -41,7 +41,7 @@ export function countRpcs(modules: CountModules) {
       },
       handler: unary(async (request, call) => {
         const query = countJobsFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         return countJobs(modules, query, call);
       }),
     },

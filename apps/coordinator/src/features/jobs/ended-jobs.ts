@@ -4,7 +4,7 @@ import { lacksSecrets } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 // Finished jobs eventually leave the state machine. These functions fall back to the history for such jobs.
@@ -17,7 +17,7 @@ export interface EndedJobModules {
 
 /** Binds `propose` and `findJob` to a call, so that they act with the caller's identity and permissions. */
 export function changingFor({ propose, findJob }: RpcContext, call: CallContext): EndedJobModules {
-  const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+  const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
   return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
 }
 

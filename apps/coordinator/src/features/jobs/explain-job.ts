@@ -5,7 +5,7 @@ import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/schedulin
 import type { PendingReason } from '@synod/scheduling';
 import { LOST_AFTER_DEFAULT_MS, ENUM_NAMES } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import type { LivenessReader } from '../workers/index.js';
@@ -35,7 +35,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
   const { view, reads, findJob, livenessReader } = modules;
   return unary(async (request, call) => {
     const jobId = jobIdFromWire(request);
-    await reads.pass(patienceMs(call.remainingMs));
+    await reads.pass(leaderWaitMs(call.remainingMs));
     const job = await findJobFor(call, findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     if (job.part !== undefined && job.state === 'waiting' && isChildName(job.jobId)) {

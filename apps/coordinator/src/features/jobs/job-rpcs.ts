@@ -26,7 +26,7 @@ import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
-import { patienceMs, readableBy } from '../../api/rpc-context.js';
+import { leaderWaitMs, readableBy } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
@@ -128,7 +128,7 @@ export function jobRpcs(modules: JobRpcModules) {
       },
       handler: unary(async (request, call) => {
         const jobId = jobIdFromWire(request);
-        await modules.reads.pass(patienceMs(call.remainingMs));
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
         if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
         return { job: jobToWire(await knownJob(modules, jobId, call)) };
       }),
@@ -147,7 +147,7 @@ export function jobRpcs(modules: JobRpcModules) {
       handler: unary(async (request, call) => {
         const jobId = jobIdFromWire(request);
         const submission = resubmitJobFromWire(request);
-        await modules.reads.pass(patienceMs(call.remainingMs));
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const specs = [specToResubmit(await knownJob(modules, jobId, call))];
         const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
         return { jobId: jobIds[0] ?? '', replayed };
@@ -228,7 +228,7 @@ async function listVisible(
   if (asked.queue !== '') checkQueue(call, asked.queue);
   const request = asked.queue === '' && another === undefined ? { ...asked, queue: only } : asked;
   const query = listJobsFromWire(request);
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const others = modules.relayedElsewhere();
   const { jobs = [], nextPageToken } =
     others === undefined
@@ -276,7 +276,7 @@ async function submit(
   fieldOf = (index: number) => `specs[${index}]`,
 ): Promise<{ jobIds: string[]; replayed: boolean }> {
   if (submission.specs.some(hasDemands)) {
-    await modules.reads.pass(patienceMs(call.remainingMs));
+    await modules.reads.pass(leaderWaitMs(call.remainingMs));
     await checkHoldable(modules.view, submission.specs, fieldOf);
   }
   const { jobIds, replayed } = await modules.submissions.submit(readableBy(modules.view, submission), call);

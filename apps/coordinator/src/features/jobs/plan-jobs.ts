@@ -6,7 +6,7 @@ import { SubmissionPlan } from '@synod/scheduling';
 import { STEPS_MAX } from '@synod/wire';
 import type { WirePlannedJobInput } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import type { Pacing } from '../../kernel/pacing.js';
@@ -34,7 +34,7 @@ export function planJobsHandler({
         { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in several requests` },
       ]);
     }
-    await reads.pass(patienceMs(call.remainingMs));
+    await reads.pass(leaderWaitMs(call.remainingMs));
     const plan = new SubmissionPlan(view);
     const jobs: WirePlannedJobInput[] = [];
     for (const [index, spec] of specs.entries()) {

@@ -9,7 +9,7 @@ import { checkSpec } from '../../api/access/caller.js';
 import { overloaded } from '../../kernel/commands/command-gateway.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { Pacer, Pacing } from '../../kernel/pacing.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
@@ -45,7 +45,7 @@ export class Submissions {
   /** Resolves once all the jobs are in this replica's state. Rejects if `propose` fails or the command is refused. */
   async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
     const { view, clock } = this.modules;
-    const endMs = clock.monotonicMs() + patienceMs(call.remainingMs);
+    const endMs = clock.monotonicMs() + leaderWaitMs(call.remainingMs);
     const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');

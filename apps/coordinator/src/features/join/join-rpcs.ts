@@ -9,7 +9,7 @@ import { ADMIN, MEMBERS } from '../../api/access/permissions.js';
 import { atLeader } from '../../api/at-leader.js';
 import type { AtLeaderModules } from '../../api/at-leader.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
 import type { Transport } from '../../kernel/transport/transport.js';
@@ -77,7 +77,7 @@ function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest,
   if (!wantsCertificate(request)) return inviteAtLeader(request, isRelayed(call));
 
   const others = isRelayed(call) ? [] : modules.peerIds();
-  const remainingMs = patienceMs(call.remainingMs);
+  const remainingMs = leaderWaitMs(call.remainingMs);
   const ask = (other: NodeId) => {
     const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
     return callUnary(transport.clusterClient(other), 'inviteMember', request, options);

@@ -40,7 +40,7 @@ export function logsFeature(kernel: Kernel, { findJob, workers, transport, archi
         stderrPosition: String(tail.stderrPosition),
       };
       const call = transport.jobLogs(coordinatorId, request, relayedMetadata());
-      if (call === undefined) throw unavailable('COORDINATOR_UNKNOWN', `coordinator ${coordinatorId} is no member`);
+      if (call === undefined) throw unavailable('COORDINATOR_UNKNOWN', `coordinator ${coordinatorId} is not a member`);
       yield* untilAborted(call, signal);
     },
     jobChanged: (jobId, signal, orAfterMs) => kernel.jobChanges.next(jobId, signal, orAfterMs),

@@ -14,7 +14,7 @@ import type { WireGetJobLogsResponse, WirePushLogsRequest } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
 import { READ, RELAYED, WORK } from '../../api/access/permissions.js';
 import { isRelayed } from '../../api/relayed.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import { checkAttempt } from './check-attempt.js';
@@ -42,7 +42,7 @@ export function logRpcs(modules: LogRpcModules) {
       },
       handler: unary(async (request, call) => {
         const query = jobLinesFromWire(request);
-        await modules.reads.pass(patienceMs(call.remainingMs));
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
         return readJobLines(modules.jobLogs, job, query, call.signal);
       }),
@@ -55,7 +55,7 @@ export function logRpcs(modules: LogRpcModules) {
         const query = jobLogsFromWire(request);
         const relayed = isRelayed(call);
         if (!relayed) {
-          await modules.reads.pass(patienceMs(call.remainingMs));
+          await modules.reads.pass(leaderWaitMs(call.remainingMs));
           await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
         }
         for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))

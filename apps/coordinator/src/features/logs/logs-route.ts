@@ -8,7 +8,7 @@ import { invalid } from '../../api/http/problems.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import { LAST_EVENT_ID, SSE_SCHEMA, SSE_TYPE, sseText } from '../../api/http/sse.js';
 import type { SseEvent } from '../../api/http/sse.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RouteTools } from '../../api/rpc.js';
 import { checkAttempt } from './check-attempt.js';
@@ -80,7 +80,7 @@ async function readLogs(
     stdout: asked.stdoutPosition,
     stderr: asked.stderrPosition,
   };
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   // Check before the stream starts, while an error can still be sent as an HTTP status.
   await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const follower = new LogFollower(asked.jobId, from, asked, modules);
@@ -113,7 +113,7 @@ async function readLines(modules: LogsRouteModules, { path, query, call }: Route
     ]);
   const request = wireFromJson('GetJobLinesRequest', { ...fields, ...path }) as unknown as WireGetJobLinesRequest;
   const asked = { ...jobLinesFromWire(request), follow: false };
-  await modules.reads.pass(patienceMs(call.remainingMs));
+  await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const count = 'tail' in query || 'limit' in query ? request.tail + request.limit : Infinity;
   const lines = linesAsText(modules.jobLogs, job, { ...asked, count }, call.signal);

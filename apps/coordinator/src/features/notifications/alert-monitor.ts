@@ -4,7 +4,7 @@ import { incidentDueMs, isRecovering } from '@synod/jobs';
 import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
-import { isHeard } from '../../kernel/replica/fitness.js';
+import { isReachable } from '../../kernel/replica/fitness.js';
 import { ScheduleTimes } from '../schedules/index.js';
 import type { OwedSuccess } from '../schedules/index.js';
 
@@ -111,7 +111,7 @@ export class AlertMonitor implements LeaderTask {
     const nowMs = clock.monotonicMs();
     const peers = this.modules.peers();
     const idsOf = (wanted: (peer: PeerStatus) => boolean): string[] => peers.filter(wanted).map(({ nodeId }) => nodeId);
-    const available = [coordinatorId, ...idsOf((peer) => isHeard(peer, nowMs) && peer.unfitReason !== 'diskFull')];
+    const available = [coordinatorId, ...idsOf((peer) => isReachable(peer, nowMs) && peer.unfitReason !== 'diskFull')];
     const unavailable = idsOf(
       ({ learner, heardAtMs = this.leaderSinceMs, unfitReason }) =>
         !learner && (unfitReason === 'diskFull' || nowMs - heardAtMs > UNREACHABLE_AFTER_MS),

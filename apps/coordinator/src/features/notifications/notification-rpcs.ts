@@ -11,7 +11,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireNotificationInput, WireSetNotificationResponseInput } from '@synod/wire';
 import { OPERATE, READ } from '../../api/access/permissions.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { incidentKeyOf, messageOf, testMessage, titleOf } from './message.js';
@@ -99,7 +99,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
         summary: 'List notifications with their incidents',
       },
       handler: unary(async (_, call) => {
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         return { notifications: list(modules) };
       }),
     },
@@ -116,7 +116,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
       },
       handler: unary(async (request, call) => {
         const name = notificationNameFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         call.signal.throwIfAborted();
         const spec = view.notifications.get(name)?.spec;
         if (spec === undefined) throw new CommandRefusedError({ code: 'notificationUnknown', name });
@@ -132,7 +132,7 @@ export function notificationRpcs(modules: NotificationRpcModules) {
 }
 
 function propose(modules: NotificationRpcModules, command: Command, call: CallContext) {
-  return modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+  return modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
 }
 
 async function set(

@@ -10,7 +10,7 @@ import type { JobsView, WorkerRecord } from '@synod/jobs';
 import { failedPrecondition, unary } from '@synod/rpc';
 import { showPlacement, simulatePlacement } from '@synod/scheduling';
 import { READ } from '../../api/access/permissions.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 
@@ -29,7 +29,7 @@ export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'
       },
       handler: unary(async (request, call) => {
         const query = showPlacementFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const { owner, chosen, preferred, keyPlace, ringOwners } = showPlacement(view, query);
         return {
           owner: owner ?? '',
@@ -59,7 +59,7 @@ export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'
       },
       handler: unary(async (request, call) => {
         const query = simulatePlacementFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const { workers, moves, ...figures } = simulatePlacement(view, {
           queue: query.queue,
           add: joining(view, query),

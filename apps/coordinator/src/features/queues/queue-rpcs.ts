@@ -13,7 +13,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkQueue, maySee } from '../../api/access/caller.js';
 import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { headWaitsMs, readyForMs } from '../stats/index.js';
@@ -22,7 +22,7 @@ import { headWaitsMs, readyForMs } from '../stats/index.js';
 export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'> & { readonly wallMs: () => number }) {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
-    const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+    const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
   const queuesToWire = (records: readonly QueueRecord[]) => {
@@ -47,7 +47,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         summary: 'List queues with their limits and job counts',
       },
       handler: unary(async (_, call) => {
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         return { queues: queuesToWire(view.queues().filter(({ queue }) => maySee(call, queue))) };
       }),
     },
@@ -66,7 +66,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
       handler: unary(async (request, call) => {
         const queue = queueNameFromWire(request);
         checkQueue(call, queue);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const record = view.queue(queue);
         if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
         return { queue: queuesToWire([record])[0] };
@@ -143,7 +143,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         problems: [409],
       },
       handler: unary(async (request, call) => {
-        const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+        const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
         const { redriven, more } = expectReply(
           await propose(redriveQueueFromWire(request), options, call),
           'queueRedriven',

@@ -22,7 +22,7 @@ import type { WireScheduleInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { READ, SUBMIT } from '../../api/access/permissions.js';
 import { time } from '../../api/http/query-time.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { calendar } from './calendar.js';
@@ -45,7 +45,7 @@ const SCHEDULES_PER_TURN = 20;
 export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
   const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes() };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
-    modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+    modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
     expectReply(await propose(command, call), 'scheduleChanged');
   return defineRpcs({
@@ -68,7 +68,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         },
       },
       handler: unary(async (request, call) => {
-        const readPoint = () => reads.pass(patienceMs(call.remainingMs));
+        const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
         const { revision, change: what } = expectReply(reply, 'scheduleChanged');
         return { revision, change: what };
@@ -88,7 +88,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const scheduleId = scheduleIdFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const record = requireSchedule(modules, scheduleId);
         checkSpec(call, record.spec.job);
         return { schedule: toWire(modules, record, view.scheduleJobs(scheduleId)) };
@@ -106,7 +106,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const { limit, afterScheduleId } = listSchedulesFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const page = view.listSchedules(afterScheduleId, limit + 1);
         const records = fitting(page.slice(0, limit));
         const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
@@ -196,7 +196,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const query = backfillScheduleFromWire(request, modules.wallMs());
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         checkSpec(call, requireSchedule(modules, query.scheduleId).spec.job);
         return backfill(modules, query, (command) => propose(command, call));
       }),
@@ -218,7 +218,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const query = calendarFromWire(request, modules.wallMs());
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         return calendar(modules, query, call);
       }),
     },
@@ -236,7 +236,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const query = previewScheduleFromWire(request);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         if ('scheduleId' in query.of) checkSpec(call, requireSchedule(modules, query.of.scheduleId).spec.job);
         return { nominalMs: preview(modules, query) };
       }),

@@ -4,7 +4,7 @@ import { unary } from '@synod/rpc';
 import { checkQueue, queuesOf } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { duration, time } from '../../api/http/query-time.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { JobStats } from './job-stats.js';
@@ -39,7 +39,7 @@ export function statsRpcs(modules: StatsRpcModules) {
       handler: unary(async (request, call) => {
         const query = statsFromWire(request, modules.wallMs());
         if (query.queue !== '') checkQueue(call, query.queue);
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         await Promise.race([stats.readEarlier(), setTimeout(HISTORY_WAIT_MS, undefined, { ref: false })]);
         return stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
       }),

@@ -3,7 +3,7 @@ import type { Command, CommandReply } from '@synod/jobs';
 import { bidi, checkCallerName, messagesOf, resourceExhausted, tryWrite, unary } from '@synod/rpc';
 import type { WireHeartbeatRequest } from '@synod/wire';
 import { WORK } from '../../api/access/permissions.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { RpcHandlers } from '../../api/rpc.js';
@@ -69,7 +69,7 @@ export function agentRpcs(modules: AgentRpcModules) {
         const { workerId: id } = worker;
         await modules.propose(
           { type: 'closeWorker', workerId: id, incarnation: worker.incarnation, cause: 'guardEnded' },
-          patienceMs(call.remainingMs),
+          leaderWaitMs(call.remainingMs),
         );
         return {};
       }),

@@ -1,6 +1,6 @@
 import { ballotFromWire, heartbeatFromWire, RequestRefusedError } from '@synod/contracts';
 import type { WorkerLoad } from '@synod/contracts';
-import { READ_PATIENCE_MS } from '../../api/rpc-context.js';
+import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
@@ -146,7 +146,7 @@ function sessionModules(
     view,
     logger,
     propose: (command, timeoutMs) => propose(command, { sheddable: false, timeoutMs }),
-    readPoint: () => reads.pass(READ_PATIENCE_MS),
+    readPoint: () => reads.pass(READ_WAIT_MS),
     foundOutdated: (workerId, found) => {
       if (!sessions.noteOutdated(found)) return;
       logger.error(

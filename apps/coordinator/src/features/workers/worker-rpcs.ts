@@ -3,7 +3,7 @@ import type { WorkerHeard } from '@synod/contracts';
 import type { WorkerRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { OPERATE, READ } from '../../api/access/permissions.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { LivenessReader } from './liveness-reader.js';
@@ -32,7 +32,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         inQuery: ['includeGone'],
       },
       handler: unary(async ({ includeGone }, call) => {
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const liveness = await livenessReader.ask();
         const workers = view.workers().filter((worker) => includeGone || worker.state === 'online');
         return { workers: workers.map((worker) => toWire(worker, liveness)) };
@@ -51,7 +51,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         problems: [404],
       },
       handler: unary(async ({ workerId }, call) => {
-        await reads.pass(patienceMs(call.remainingMs));
+        await reads.pass(leaderWaitMs(call.remainingMs));
         const liveness = workerId === '' ? NO_LIVENESS : await livenessReader.ask(workerId);
         const worker = view.worker(workerId);
         if (worker === undefined) throw new RequestRefusedError({ code: 'workerUnknown', workerId });
@@ -75,7 +75,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         const command = setWorkerSchedulingFromWire(request, modules.wallMs());
         const reply = await modules.propose(
           command,
-          { sheddable: false, timeoutMs: patienceMs(call.remainingMs) },
+          { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) },
           call,
         );
         expectReply(reply, 'workerSchedulingSet');

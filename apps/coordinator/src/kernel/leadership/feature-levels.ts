@@ -1,7 +1,7 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
-import { isHeard } from '../replica/fitness.js';
+import { isReachable } from '../replica/fitness.js';
 import { LeaderLoop } from './leader-loop.js';
 import type { LeaderTask } from './leader-tasks.js';
 
@@ -37,7 +37,7 @@ export class FeatureLevels implements LeaderTask {
     // The level never falls, so there is nothing left to check.
     if (view.featureLevel >= ownLevel) return Infinity;
     const nowMs = clock.monotonicMs();
-    const level = Math.min(ownLevel, ...peers().map((peer) => (isHeard(peer, nowMs) ? peer.featureLevel : 0)));
+    const level = Math.min(ownLevel, ...peers().map((peer) => (isReachable(peer, nowMs) ? peer.featureLevel : 0)));
     return level > view.featureLevel ? this.raise(level) : CHECK_INTERVAL_MS;
   }
 

@@ -27,8 +27,8 @@ class TestGate {
     leadershipChange: () => this.board.nextChange(this.clock),
   });
 
-  read(patienceMs = 1_000) {
-    return watched(this.gate.pass(patienceMs));
+  read(timeoutMs = 1_000) {
+    return watched(this.gate.pass(timeoutMs));
   }
 }
 

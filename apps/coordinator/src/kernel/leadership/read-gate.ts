@@ -48,10 +48,10 @@ export class ReadGate {
   }
 
   /**
-   * Resolves when the local state may be read. Rejects with `noLeader` after `patienceMs`, with `overloaded`, or with
+   * Resolves when the local state may be read. Rejects with `noLeader` after `timeoutMs`, with `overloaded`, or with
    * the code that `refusal` returns.
    */
-  pass(patienceMs: number): Promise<void> {
+  pass(timeoutMs: number): Promise<void> {
     const code = this.stopped ? 'shuttingDown' : this.modules.refusal();
     if (code !== undefined) return Promise.reject(new RequestRefusedError({ code }));
     if (this.waitingCount >= MAX_WAITING) {
@@ -59,7 +59,7 @@ export class ReadGate {
     }
     return new Promise((resolve, reject) => {
       const waiter: Waiter = { resolve, reject, cancelTimeout: () => undefined };
-      waiter.cancelTimeout = this.modules.timers.after(patienceMs, () => {
+      waiter.cancelTimeout = this.modules.timers.after(timeoutMs, () => {
         this.currentBatch.delete(waiter);
         this.nextBatch.delete(waiter);
         reject(new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS }));

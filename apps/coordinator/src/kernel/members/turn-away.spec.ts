@@ -1,6 +1,6 @@
 import { readiness } from '../../api/http/health.js';
 import type { OwnStatus } from '../member-status.js';
-import { whyTurnAway } from './turn-away.js';
+import { rejectionReason } from './turn-away.js';
 
 const CURRENT = { leader: 'c1', needsSnapshot: false, appliedSlot: 990, highestKnownChosenSlot: 1_000 };
 
@@ -12,7 +12,7 @@ it.each([
   ['that joins and has heard of no leader', { votes: false }, { leader: undefined }, 'catchingUp'],
   ['that was removed', undefined, {}, 'shuttingDown'],
 ])('whether a member %s refuses requests and reports that it is not ready', (_which, self, progress, why) => {
-  expect(whyTurnAway(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
+  expect(rejectionReason(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
   const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
   const own = () => ({ disk: 'ok', replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
   const { checks } = readiness({ own, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });

@@ -9,7 +9,7 @@ type Progress = Pick<ReplicaStatus, 'leader' | 'needsSnapshot' | 'appliedSlot' |
  * applying it. That can take a minute on a joining member and never happens on a removed one, so both refuse at once
  * and callers try another member.
  */
-export function whyTurnAway(
+export function rejectionReason(
   self: Pick<RosterMember, 'votes'> | undefined,
   progress: () => Progress | undefined,
 ): 'catchingUp' | 'shuttingDown' | undefined {

@@ -8,7 +8,7 @@ export interface DiskWatchModules {
   /**
    * Creates the ballast file, if missing. It reserves space, and is deleted to let a coordinator start on a full disk.
    */
-  readonly makeBallast: (directory: string) => Promise<unknown>;
+  readonly createBallast: (directory: string) => Promise<unknown>;
 }
 
 /** In this interval, even a busy coordinator writes less than the distance between two disk-level thresholds. */
@@ -62,7 +62,7 @@ export class DiskWatch {
     if (this.creatingBallast || this.level !== 'ok') return;
     this.creatingBallast = true;
     try {
-      await this.modules.makeBallast(this.directory);
+      await this.modules.createBallast(this.directory);
     } catch (error) {
       this.modules.logger.warn(
         { error },

@@ -1,5 +1,5 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
-import { isHeard, whyNoLeader } from './fitness.js';
+import { isReachable, whyNoLeader } from './fitness.js';
 
 const peer = (nodeId: string, changes: Partial<PeerStatus> = {}): PeerStatus => ({
   nodeId,
@@ -41,7 +41,7 @@ describe('why there is no leader', () => {
   });
 
   it('a peer counts as reachable for two seconds after its last message', () => {
-    expect(isHeard(peer('c2'), 11_999)).toBe(true);
-    expect(isHeard(peer('c2'), 12_000)).toBe(false);
+    expect(isReachable(peer('c2'), 11_999)).toBe(true);
+    expect(isReachable(peer('c2'), 12_000)).toBe(false);
   });
 });

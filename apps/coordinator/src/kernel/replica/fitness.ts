@@ -13,7 +13,7 @@ const EXPLAINED: Readonly<Record<string, string>> = {
 };
 
 /** Whether a message from the peer arrived recently. `nowMs` must come from the replica's monotonic clock. */
-export function isHeard({ heardAtMs }: PeerStatus, nowMs: number): boolean {
+export function isReachable({ heardAtMs }: PeerStatus, nowMs: number): boolean {
   return heardAtMs !== undefined && nowMs - heardAtMs < UNREACHABLE_AFTER_MS;
 }
 
@@ -27,7 +27,7 @@ export function whyNoLeader(nodeId: string, status: ReplicaStatus | undefined, n
   if (own !== '') found.push(`${nodeId}: ${own}`);
   for (const peer of status.peers) {
     if (peer.learner) continue;
-    if (isHeard(peer, nowMs)) {
+    if (isReachable(peer, nowMs)) {
       if (peer.unfitReason !== '') found.push(`${peer.nodeId}: ${reasonOf(peer.unfitReason, false)}`);
     } else if (peer.heardAtMs === undefined) found.push(`${peer.nodeId}: not heard yet`);
     else found.push(`${peer.nodeId}: not heard for ${String(Math.round((nowMs - peer.heardAtMs) / 1_000))} s`);

@@ -1,7 +1,7 @@
 import { entrySizeBytes } from '@synod/consensus';
 import type { Entry, ReplicaStatus, Slot } from '@synod/consensus';
 import type { DiskLevel } from '@synod/storage';
-import { isHeard } from './fitness.js';
+import { isReachable } from './fitness.js';
 import { trimTarget } from './trim-policy.js';
 import type { TrimOptions } from './trim-policy.js';
 
@@ -39,7 +39,7 @@ export class LogTrimmer {
     const replica = status();
     if (replica === undefined || replica.stopped) return;
     const now = nowMs();
-    const connected = replica.peers.filter((peer) => isHeard(peer, now)).map((peer) => peer.chosenThroughSlot);
+    const connected = replica.peers.filter((peer) => isReachable(peer, now)).map((peer) => peer.chosenThroughSlot);
     const { trimmedThroughSlot } = replica;
     const facts = { imageSlot, trimmedThroughSlot, bytesPerSlot: this.averageBytes, connected };
     const through = trimTarget({ ...facts, served: servedSlots(), diskIsLow: diskLevel() !== 'ok' }, options);

@@ -63,7 +63,7 @@ describe('disk watch', () => {
       timers: clock,
       logger,
       diskHealth,
-      makeBallast: () => {
+      createBallast: () => {
         ballasts += 1;
         return Promise.reject(new Error('EIO'));
       },

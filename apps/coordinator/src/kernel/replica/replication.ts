@@ -17,7 +17,7 @@ import { LeadershipBoard } from '../leadership/leadership-board.js';
 import { ReadGate, type ReadGateModules } from '../leadership/read-gate.js';
 import { StampClock } from '../leadership/stamp-clock.js';
 import { membersOf } from '../members/roster.js';
-import { whyTurnAway } from '../members/turn-away.js';
+import { rejectionReason } from '../members/turn-away.js';
 import type { Roster } from '../members/roster.js';
 import { Pacing } from '../pacing.js';
 import type { Pacer } from '../pacing.js';
@@ -201,7 +201,7 @@ function buildProposals(
 type Refusal = ReadGateModules['refusal'];
 
 function refusalOf({ diskLevel, roster }: ReplicationModules, host: ReplicaHost): ReturnType<Refusal> {
-  return diskLevel() === 'full' ? 'diskFull' : whyTurnAway(roster.get(roster.selfId), () => host.status());
+  return diskLevel() === 'full' ? 'diskFull' : rejectionReason(roster.get(roster.selfId), () => host.status());
 }
 
 function buildReads(

@@ -5,7 +5,7 @@ import { notFound, resourceExhausted, unavailable } from '@synod/rpc';
 import { StorageError } from '@synod/storage';
 import type { SnapshotOffer } from '@synod/storage';
 import type { WireFetchSnapshotRequest, WireFetchSnapshotResponseInput } from '@synod/wire';
-import { isHeard } from '../replica/fitness.js';
+import { isReachable } from '../replica/fitness.js';
 import type { OutgoingSnapshot, SnapshotChunk, SnapshotSource } from './snapshot-source.js';
 
 export interface SnapshotServerModules {
@@ -142,7 +142,7 @@ export class SnapshotServer {
       const known = status.peers.find(({ nodeId }) => nodeId === peer);
       const reachedSlot = known?.chosenThroughSlot ?? 0;
       const at = Math.max(hold.slot, reachedSlot);
-      const gone = known === undefined || !isHeard(known, nowMs);
+      const gone = known === undefined || !isReachable(known, nowMs);
       // Use the progress that the peer reports: the log keeps growing while the peer restores the snapshot.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);

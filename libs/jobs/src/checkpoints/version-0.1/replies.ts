@@ -36,8 +36,19 @@ const REFUSAL_FIELDS: Readonly<Record<string, string>> = {
  */
 const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string | undefined)[]]>> = {
   jobsAssigned: [
-    ...(['refusals', undefined, 'jobChanged', 'jobUnknown', 'workerGone', 'workerFull', 'workerUnfit'] as const),
-    ...(['workerNotActive', 'jobExpired', 'keyFull', 'queuePaused', 'queueFull', 'rateLimited'] as const),
+    'refusals',
+    undefined,
+    'jobChanged',
+    'jobUnknown',
+    'workerGone',
+    'workerFull',
+    'workerUnfit',
+    'workerNotActive',
+    'jobExpired',
+    'keyFull',
+    'queuePaused',
+    'queueFull',
+    'rateLimited',
   ],
   attemptsReported: ['outcomes', undefined, 'applied', 'duplicate', 'stale'],
   schedulesFired: ['refusals', undefined, 'scheduleUnknown', 'scheduleChanged', 'notDue'],

@@ -14,8 +14,15 @@ import { endSlice } from '../jobs/handlers/staged-jobs.js';
  * can inspect and fix the state before the release.
  */
 const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
-  ...(['submitJobs', 'stageJobs', 'retryJob', 'assignJobs', 'redriveQueue'] as const),
-  ...(['fireSchedules', 'triggerSchedule', 'backfillSchedule', 'advanceTime'] as const),
+  'submitJobs',
+  'stageJobs',
+  'retryJob',
+  'assignJobs',
+  'redriveQueue',
+  'fireSchedules',
+  'triggerSchedule',
+  'backfillSchedule',
+  'advanceTime',
 ]);
 
 export function isRefusedWhileHeld(type: CommandType): boolean {
