@@ -1,3 +1,4 @@
+import type { ReplicaStatus } from '@synod/consensus';
 import type { WireFetchSnapshotRequest, WireFetchSnapshotResponseInput } from '@synod/wire';
 import { VirtualClock } from '@synod/testkit';
 import { advance, quiet } from '../../testing/basics.spec-support.js';
@@ -7,6 +8,9 @@ import type { OutgoingSnapshot } from './snapshot-source.js';
 const REQUEST = { aboveSlot: '10', resumeSnapshotId: '', fromChunk: 0 } as WireFetchSnapshotRequest;
 
 const CHUNKS = 3;
+
+/** The reading member is not among the peers, so only its open streams can keep the log from being trimmed. */
+const STATUS_WITHOUT_PEERS = { imageSlot: 20, appliedSlot: 30, peers: [] } as unknown as ReplicaStatus;
 
 /** A server whose snapshot becomes ready when the test decides, and one member that reads the stream. */
 class Bench {
@@ -24,7 +28,7 @@ class Bench {
         }),
       forgetOutgoing: () => Promise.resolve(),
     },
-    status: () => undefined,
+    status: () => STATUS_WITHOUT_PEERS,
     clock: this.clock,
     timers: this.clock,
     logger: quiet,
@@ -98,6 +102,28 @@ describe('snapshot server', () => {
     bench.created(bench.snapshot);
     await gone;
     expect({ closed: bench.closed, transfers: bench.server.transferCount }).toEqual({ closed: 1, transfers: 0 });
+  });
+
+  it.each([
+    ['got a snapshot', true],
+    ['got none', false],
+  ])('keeps the log until both of two overlapping streams have ended, when the first %s', async (_, gotSnapshot) => {
+    const bench = new Bench();
+    const first = bench.read().catch(() => 'end');
+    await advance(bench.clock, 0);
+    const createFirst = bench.created;
+    const second = bench.read();
+    await advance(bench.clock, 0);
+
+    createFirst(gotSnapshot ? bench.snapshot : undefined);
+    await advance(bench.clock, 1_000);
+    await first;
+    expect(bench.server.servedSlots()).toEqual([20]);
+
+    bench.created(bench.snapshot);
+    await advance(bench.clock, 1_000);
+    await second;
+    expect(bench.server.servedSlots()).toEqual([]);
   });
 
   it('fails the stream when the snapshot cannot be created', async () => {

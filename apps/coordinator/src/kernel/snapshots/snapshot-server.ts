@@ -33,7 +33,7 @@ const CAUGHT_UP_SLOTS = 2_000;
 
 interface Hold {
   slot: Slot;
-  readonly sinceMs: number;
+  sinceMs: number;
   streams: number;
 }
 
@@ -76,7 +76,7 @@ export class SnapshotServer {
     } finally {
       this.transfers -= 1;
       if (hold !== undefined) hold.streams -= 1;
-      if (snapshot === undefined) this.holds.delete(peer);
+      if (snapshot === undefined && hold?.streams === 0) this.holds.delete(peer);
       // Close the snapshot even if the peer disconnected while it was being created.
       await creating.then(
         (created) => created?.close(),
@@ -152,8 +152,11 @@ export class SnapshotServer {
   }
 
   private holdFor(peer: NodeId, slot: Slot): Hold {
-    const streams = (this.holds.get(peer)?.streams ?? 0) + 1;
-    const hold: Hold = { slot, sinceMs: this.modules.clock.monotonicMs(), streams };
+    // Overlapping streams of one member share a hold, so that each of them counts down the same number.
+    const hold = this.holds.get(peer) ?? { slot, sinceMs: 0, streams: 0 };
+    hold.slot = slot;
+    hold.sinceMs = this.modules.clock.monotonicMs();
+    hold.streams += 1;
     this.holds.set(peer, hold);
     return hold;
   }
