@@ -37,7 +37,8 @@ async function outcome(address: string, security: RpcSecurity): Promise<string> 
 
 describe('a method for coordinators', () => {
   let authority: TestAuthority;
-  let [c1, w1]: MutualTls[] = [];
+  let c1: MutualTls | undefined;
+  let w1: MutualTls | undefined;
   beforeAll(async () => {
     authority = await TestAuthority.create();
     [c1, w1] = await Promise.all([authority.issue('coordinator', 'c1'), authority.issue('agent', 'w1')]);
