@@ -28,7 +28,7 @@ const NODE_GLOBALS = Object.fromEntries(
     .map((name) => [name, 'readonly']),
 );
 
-/** Rules that need types, and two slow ones, are in .oxlintrc.json. */
+/** Lint rules that need type information, and two slow rules, are run by oxlint instead: see .oxlintrc.json. */
 export default tseslint.config(
   {
     ignores: [
@@ -83,7 +83,8 @@ export default tseslint.config(
     },
   },
   {
-    // Tests may reach across the layers, to put a coordinator together from real components.
+    // Enforces the coordinator's internal layers. Tests are exempt, so that they can assemble a coordinator from real
+    // components.
     files: ['apps/coordinator/src/**/*.ts'],
     ignores: TESTS,
     plugins: { synod: { rules: { 'coordinator-layers': coordinatorLayers } } },

@@ -14,7 +14,7 @@ import {
 } from './index.js';
 import { outageMs } from './harness/outage.js';
 
-/** The outage is longer than the shortest `lostAfter`, and leaves time for the job to run on another worker. */
+/** Long enough for a job with a short `lostAfterMs` to be declared lost and to run again on another worker. */
 const OUTAGE_MS = outageMs(12);
 const TEN_MINUTES_MS = 600_000;
 const SHORTEST_MS = 3_000;
@@ -62,7 +62,8 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     frozen.kill('SIGCONT');
 
     expect(await jobs.finish(['lapses'])).toEqual([['lost', 'succeeded']]);
-    // The agent was frozen, so it was the guard that ended the old attempt before the new one wrote.
+    // The old attempt stopped before the new attempt wrote. The agent was frozen, so its helper process (the guard)
+    // must have stopped the old attempt.
     expect(files.overlaps(['lapses'])).toEqual([]);
     await cluster.workersOnline(2);
     // The thawed worker accepts new work, and the job whose lease didn't expire finishes in its original attempt.
@@ -120,7 +121,7 @@ interface GatedJob {
   readonly pids: () => number[];
 }
 
-/** Starts a job that prints `whole` when the gate is open. Resolves when the job's process runs. */
+/** Starts a job that waits for `gate.open()` and then prints `whole`. Resolves when the job's process is running. */
 async function startGated(cluster: LocalCluster, name: string, gate: Gate, lostAfterMs: number): Promise<GatedJob> {
   const pidFile = join(cluster.directory, `${name}.pids`);
   const script = `echo $$ >> ${pidFile}; ${gate.waitCommand}; echo whole`;

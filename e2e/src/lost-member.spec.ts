@@ -38,7 +38,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     const leader = await cluster.leader();
     const stoppedId = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
     await cluster.process(stoppedId).end('SIGKILL');
-    // An upper bound on the slots that the killed member has applied.
+    // The killed member can't have applied the log beyond this position.
     const before = Math.max(...(await cluster.status()).members.map(({ appliedSlot }) => appliedSlot));
     await until('the others to trim their logs past it', async () => {
       const others = (await cluster.status()).members.filter(({ id }) => id !== stoppedId);
@@ -49,7 +49,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     const back = await until(`${stoppedId} to answer`, async () =>
       (await cluster.status()).members.find(({ id, role }) => id === stoppedId && role !== 'unreachable'),
     );
-    // The member must have caught up by snapshot, because the others had trimmed these slots from their logs.
+    // The member must have caught up from a snapshot, because the other members had deleted the log entries it missed.
     expect(back.trimmedThroughSlot).toBeGreaterThan(before);
     expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });

@@ -22,8 +22,8 @@ describe('disks that are rolled back to an old copy', () => {
   const killAll = (ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
   /**
-   * Waits until the other members know how far this member's disk has progressed, which members report about once a
-   * second. A disk copy newer than the last report can't be detected as stale.
+   * Waits until this member has told all other members how often it has flushed its disk, which it does about once a
+   * second. An old copy of the disk is detected only if the copy was taken before such a report.
    */
   async function untilAllKnowProgressOf(id: string): Promise<void> {
     await cluster.convergedHashes(3);

@@ -6,7 +6,7 @@ import { LocalCluster, SteadyLoad, until } from './index.js';
 /** This gives 40 jobs a second, of 100 ms each, so that jobs are always running and arriving during a change. */
 const INTERVAL_MS = 50;
 const JOBS_BETWEEN_CHANGES = 40;
-/** A client skips its turn while this many submissions are unanswered, so a busy machine gets no more than it can answer. */
+/** A client stops submitting while it has this many unanswered submissions, to avoid overloading a busy machine. */
 const MAX_UNANSWERED = 8;
 const POLICIES: Record<PlacementPolicy, true> = {
   random: true,
@@ -92,8 +92,8 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
       command: 'sh',
       args: ['-c', 'echo "$SYNOD_JOB_ID $SYNOD_WORKER_ID" >> "$0"; sleep 0.1', journal.path],
     };
-    // Half of the jobs have a placement key, which overrides the queue's policy. The key's owner changes as workers
-    // come and go.
+    // Half of the jobs have a placement key, which overrides the queue's placement policy. The worker that the key maps
+    // to changes as workers join and leave.
     const specs = [
       { queue: 'open', exec },
       { queue: 'keyed', placementKey: 'customer', exec },

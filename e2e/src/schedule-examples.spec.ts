@@ -17,7 +17,7 @@ const FILES = [
   'paused.yaml',
 ];
 const SECOND = 1_000;
-/** A firing counts as late if it is decided more than this long after its nominal time. */
+/** A scheduled run counts as late if the cluster handles it more than this long after its scheduled time. */
 const ON_TIME_MS = 10_000;
 
 /** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
@@ -164,9 +164,9 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 
   /**
-   * Submits catch-up.yaml with a `latest` schedule that fires each second and ends in `leadMs`. Resolves when the schedules have
-   * fired and `latest` still has several firings ahead. If the machine was too slow for that, it starts over with new schedules
-   * and twice the time.
+   * Submits catch-up.yaml, which has one schedule per catch-up policy. The schedule with the policy `latest` is changed
+   * to fire every second and to end in `leadMs`. Resolves when that schedule has fired twice and still has several runs
+   * ahead. If the machine was too slow for that, starts over with new schedules and twice the `leadMs`.
    */
   async function startCatchUp(prefix: string, leadMs: number): Promise<{ policies: string[]; untilMs: number }> {
     const untilMs = Date.now() + leadMs;
@@ -188,8 +188,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const ids = cluster.coordinatorIds();
     const killedAtMs = Date.now();
     await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
-    // Wait until all remaining firings of `latest` are late, and some firings of `window` are older than its catch-up
-    // window.
+    // Keep the cluster down until all remaining runs of the schedule `latest` are late. By then, some runs of the
+    // schedule `window` are too old to be caught up.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();
@@ -210,7 +210,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(outcomes(window)).toEqual(['caughtUp due', 'fired due', 'missed outsideWindow']);
     const [caughtUpFiring] = timed(latest?.ledger ?? []).filter(({ outcome }) => outcome === 'caughtUp');
     expect(caughtUpFiring?.fromMs).toBe(Math.floor(untilMs / SECOND) * SECOND);
-    // Every firing has run once. The ledger keeps only its last lines, and the counts cover the earlier ones.
+    // Each time that a schedule fired, its job ran exactly once. `ledger` lists only the most recent runs, whereas
+    // `counts` covers all of them.
     for (const id of policies) {
       const { ledger, counts } = await show(id);
       const firings = counts.fired + counts.caughtUp;
@@ -222,7 +223,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 });
 
-/** Returns the ledger entries that the timer caused, except those with the outcome `notTaken`. */
+/** Filters a schedule's history down to the runs that its timer triggered, leaving out the outcome `notTaken`. */
 function timed(ledger: readonly FiringDecision[]): readonly FiringDecision[] {
   return ledger.filter(({ origin, outcome }) => origin === 'timer' && outcome !== 'notTaken');
 }

@@ -3,7 +3,7 @@ import { Gate, LocalCluster, until } from './index.js';
 
 const SECOND = 1_000;
 
-/** Returns the nominal times in a ledger. A time that was decided twice would appear twice. */
+/** Returns the scheduled times in a schedule's history. A time that was handled twice would appear twice. */
 function decidedTimes(ledger: readonly FiringDecision[]): number[] {
   return ledger
     .filter(({ origin }) => origin === 'timer')
@@ -21,7 +21,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     await cluster.stop();
   });
 
-  /** Waits for `count` more firings, whichever coordinator leads. */
+  /** Waits until the schedule has fired `count` more times, even if the leader changes meanwhile. */
   async function firings(count: number): Promise<void> {
     const total = async (): Promise<number> => {
       const { fired, caughtUp } = (await schedule('tick')).counts;
@@ -52,7 +52,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     const times = decidedTimes(ledger);
     const first = times[0] as number;
     expect(times).toEqual(times.map((_, at) => first + at * SECOND));
-    // The counts cover every second since the schedule was created. The ledger keeps only the last fifty entries.
+    // `counts` covers every second since the schedule was created, whereas `ledger` lists only the last fifty runs.
     const seconds = Math.floor(decidedThroughMs / SECOND) - Math.floor(made / SECOND);
     expect(counts.fired + counts.caughtUp).toBe(seconds);
     expect(counts).toMatchObject({ skipped: 0, missed: 0 });
@@ -62,7 +62,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     expect(jobs).toHaveLength(seconds);
     expect(new Set(jobs.map(({ jobId }) => jobId)).size).toBe(seconds);
     expect(jobs.map(({ jobId }) => jobId)).toEqual(expect.arrayContaining(fired));
-    // All members have the same state, which includes the ledger.
+    // All coordinators have the same state, which includes the schedule's history.
     expect(new Set(await cluster.convergedHashes(ids.length)).size).toBe(1);
   });
 

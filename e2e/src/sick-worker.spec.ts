@@ -34,7 +34,7 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     await cluster.stop();
   });
 
-  /** Limits the open files of the agent w3 and of its guard. */
+  /** Limits the number of open files for the agent w3 and for its guard, the helper process that runs its jobs. */
   function limitFiles(most: number): void {
     limitOpenFiles([cluster.process('w3').pid, guardPidOf(cluster, 'w3')], most);
   }

@@ -2,10 +2,10 @@ import { LocalCluster, untilPasses, WorkerPair } from './index.js';
 
 /** A worker's share of the work is measured over this many recent attempts. A smaller sample would be too noisy. */
 const RECENT_ATTEMPTS = 60;
-/** A share has to hold for this many further attempts. */
+/** The slow worker's share of the work must then stay low over this many further attempts. */
 const STEADY_ATTEMPTS = 120;
 
-/** `npm run bench -- recovery` measures how soon the shares change. */
+/** These tests don't check timing. `npm run bench -- recovery` measures how soon work shifts between the workers. */
 describe('cluster (3 coordinators) with two equal workers', () => {
   let cluster: LocalCluster;
   let pair: WorkerPair;

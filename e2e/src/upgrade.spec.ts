@@ -6,7 +6,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, ROOT, SteadyLoad, until, untilPasses } from './index.js';
 import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
-/** The last commit of feature level 4: its coordinators can't join or leave. */
+/** The version to upgrade from: the last commit at feature level 4, where coordinators can't yet join or leave. */
 const EARLIER = { commit: '36e27f632163afde58e6d72c967911425d500a36', featureLevel: 4 };
 
 const built = spawnSync(process.execPath, [join(ROOT, 'tools/earlier.mjs'), EARLIER.commit], { encoding: 'utf8' });
@@ -52,8 +52,8 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await until('the earlier version to lead', async () => {
       return (await inviteAt(first)).includes('leads, and runs an earlier version') || undefined;
     });
-    // Retry: the new leader must first have been healthy for a moment, and on a busy machine leadership can move at any
-    // time.
+    // Retry the transfer. It is refused until the target has been healthy for a moment, and on a busy machine the
+    // leader can change again at any time.
     await until('the new version to lead', async () => {
       await cluster.client.transferLeadership(first);
       return (await inviteAt(first)).includes(`the cluster is at ${String(EARLIER.featureLevel)}`) || undefined;

@@ -6,8 +6,8 @@ import { LocalCluster } from './cluster.js';
 import { METHODS, RawCaller } from './raw-caller.js';
 
 /**
- * A marker in the job and the schedule of the queue `blue`. It must never appear in a response to an unauthorized
- * caller.
+ * A marker text that is put into the job and the schedule of the queue `blue`. A response to an unauthorized caller
+ * must never contain this text.
  */
 export const CONFIDENTIAL = 'confidential-7f3a';
 

@@ -38,11 +38,11 @@ export interface ClusterOptions {
 
 /** HTTP listens on any free port, because the default port, derived from the gRPC port, may be in use. */
 const HTTP_LISTEN = '127.0.0.1:0';
-/** Under load, a member counts as caught up if it lags by fewer slots than this. */
+/** Under load, a coordinator counts as caught up if it is behind by fewer than this many log entries. */
 const MAX_LAG_SLOTS = 200;
 /**
- * Timeout for asking a coordinator who leads. It is long because the coordinator may wait for a hung member or for CPU
- * time.
+ * The timeout for asking a coordinator which member is the leader. It is long because the coordinator may be waiting
+ * for a hung member, or may be short of CPU time.
  */
 const ASK_DEADLINE_MS = 10_000;
 
@@ -156,7 +156,7 @@ export class LocalCluster {
     ]);
   }
 
-  /** Starts a coordinator with flags that say how it becomes a member. An existing member needs no such flags. */
+  /** Starts a coordinator. `how` holds the flags that make it a member, and may be empty if it already is one. */
   async startMember(id: string, how: readonly string[] = []): Promise<AppProcess> {
     const { listen, args } = this.network.place(id);
     return this.launch('coordinator', id, [
@@ -277,7 +277,7 @@ export class LocalCluster {
     });
   }
 
-  /** Waits until every running coordinator has applied the same slot, and returns their state hashes. */
+  /** Waits until all running coordinators have applied the log up to the same entry. Returns their state hashes. */
   async convergedHashes(count: number): Promise<string[]> {
     return until(`${String(count)} coordinators at one slot`, async () => {
       const { members } = await this.status();

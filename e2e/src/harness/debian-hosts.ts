@@ -8,7 +8,10 @@ import { ROOT, runToEnd } from './processes.js';
 import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 const BOOT = join(ROOT, 'e2e/src/harness/debian-host/boot');
-/** The hosts' services run as daemons, so tools/test/reaper.cjs can find them only by these variables. */
+/**
+ * Environment variables that mark a process as part of this test run. The hosts' services run as daemons, so the
+ * cleanup script tools/test/reaper.cjs has no other way to find them.
+ */
 const REAPER_MARKERS = Object.keys(process.env)
   .filter((name) => name.startsWith('TEST_RUN_'))
   .map((name) => `${name}=1`);

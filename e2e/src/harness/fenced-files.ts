@@ -58,7 +58,7 @@ export class FencedFiles {
     return { command: process.execPath, args };
   }
 
-  /** A task that writes this file every 50 ms, in every attempt, until the gate is open. */
+  /** A task that writes the named file every 50 ms, in every attempt, until the test calls `gate.open()`. */
   writerUntil(name: string, gate: Gate): ExecTaskSpec {
     return { ...this.writer(name, FOREVER, FOREVER), env: { GATE_FILE: gate.path } };
   }

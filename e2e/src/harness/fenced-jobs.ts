@@ -5,7 +5,10 @@ import { Gate } from './gate.js';
 import { statesWithLossesMerged } from './jobs.js';
 import { until } from './until.js';
 
-/** How many writes to await from a new attempt, so that a surviving old attempt would have time to write in between. */
+/**
+ * After a job has moved to another worker, the test waits for this many writes from the new attempt. If the old attempt
+ * were still running, that would give it time to write too.
+ */
 const WRITES_AFTER_MOVE = 10;
 
 /** Returns `count` names: `prefix` followed by 1, 2, 3 and so on. */
@@ -14,7 +17,8 @@ export function numbered(prefix: string, count: number): string[] {
 }
 
 /**
- * Jobs that each keep writing one fenced file until the test lets them finish. A job is identified by its file's name.
+ * Jobs that keep writing to the test's file server, which checks fencing tokens, until the test lets them finish. Each
+ * job writes one file, and is identified by that file's name.
  */
 export class FencedJobs {
   private readonly jobs = new Map<string, { readonly jobId: string; readonly gate: Gate }>();
@@ -59,7 +63,9 @@ export class FencedJobs {
     return firstWrites;
   }
 
-  /** Lets the jobs end. Returns the states of each job's attempts, with consecutive losses counted as one. */
+  /**
+   * Lets the jobs finish. Returns the states of each job's attempts, with consecutive `lost` states merged into one.
+   */
   async finish(names: readonly string[]): Promise<string[][]> {
     for (const name of names) this.jobs.get(name)?.gate.open();
     const jobs = await Promise.all(names.map((name) => this.cluster.client.wait(this.jobIdOf(name))));

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LocalCluster } from './cluster.js';
 
-/** The process id of an agent's guard. */
+/** Returns the pid of an agent's guard, which is the helper process that runs the agent's jobs. */
 export function guardPidOf(cluster: LocalCluster, agentId: string): number {
   const lock = readFileSync(join(cluster.dataOf(agentId), 'guard', 'guard.lock'), 'utf8');
   return (JSON.parse(lock) as { pid: number }).pid;

@@ -14,16 +14,16 @@ export interface FreshReadsOptions {
 /** The most reads in flight per coordinator. A hung coordinator would otherwise accumulate them without limit. */
 const MAX_IN_FLIGHT = 64;
 const READ_DEADLINE_MS = 10_000;
-/** A read that fails faster than this failed to connect. A slower failure was waiting for a response. */
+/** A read that fails within this time is assumed to have failed to connect, rather than waited for a response. */
 const NO_CONNECTION_MS = 500;
 /**
- * A coordinator counts as down only after this much silence, because during shutdown it still answers the reads it has
- * accepted.
+ * A coordinator counts as down only if it has answered no read for this long. A refused connection isn't enough,
+ * because a coordinator that is shutting down still answers the reads that it has accepted.
  */
 const GONE_AFTER_MS = 1_000;
 /** How long `stop` waits for outstanding reads. A coordinator that is down never answers them. */
 const LAST_ANSWERS_MS = 2_000;
-/** Every second read is of the newest acknowledged job. The others pick at random among this many recent jobs. */
+/** Half of the reads fetch the newest acknowledged job. The other half pick at random among this many recent jobs. */
 const RECENT = 500;
 
 /**

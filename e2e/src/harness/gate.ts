@@ -3,7 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecTaskSpec } from '@synod/client';
 
-/** A file that jobs wait for. A job behind a gate still runs when the test needs it, however slow the test is. */
+/**
+ * Keeps jobs running until the test releases them, however slow the test is. The jobs wait for a file to appear, and
+ * `open()` creates that file.
+ */
 export class Gate {
   readonly path: string;
 
@@ -11,12 +14,12 @@ export class Gate {
     this.path = join(directory, `gate-${randomUUID()}`);
   }
 
-  /** A shell command that returns when the gate is open. */
+  /** A shell command that blocks until the test calls `open()`. */
   get waitCommand(): string {
     return `until [ -e ${this.path} ]; do sleep 0.1; done`;
   }
 
-  /** A task that succeeds when the gate is open. */
+  /** A task that keeps running until the test calls `open()`, and then succeeds. */
   get task(): ExecTaskSpec {
     return { command: 'sh', args: ['-c', this.waitCommand] };
   }

@@ -10,8 +10,8 @@ export async function untilRunning(client: SynodClient, jobIds: readonly string[
 }
 
 /**
- * The states of a job's attempts, with consecutive losses counted as one. A busy machine can let a short lease expire
- * at any time, so tests must not assert the number of lost attempts.
+ * Returns the states of a job's attempts, with consecutive `lost` states merged into one. On a busy machine a short
+ * lease can expire at any time, so tests must not assert the number of lost attempts.
  */
 export function statesWithLossesMerged({ attempts }: Job): string[] {
   const states = attempts.map(({ state }) => state);

@@ -18,8 +18,9 @@ export async function failOnce(
 }
 
 /**
- * Makes a schedule fail and kills the leader. In even rounds the kill comes while the receivers hold the notification
- * unanswered, and in odd rounds at a random moment. Returns the message ids that each receiver got.
+ * Makes a schedule's job fail, which sends a notification, and kills the leader. If `round` is even, the leader is
+ * killed after the receivers got the notification but before they respond. If `round` is odd, the leader is killed at a
+ * random moment. Returns the message ids that each receiver got.
  */
 export async function failAndKill(
   cluster: LocalCluster,

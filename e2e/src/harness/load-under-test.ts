@@ -106,8 +106,8 @@ export class LoadUnderTest {
   }
 
   /**
-   * Stops the load and checks every acknowledged job. `members` coordinators, by default all, must be reachable by
-   * then.
+   * Stops the load and checks every acknowledged job. `members` is the number of coordinators that must be reachable at
+   * that point. It defaults to all of them.
    */
   async finish(members = this.cluster.coordinatorIds().length): Promise<LoadOutcome> {
     await Promise.all([this.load.stop(), this.reads.stop()]);

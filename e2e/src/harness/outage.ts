@@ -1,4 +1,4 @@
-/** A longer outage would leave a test too little of jest's time limit. */
+/** The longest outage that may be configured. A longer outage would bring a test too close to jest's timeout. */
 const MAX_SECONDS = 300;
 
 /**

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { ROOT } from './processes.js';
 
 /**
- * The pages whose code blocks are run, keyed by the spec that runs them. `snippets.spec.ts` checks that no runnable
- * page is missing.
+ * The documentation pages whose code blocks are run as tests, keyed by the spec file that runs them. `snippets.spec.ts`
+ * checks that every page with runnable code is listed.
  */
 export const FOLLOWED = {
   'packages.spec.ts': [

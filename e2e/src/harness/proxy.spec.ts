@@ -51,7 +51,9 @@ describe('proxy network', () => {
     expect(await answered).toBe(text);
     return performance.now() - before;
   };
-  /** The proxy's clock stands still meanwhile, so the answer comes only if the proxy adds no delay at all. */
+  /**
+   * Checks that the proxy adds no delay. Timers are frozen during the check, so a delayed answer would never arrive.
+   */
   const expectNoDelay = async (text: string): Promise<void> => {
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
     try {

@@ -6,8 +6,9 @@ import { until } from './until.js';
 const WORK_MS = 500;
 const CAPACITY = 40;
 /**
- * 20 jobs a second, an eighth of what both workers could do together. The load is light and the work is long, so that the work sets
- * the pace on a busy machine too: when all capacity is in use, the planner has nothing to choose.
+ * The time between submissions: 20 jobs a second, an eighth of what the two workers can handle together. Jobs are few
+ * and long, so that the workers have spare capacity even on a busy machine. If both workers were full, the scheduler
+ * would have no choice between them.
  */
 const INTERVAL_MS = 50;
 

@@ -9,7 +9,7 @@ export interface Clock {
 /** Stops a timer; calling it twice, or after the timer fired, is fine. */
 export type CancelTimer = () => void;
 
-/** Timers behind a port, so that a virtual clock can drive them in tests. */
+/** An interface for timers, so that tests can replace real time with a virtual clock. */
 export interface Timers {
   after(delayMs: number, callback: () => void): CancelTimer;
   every(intervalMs: number, callback: () => void): CancelTimer;

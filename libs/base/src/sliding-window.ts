@@ -14,8 +14,8 @@ class Page<Value> {
  *
  * Use it instead of a `Map` where thousands of values pass through each second. V8 links a `Map`'s old hash table to
  * its successor. Once such a table reaches the old generation, it keeps all later tables and their values alive until
- * the next full garbage collection, which then comes sooner and takes longer. Here a page is already empty when it
- * leaves the map.
+ * the next full garbage collection, which then comes sooner and takes longer. This class avoids that by storing values
+ * in fixed-size pages. A page leaves the internal `Map` only when it is empty, so an old table keeps no values alive.
  */
 export class SlidingWindow<Value extends object> {
   private readonly pages = new Map<number, Page<Value>>();

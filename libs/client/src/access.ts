@@ -25,7 +25,10 @@ import type {
   TokenRequest,
 } from './generated/api-types.js';
 
-/** A longer timeout per try: abandoning a try too early would leave a token whose secret nobody received. */
+/**
+ * A longer timeout per try, for calls that create a token. If such a try were abandoned too early, the token would
+ * exist but nobody would have its secret.
+ */
 const PATIENT = { enoughMs: 5_000 };
 
 /** Manages access tokens and the access mode, and reads the audit log. Available as `client.access`. */

@@ -4,7 +4,7 @@ import { VirtualClock } from '@synod/testkit';
 import { Calls } from './calls.js';
 import type { Channels, Coordinator } from './channels.js';
 
-/** Creates `Calls` over coordinators that are only addresses. Each test supplies its own function for a try. */
+/** Creates `Calls` with fake coordinators that have an address but no server. Each test fakes the call itself. */
 function callsOn(addresses: readonly string[], time: Clock & Timers = new VirtualClock()): Calls {
   let index = 0;
   const channels = {

@@ -94,9 +94,9 @@ export class Calls {
   }
 
   /**
-   * Like `withFailover`, for a write whose retry would get a different response if the first try took effect, such as
-   * "unchanged", "not found" or a revision mismatch. To avoid needless retries, each try waits longer for a slow
-   * coordinator, while leaving time for two more tries.
+   * Like `withFailover`, for writes where a retry can get a misleading response. If the first try took effect, the
+   * retry would report "unchanged", "not found" or a revision mismatch. To avoid needless retries, each try waits
+   * longer for a slow coordinator, while leaving time for two more tries.
    * @throws SynodClientError
    */
   change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -237,7 +237,8 @@ export class Outage {
     const said = this.lastServerError?.message ?? '';
     this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
     this.channels.moveOnFrom(coordinator);
-    // The first coordinator gets a second try, because on a busy host this process's startup may use up the first.
+    // Count all coordinators as tried only after the first one was tried twice. On a busy host, the very first try can
+    // time out just because this process is still starting.
     const isAllTried = this.failedTries > addresses.length;
     const unreachable =
       isAllTried && !this.everAnswered() && this.lastServerError === undefined && this.busy.size === 0;

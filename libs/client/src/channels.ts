@@ -132,8 +132,8 @@ export class Channels {
   }
 
   /**
-   * Fails over to the next coordinator, unless another call has already moved on from `failed`. A late failure from an
-   * earlier turn is ignored, even if the same address has become current again.
+   * Fails over to the next coordinator, unless another call has already failed over from `failed`. Such an outdated
+   * failure is ignored even if later failovers have come back to the same address.
    */
   moveOnFrom(failed: Coordinator): void {
     if (this.turn !== failed) return;

@@ -120,8 +120,8 @@ export interface SubmitResult {
 
 const DEFAULT_DEADLINE_MS = 30_000;
 /**
- * The timeout per submitted job: several times what an idle cluster needs, because resending thousands of jobs would
- * add to the load of a busy cluster.
+ * How much time a submission is allowed per job. This is several times what an idle cluster needs, because a timeout
+ * would resend thousands of jobs to a cluster that is already busy.
  */
 const TIMEOUT_PER_JOB_MS = 1;
 
@@ -181,7 +181,8 @@ export class SynodClient {
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     if (spec.workflow !== undefined) {
-      // Coordinators decode SubmitJobs in slices, so a workflow with thousands of steps doesn't block other calls.
+      // Use the SubmitJobs call, which coordinators decode in batches, yielding to the event loop between them. A
+      // workflow with thousands of steps then doesn't block other calls.
       const { jobIds, replayed } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
@@ -464,7 +465,10 @@ export class SynodClient {
     }
   }
 
-  /** Releases a cluster that is on hold after a restore. With `dryRun`, only reports what releasing would do. */
+  /**
+   * Lets a cluster that was restored from a backup resume work. Until this call, such a cluster starts no jobs. With
+   * `dryRun`, only reports what would happen.
+   */
   async releaseCluster({
     dryRun = false,
     ...options

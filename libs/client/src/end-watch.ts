@@ -26,7 +26,10 @@ export interface EndWaiter {
 /** Shares one stream of `jobFinished` events among all of a client's waits. */
 export class EndWatch {
   private readonly waiters = new Map<string, Set<EndWaiter>>();
-  /** Newly awaited jobs that still have to be fetched once, after a stream starts to cover them. */
+  /**
+   * Jobs that a caller has just started to wait for. Each must be fetched once after the event stream includes it, in
+   * case it finished earlier.
+   */
   private readonly joined = new Set<string>();
   private running = false;
   private stream = new AbortController();
@@ -94,8 +97,8 @@ export class EndWatch {
   }
 
   /**
-   * Has each newly awaited job fetched once, in case it finished before the stream covered it. If the stream doesn't
-   * cover a job, the stream is replaced.
+   * Tells the waiters of each newly awaited job to fetch it, in case it finished before the event stream included it.
+   * If the stream doesn't include the job yet, the stream is replaced first.
    */
   private checkJoined(): void {
     for (const jobId of this.joined) {

@@ -25,7 +25,7 @@ const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   UNAUTHENTICATED: 'unauthenticated',
 };
 
-/** Reasons for ABORTED that a retry would only get again. Any other aborted call is safe to retry. */
+/** An ABORTED call with one of these reasons would fail the same way again. Any other ABORTED call can be retried. */
 const DECIDED: ReadonlySet<string> = new Set(['REVISION_MISMATCH', 'TRANSFER_TIMED_OUT', 'TRANSFER_BUSY']);
 
 /** Matches the grpc-js error messages for a stream whose connection was closed. */

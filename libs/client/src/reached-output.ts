@@ -69,7 +69,8 @@ export class ReachedOutput {
   }
 
   /**
-   * False if the job's record ends with output that was not read. A lost attempt has no tail, so it counts as complete.
+   * Whether the output was read to its end, judged by the last bytes of output that the job's record stores. The record
+   * has no such bytes for a lost attempt, which therefore counts as complete.
    */
   isComplete(job: Job): boolean {
     return STREAMS.every((stream) => {

@@ -31,21 +31,23 @@ export type ScheduleDefinition = ScheduleTiming & Omit<ScheduleSpec, 'timing'>;
 /** A schedule's definition as the cluster returns it. It can be passed back to `schedules.set` unchanged. */
 export interface ScheduleSpec {
   readonly timing: ScheduleTiming;
-  /** The job that each firing submits. */
+  /** The job that is submitted each time the schedule fires. */
   readonly job: JobSpec;
   /** What happens when the schedule fires while one of its earlier jobs is unfinished. Defaults to `skip`. */
   readonly overlap?: OverlapPolicy;
-  /** What happens to nominal times that are handled more than 10 seconds late. Defaults to `latest`. */
+  /**
+   * What happens to scheduled times that were missed by more than 10 seconds, as in an outage. Defaults to `latest`.
+   */
   readonly catchUp?: CatchUpPolicy;
-  /** With the catch-up policy `window`, how late a time may be and still fire. */
+  /** With the catch-up policy `window`, a missed run is still made up if it is at most this late. */
   readonly catchUpWindowMs?: number;
-  /** Each firing is delayed by up to this long. Defaults to 0. */
+  /** Each run is delayed by a random time of up to this long. Defaults to 0. */
   readonly jitterMs?: number;
   readonly startAtMs?: number;
   readonly endAtMs?: number;
   /**
-   * The schedule counts as late if none of its jobs has succeeded this long after a nominal time. By default, a
-   * schedule is never late.
+   * The schedule counts as late if this much time has passed since a scheduled time and none of its jobs has succeeded.
+   * By default, a schedule is never late.
    */
   readonly lateMs?: number;
 }
@@ -70,20 +72,26 @@ export interface Schedule {
   readonly lastSuccessMs?: number | undefined;
   /** When the schedule became late. Undefined if it is not late. */
   readonly lateSinceMs?: number | undefined;
-  /** The recent firing decisions, oldest first. Empty in the results of `list`. */
+  /**
+   * The schedule's recent history, oldest first: whether each run was started, skipped or missed. Empty in the results
+   * of `list`.
+   */
   readonly ledger: readonly FiringDecision[];
   readonly activeJobIds: readonly string[];
   readonly waitingJobIds: readonly string[];
 }
 
-/** The past and upcoming nominal times of one schedule. */
+/** The past and upcoming scheduled times of one schedule. */
 export interface CalendarRow {
   readonly scheduleId: string;
-  /** The past times, oldest first. `jobState` is undefined if no job was submitted or the job has left history. */
+  /**
+   * What happened at each past scheduled time, oldest first. `jobState` is undefined if no job was submitted, or if the
+   * job's record is no longer kept.
+   */
   readonly past: readonly (FiringDecision & { readonly jobState: JobState | undefined })[];
-  /** Set if the ledger is full and has no entries before this time. */
+  /** Set if the schedule's history has reached its size limit. Nothing is known about runs before this time. */
   readonly knownFromMs: number | undefined;
-  /** The first 200 upcoming nominal times. Empty while the schedule is paused. */
+  /** The next scheduled times, at most 200. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];
   readonly moreComing: boolean;
 }

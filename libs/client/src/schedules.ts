@@ -111,7 +111,7 @@ export class Schedules {
 
   /**
    * Fires a schedule now, even if it is paused. The call is never retried automatically. If it rejects with
-   * `unavailable` or `deadlineExceeded`, check the schedule's ledger to see whether it fired.
+   * `unavailable` or `deadlineExceeded`, check the schedule's history (`Schedule.ledger`) to see whether it fired.
    */
   async trigger(
     scheduleId: string,
@@ -125,8 +125,8 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule for every nominal time from `fromMs` to `toMs`, inclusive. `overlap` defaults to `bufferAll`. Like
-   * `trigger`, the call is never retried automatically.
+   * Fires a schedule once for each of its scheduled times from `fromMs` to `toMs`, inclusive. `overlap` defaults to
+   * `bufferAll`. Like `trigger`, the call is never retried automatically.
    */
   async backfill(
     scheduleId: string,
@@ -142,7 +142,7 @@ export class Schedules {
     return { fired: Number(fired), skipped: Number(skipped) };
   }
 
-  /** Returns the next nominal times of a schedule, given its id, or of a timing that has not been saved. */
+  /** Returns the next times at which a schedule will fire. `of` is a schedule's id, or a timing to try out. */
   async preview(
     of: string | ScheduleTiming,
     { count = 10, afterMs, ...options }: CallOptions & { readonly count?: number; readonly afterMs?: number } = {},
@@ -156,7 +156,7 @@ export class Schedules {
     return nominalMs.map(Number);
   }
 
-  /** Iterates over the schedules in order of id, with the outcomes of their past times and their upcoming times. */
+  /** Iterates over the schedules in order of id. Each row has a schedule's past runs and its upcoming times. */
   async *calendar(query: CalendarQuery = {}, options: CallOptions = {}): AsyncGenerator<CalendarRow, void, undefined> {
     let pageToken = '';
     do {

@@ -37,7 +37,7 @@ interface Unit {
   reject(error: SynodClientError): void;
 }
 
-/** A FIFO queue with amortized constant-time operations, because a hundred thousand units may be waiting. */
+/** A FIFO queue with amortized constant-time operations, because a hundred thousand submissions may be waiting. */
 class UnitQueue {
   private units: Unit[] = [];
   private head = 0;
@@ -272,7 +272,10 @@ export class Submitter {
     this.proceed();
   }
 
-  /** Resends each unit as its own batch. A batch is atomic, and one caller's invalid job must not fail the others. */
+  /**
+   * Splits a rejected batch, and resends the jobs of each `submit` or `submitMany` call separately. A batch succeeds or
+   * fails as a whole, and one caller's invalid job must not fail other callers' jobs.
+   */
   private sendApart(batch: Batch): void {
     for (const unit of batch.units) {
       const single = this.batchOf([unit]);

@@ -74,7 +74,10 @@ export class JobWaits {
     this.ends.close();
   }
 
-  /** Polls a child job, because events don't use ids like `ID.load`, and some child jobs finish without an event. */
+  /**
+   * Waits for a child job, such as a workflow step, by polling. Events can't be used: they don't identify a job by a
+   * name like `ID.load`, and some child jobs finish without an event.
+   */
   private async pollChildJob(name: string, signal: AbortSignal): Promise<Job> {
     for (;;) {
       const job = await getJob(this.calls, name, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });

@@ -9,7 +9,7 @@ import type { WatchOptions } from './types.js';
 
 export interface WatchStep {
   /**
-   * True if the watch has just started without a cursor. Such a step has no events, and earlier changes were missed.
+   * True if the watch has just started without a cursor. `events` is then empty, and earlier events are not delivered.
    */
   readonly fromNow: boolean;
   readonly events: readonly JobEvent[];

@@ -8,7 +8,8 @@ import type { HandlerContext } from './worker/attempt.js';
 type Names<Results> = keyof Results & string;
 
 /**
- * The dotted paths into `Value` that lead to a `Wanted`, checked three levels deep. An untyped result allows any path.
+ * The dotted property paths in `Value`, up to three levels deep, whose type is `Wanted`. If `Value` is `unknown`, any
+ * path is allowed.
  */
 type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []> = unknown extends Value
   ? Path | `${Path}.${string}`

@@ -8,8 +8,8 @@ import { nodeStoreConformance } from './node-store-conformance.js';
 import { findServer, RealServer, zooKeeperKind } from './real-server.js';
 import { until, untilHealth } from './until.js';
 
-// Real servers count real time, and the suite has to wait for both of these limits to run out. They are long enough to outlast a
-// stall of several seconds.
+// The tests wait in real time for this TTL and this request timeout to expire. Both are still long enough to outlast a
+// stall of the test machine of several seconds.
 const TTL_MS = 10_000;
 const REQUEST_TIMEOUT_MS = 8_000;
 

@@ -161,7 +161,7 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
     await dead.close();
     expect(ids(await gone(watcher, 'dead'))).toEqual(['alive']);
-    // Wait for a second expiry, so that the live node has needed several renewals to survive.
+    // Let one more node expire. That takes another TTL, which the node `alive` survives only by renewing repeatedly.
     await watcher.renew(node({ nodeId: 'once' }));
     await here(watcher, 'once');
     expect(ids(await gone(watcher, 'once'))).toEqual(['alive']);

@@ -2,14 +2,14 @@ import type { NodeRenewal, ReplicatedNodes } from '@synod/discovery';
 import { COMMAND_VERSION, createJobsStateMachine } from '@synod/jobs';
 import type { CommandReply, DeregisterNode, RegisterNode } from '@synod/jobs';
 
-/** A fake cluster for node store tests: one real state machine, shared by any number of leader and follower views. */
+/** A fake cluster for node store tests. Its fake leaders and followers all share one real state machine. */
 export class SingleReplica {
   private readonly machine = createJobsStateMachine();
   private readonly listeners = new Set<() => void>();
   private sequence = 0;
   private down = false;
 
-  /** The view for the leader's node store, which receives the followers' relayed renewals through `heard`. */
+  /** Returns a fake leader. Followers pass their nodes' renewals to it through the `heard` callback of `follower`. */
   leader(): ReplicatedNodes {
     return { ...this.view(), leading: () => !this.down };
   }

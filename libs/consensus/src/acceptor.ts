@@ -81,16 +81,16 @@ export class Acceptor {
   }
 
   /**
-   * Every slot up to this one is known to be chosen, although the values of trimmed slots are gone if the checkpoint
-   * was lost. Promises report this slot, so that no candidate fills a slot up to it with a no-op (P4).
+   * Every slot up to this one is known to be chosen, even if this node lost the values together with its checkpoint.
+   * Replies to a prepare include this slot, so that no candidate fills any of those slots with a no-op (P4).
    */
   get knownChosenSlot(): Slot {
     return Math.max(this.chosenThrough, this.trimmed);
   }
 
   /**
-   * True if the log is trimmed beyond the local state. Only a snapshot at or above the trim point can recover the
-   * replica.
+   * True if the checkpoint was lost and the log entries needed to rebuild it are already trimmed. The replica can then
+   * recover only from a peer's snapshot that covers all trimmed slots.
    */
   get checkpointLost(): boolean {
     return this.chosenThrough < this.trimmed;
@@ -256,8 +256,8 @@ export class Acceptor {
   }
 
   /**
-   * Records that the checkpoint is durable through `slot`. Also persists the chosen-through hint if it is behind,
-   * because a restart would otherwise distrust the log below the checkpoint (see `closeGap`).
+   * Records that the checkpoint is durable through `slot`. Also makes sure that the log on disk records those slots as
+   * chosen. Otherwise a restart would distrust the log entries below the checkpoint (see `closeGap`).
    */
   checkpointFlushed(slot: Slot): void {
     assert(
@@ -305,14 +305,16 @@ export class Acceptor {
       this.log.restartAbove(slot);
       for (const unknown of [...this.unknownSlots]) if (unknown <= slot) this.unknownSlots.delete(unknown);
       this.env.outbox.hintChosenThrough(slot);
-      // After a lost checkpoint, the snapshot may be exactly at the trim point, and then no new trim is needed.
+      // A replica that lost its checkpoint may have trimmed its log through exactly this slot already.
       if (slot > this.trimmed) this.markTrimmed(slot);
       return;
     }
     for (; this.applied < slot; this.applied += 1) this.log.noteApplied(this.applied + 1);
   }
 
-  /** Persists a pending trim. The write can lag the decision: after a start with a gap, or while the disk is full. */
+  /**
+   * Writes a pending log trim to disk. A trim stays pending if it was decided at startup or while the disk was full.
+   */
   writeTrim(): void {
     if (this.trimIsWritten || !this.env.mayWrite) return;
     this.trimIsWritten = true;
@@ -341,8 +343,8 @@ export class Acceptor {
   }
 
   /**
-   * Trims through the checkpoint at start if the log doesn't record that it is chosen that far, because the entries in
-   * between can't be trusted. See `DurableState.logChosenThroughSlot`.
+   * Runs at startup. If the log doesn't record all slots up to the checkpoint as chosen, its entries for those slots
+   * may not be the chosen values, so they are trimmed. See `DurableState.logChosenThroughSlot`.
    */
   private closeGap(durable: DurableState): void {
     const unknown = this.chosenThrough > this.checkpoint ? this.chosenThrough : this.trimmed;

@@ -6,7 +6,7 @@ import type { NodeId } from './types.js';
 
 interface Introduction {
   readonly storageId: string;
-  /** The token of the write that makes the storage id durable. */
+  /** Identifies the disk write that stores the storage id, so that its flush can be awaited. */
   readonly token: number;
 }
 
@@ -85,7 +85,8 @@ export class Admission {
 
   private identify(from: NodeId, storageId: string, body: MessageBody): Identity {
     const { membership } = this.env;
-    // A new member may reuse a node id that the set in force gives to a removed member. It may send anything but votes.
+    // A new member may reuse the node id of a removed member. If this replica's log hasn't reached that change yet, it
+    // admits all of the new member's messages except votes.
     if (!VOTES.has(body.type) && membership.names(from, storageId)) return 'known';
     // The storage id of a member that joined later is recorded in the log.
     const joinedWith = membership.storageIdOf(from);
@@ -101,8 +102,8 @@ export class Admission {
   }
 
   /**
-   * Rejects a node that uses a known node id with a different storage id. The reply waits until the first storage id is
-   * flushed.
+   * Rejects a node that uses a known node id with a different storage id, which means a different disk. The reply is
+   * sent only after the original storage id is flushed.
    */
   private reject(from: NodeId, storageId: string, body: MessageBody): void {
     if (body.type === 'rejected') return;

@@ -24,8 +24,9 @@ export class Catchup {
   /** The highest `trimmedThroughSlot` that each peer has reported. */
   private readonly trimmedAt = new Map<NodeId, Slot>();
   /**
-   * Peers that didn't answer a fetch and have sent nothing since. They are still asked, but don't delay a snapshot: a
-   * dead peer may be the only one that never reported trimming the needed slot, and then only a snapshot helps (P19).
+   * Peers that didn't answer a fetch and have sent nothing since. They are still asked for entries, but a snapshot is
+   * requested without waiting for them. Otherwise catch-up could hang on a dead peer that seems to be the only one that
+   * still has the needed entries (P19).
    */
   private readonly silent = new Set<NodeId>();
   private readonly heardAtMs = new Map<NodeId, number>();
@@ -34,7 +35,8 @@ export class Catchup {
   private fetch: Fetch | undefined;
   private nextPeer = 0;
   /**
-   * The earliest time for the next fetch after a reply that made no progress. A fetch from a preferred peer ignores it.
+   * After a reply that made no progress, the next fetch waits until this time. A fetch from the peer that has just
+   * revealed a gap in the log doesn't wait.
    */
   private notBeforeMs = 0;
   private laggingSinceMs: number | undefined;
@@ -149,8 +151,8 @@ export class Catchup {
   }
 
   /**
-   * True for a non-voter so far behind that a snapshot is faster than replaying the log. This applies only until its
-   * first snapshot is installed: the log is faster for the rest.
+   * True if this node is a non-voter and is so far behind that a snapshot is faster than replaying the log. Always
+   * false once a snapshot has been installed, because the remaining entries are faster to fetch from the log.
    */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
@@ -169,8 +171,9 @@ export class Catchup {
   }
 
   /**
-   * Picks the peer to ask for `fromSlot`. Requests a snapshot instead if every peer that is ahead has trimmed the slot,
-   * and in addition to the fetch if the peers that still have the slot are silent.
+   * Picks the peer to ask for the entries from `fromSlot` on. If every peer that is ahead has trimmed that slot,
+   * requests a snapshot instead. If only unresponsive peers still have the slot, picks one of them and also requests a
+   * snapshot.
    */
   private choosePeer(fromSlot: Slot, preferred: NodeId | undefined): NodeId | undefined {
     const { env } = this;
@@ -187,8 +190,8 @@ export class Catchup {
   }
 
   /**
-   * Finds the peers that have `fromSlot` in their log (`able`) and the peers to ask for a snapshot (`holders`). A
-   * silent peer is a holder only if its log can't be used.
+   * Finds the peers that have `fromSlot` in their log (`able`) and the peers to ask for a snapshot (`holders`). An
+   * unresponsive peer is asked for a snapshot only if it can't be asked for log entries.
    */
   private sourcesOf(fromSlot: Slot): {
     readonly able: NodeId[];

@@ -32,7 +32,10 @@ export interface Leading {
   readonly kind: 'leader';
   readonly phase2: Phase2;
   readonly reads: Reads;
-  /** The repeated phase 1 after a new member set is chosen. Nothing is proposed until the new members have promised. */
+  /**
+   * Set while the leader repeats Paxos phase 1 after a membership change. Nothing is proposed until the new members
+   * have promised.
+   */
   renewal: Phase1 | undefined;
   /** True once this leader has applied every write that earlier leaders acknowledged. */
   serves: boolean;

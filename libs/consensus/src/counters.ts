@@ -1,4 +1,4 @@
-/** Events counted since the replica started. Used for metrics and for the simulator's must-reach events. */
+/** Events counted since the replica started. Used for metrics, and by the simulator to check that rare cases occur. */
 export interface ReplicaCounters {
   droppedWrongVersion: number;
   droppedWrongCluster: number;
@@ -35,7 +35,7 @@ export interface ReplicaCounters {
   candidaciesWithoutLog: number;
   holesFilled: number;
   valuesRecovered: number;
-  /** Recovered values that fewer acceptors reported than a phase-2 quorum has. */
+  /** Values that a new leader recovered although the acceptors that reported them were too few for a phase-2 quorum. */
   minorityValuesRecovered: number;
   /** Times that phase 1 had to wait because too many acceptors had a damaged record for the same slot. */
   phase1BlockedByUnknown: number;

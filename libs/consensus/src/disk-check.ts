@@ -3,8 +3,8 @@ import type { MemberReport, Message } from './messages.js';
 import type { NodeId } from './types.js';
 
 /**
- * Minimum time between writes of the peers' flush counts. After all members restart, only a disk copy older than the
- * last such write is detected.
+ * The minimum time between two writes of the peers' flush counts to disk. If all members restart, newer counts are
+ * lost, so a rolled-back disk is detected only if it is older than the last such write.
  */
 const WRITE_INTERVAL_MS = 10_000;
 /** The most disks whose flush counts are kept. The least recently updated count is dropped first. */
@@ -47,8 +47,8 @@ export class DiskCheck {
   }
 
   /**
-   * The flush count to report to peers. Until the check passes, this is the count found at start, because newer flushes
-   * could hide the missing ones.
+   * The flush count to report to peers. Until the check for a rolled-back disk has passed, this is the count found at
+   * startup. Counting newer flushes could make a rolled-back disk look up to date.
    */
   get reportedFlushes(): number {
     return this.isPassed ? this.flushes : (this.foundFlushes ?? 0);

@@ -14,13 +14,16 @@ export interface Standing {
   readonly quorum: number;
   /** Whether this node may become a candidate now. */
   readonly mayStand: boolean;
-  /** Poll every peer even while happy. The disk check after a start needs their replies. */
+  /**
+   * If true, polls all peers even while there is a working leader. After a start, their replies are needed to detect
+   * whether this node's disk was rolled back.
+   */
   readonly asksAll: boolean;
   /** The status that this node sends with its polls. */
   readonly report: MemberReport;
 }
 
-/** What a finished or interrupted round asks the replica to do. */
+/** What the replica should do after an election round: keep its role, become a candidate, or step down. */
 export type Decision = 'stay' | 'takeOver' | 'giveWay';
 
 /**
@@ -118,8 +121,8 @@ export class Election {
   }
 
   /**
-   * Follows the owner of `ballot`, after promising the ballot or seeing the owner lead with it. This node then stays
-   * happy until the end of the next round.
+   * Follows the owner of `ballot`, after promising the ballot or seeing the owner lead with it. This node then assumes
+   * that it has a working leader until the end of the next election round.
    */
   follow(ballot: Ballot): void {
     const order = compareBallots(ballot, this.followedBallot);
@@ -218,7 +221,7 @@ export class Election {
     this.replies.clear();
     this.disconnected.clear();
     this.askedAll = !this.happyNow || standing.asksAll || this.pollRound % ROUNDS_BETWEEN_FULL_ONES === 0;
-    // This node may have become unhappy since `standing` was computed.
+    // This node may have lost its leader or its quorum since `standing` was computed.
     const report = { ...standing.report, happy: standing.report.happy && this.happyNow };
     for (const peer of this.env.membership.others) {
       if (!this.askedAll && !this.needsToHear(peer, standing)) continue;
@@ -232,8 +235,8 @@ export class Election {
   }
 
   /**
-   * True if `peer` reported support in a poll in this round or the previous one, or replied in this round that it
-   * follows no higher ballot.
+   * True if `peer` supports this node as leader. Either the peer's own poll said so in this round or the previous one,
+   * or the peer replied in this round that it follows no higher ballot.
    */
   private isSupportedBy(peer: NodeId, ownBallot: Ballot): boolean {
     if ((this.supportedInRound.get(peer) ?? -1) >= this.pollRound - 1) return true;
@@ -258,8 +261,8 @@ export class Election {
   }
 
   /**
-   * Lets an unhappy follower decide before the round ends, once all connected peers except its lost leader have
-   * replied.
+   * Lets a follower that has lost its leader decide whether to become a candidate before the round ends. It decides as
+   * soon as all other connected peers have replied.
    */
   private judgeEarly(standing: Standing): Decision {
     if (standing.ownBallot !== undefined || this.happyNow) return 'stay';

@@ -4,7 +4,10 @@ import type { Entry } from './types.js';
 /** The entry that fills a hole in the log. A new leader also proposes it to get a slot chosen at its own ballot. */
 export const NOOP: Entry = Object.freeze({ kind: 'noop' });
 
-/** Bytes that one entry or command costs beyond its payload: an estimate for windows, not the encoded size. */
+/**
+ * The bytes that an entry or command is assumed to take beyond its payload. This is an estimate for flow control, not
+ * the encoded size.
+ */
 export const ENTRY_OVERHEAD_BYTES = 32;
 export const COMMAND_OVERHEAD_BYTES = 8;
 const MEMBER_BYTES = 128;
@@ -16,7 +19,7 @@ export function commandsOf(entry: Entry): readonly Uint8Array[] {
   return entry.kind === 'commands' ? entry.commands : NO_COMMANDS;
 }
 
-/** Size of an entry as windows and caches count it. */
+/** Estimates an entry's size, for flow control and for cache limits. */
 export function entrySizeBytes(entry: Entry): number {
   if (entry.kind === 'members') return ENTRY_OVERHEAD_BYTES + entry.set.members.length * MEMBER_BYTES;
   let bytes = ENTRY_OVERHEAD_BYTES;

@@ -93,8 +93,8 @@ export class FetchServer {
   }
 
   /**
-   * Replies after the next flush, because the reply reveals the promise. `goneThroughSlot` is a slot with a damaged
-   * record, which is reported as trimmed.
+   * Replies after the next flush, because the reply contains the promised ballot, which must be durable first.
+   * `goneThroughSlot` is a slot whose record is damaged. The reply reports the log as trimmed through that slot.
    */
   private reply(to: NodeId, entries: readonly SlotEntry[], goneThroughSlot: Slot = 0): void {
     this.env.outbox.sendAfterFlush(to, {

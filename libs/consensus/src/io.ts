@@ -65,24 +65,26 @@ export interface Proposal {
 }
 
 /**
- * The health of this process, as judged by the host. An unhappy node doesn't become a candidate and gives up
- * leadership, unless no peer is healthy either.
+ * The health of this process, as judged by the code that hosts the consensus core. If `happy` is false, the node
+ * doesn't become a candidate and gives up leadership, unless all its peers are unhealthy too.
  */
 export interface HostHealth {
   readonly happy: boolean;
   /**
-   * Why the node is unhappy: `disk`, `diskFull` or `eventLoop`; empty if happy. The core adds `clock`, `diskFull` and
-   * `snapshot`.
+   * Why the node is unhealthy: `disk`, `diskFull` or `eventLoop`. Empty if it is healthy. The consensus core has
+   * further reasons of its own: `clock`, `diskFull` and `snapshot`.
    */
   readonly reason: string;
   /**
-   * False if the disk has no room for another write, since a failed commit is fatal. The acceptor then ignores every
-   * prepare and accept that needs a write, as if it had crashed. Default true.
+   * False if the disk has no room for another write. A failed write is fatal, so the acceptor then ignores every
+   * prepare and accept that needs a write, as if it had crashed. Defaults to true.
    */
   readonly mayWrite?: boolean | undefined;
 }
 
-/** A node's promise at one moment. It proves that the node had promised no higher ballot at that moment. */
+/**
+ * The ballot that a node had promised at some moment. It proves that the node had promised no higher ballot by then.
+ */
 export interface HeldPromise {
   readonly nodeId: NodeId;
   readonly storageId: string;
@@ -103,8 +105,9 @@ export type Input =
   | { readonly type: 'peerDisconnected'; readonly peer: NodeId }
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /**
-   * Requests a linearizable read by read-index; answered by `readReady` or `readsRefused`. For a forwarded read,
-   * `promise` is the forwarding peer's promise, taken after the read arrived there. It counts like a `confirmed` reply.
+   * Requests a linearizable read, using the read-index method. Answered by `readReady` or `readsRefused`. If a peer
+   * forwarded the read, `promise` is that peer's promised ballot, sampled after the read arrived there. It counts as
+   * that peer's confirmation that this node still leads.
    */
   | { readonly type: 'read'; readonly readId: number; readonly promise?: HeldPromise | undefined }
   | { readonly type: 'storageDone'; readonly token: number; readonly ok: boolean }

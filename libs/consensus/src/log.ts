@@ -3,7 +3,7 @@ import type { AcceptedEntry, Ballot, Entry, Slot } from './types.js';
 
 export interface HeldEntry extends AcceptedEntry {
   readonly sizeBytes: number;
-  /** The token of the write that makes the entry durable. */
+  /** Identifies the disk write that stores the entry, to tell when the entry has been flushed. */
   readonly token: number;
 }
 

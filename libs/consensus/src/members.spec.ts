@@ -327,7 +327,7 @@ describe('members', () => {
       change(cluster, (members) => [...members, successor(former)]),
     );
     cluster.run(500);
-    // The returning member receives messages only from the successor, and the member sets among them are lost.
+    // The returning member hears only from the new node that reuses the id `former`, and never receives a member list.
     cluster.drop = ({ header, body }) => header.to === away && (header.from !== former || body.type === 'members');
     cluster.restart(away);
     cluster.run(1_000);
@@ -359,7 +359,8 @@ describe('members', () => {
     cluster.run(500);
     cluster.wipe(former);
     const contacts = change(cluster, (members) => [...members, successor(former)]);
-    // The successor gets only as much of the log as the isolated member has. Then these two are left alone.
+    // The new node that reuses the id `former` gets only as much of the log as the isolated member has. Afterwards
+    // these two nodes can reach only each other.
     cluster.drop = ({ header, body }) => {
       const entries = 'entries' in body ? body.entries : [];
       return header.to === former && entries.some(({ slot }) => slot > sharedSlots);

@@ -9,11 +9,12 @@ import type { MemberSet, NodeId } from './types.js';
  * Exchanges member sets with peers. The node with the newer set sends it, so a node that was offline finds the current
  * members.
  *
- * A node that forgot in a crash that a set was chosen would need the previous members to find out again. So each node
- * persists that fact, and removed members are needed until a quorum of the new members has done so.
+ * If a crash made a node forget that a new member set was chosen, the node would have to ask the previous members
+ * again. So each node records on disk that the set was chosen. Removed members are still needed until a quorum of the
+ * new members has recorded this.
  */
 export class MembershipSync {
-  /** For this node and each peer, the version of the member set that is in force and durable there. */
+  /** For this node and each peer, the version of the member set that the node uses and has recorded on disk. */
   private readonly versions = new Map<NodeId, number>();
   private writing: { readonly version: number; readonly token: number } | undefined;
 
@@ -24,7 +25,7 @@ export class MembershipSync {
     this.versions.set(env.nodeId, env.membership.version);
   }
 
-  /** The version of the member set that would still be in force on this node after a crash. */
+  /** The version of the member set that this node would use after a crash and restart. */
   get durableVersion(): number {
     if (this.writing !== undefined && this.writing.token <= this.env.outbox.durableToken) {
       this.versions.set(this.env.nodeId, this.writing.version);
@@ -46,7 +47,7 @@ export class MembershipSync {
     return members.filter((member) => versionOf(member) >= version).length >= phase1Quorum;
   }
 
-  /** Persists that the set in force is chosen. Runs at the end of each step, and writes only after a change. */
+  /** Records on disk that the current member set is chosen. Called after each input, but writes only after a change. */
   settle(): void {
     const { membership, outbox, mayWrite } = this.env;
     const { version } = membership;

@@ -1,7 +1,9 @@
 import { assert } from '@synod/base';
 import type { MemberSet, NodeId } from './types.js';
 
-/** Votes and acknowledgements are bits of one integer, so that counting them allocates nothing. */
+/**
+ * The group size is limited because votes are stored as the bits of one integer, so that counting allocates nothing.
+ */
 export const MAX_MEMBERS = 30;
 
 /**
@@ -29,15 +31,15 @@ export class Membership {
   selfVotes = false;
   private inForce: MemberSet;
   private latest: MemberSet;
-  /** Nodes named in a newer set, or that polled this node, while this node's log was behind. */
+  /** Nodes that this node learned of while its log was behind: members of a newer set, and nodes that polled it. */
   private readonly met = new Set<NodeId>();
   private readonly indexes = new Map<NodeId, number>();
   private readonly bits = new Map<NodeId, number>();
   private readonly storageIds = new Map<NodeId, string>();
 
   /**
-   * `inForce` is the set after the slots that this node knows to be chosen. `heard` is a newer set, if one is known.
-   * `storageId` is this node's own.
+   * `inForce` is the member set that results from the log entries that this node knows to be chosen. `heard` is a newer
+   * set, if one is known. `storageId` identifies this node's own disk.
    */
   constructor(
     private readonly self: NodeId,
@@ -88,19 +90,20 @@ export class Membership {
   }
 
   /**
-   * Puts `set` in force, once its entry and all earlier entries are chosen. A set whose version doesn't follow the
-   * current one is ignored: two leaders may each have proposed one, and a third may have recovered both.
+   * Switches to `set`, once its log entry and all earlier entries are chosen. The set is ignored unless its version is
+   * the next one. Two leaders may each have proposed a set with the same version, and a third leader may have recovered
+   * both entries.
    */
   reach(set: MemberSet): void {
     if (this.inForce.version >= 0 && set.version !== this.inForce.version + 1) return;
     this.install(set);
   }
 
-  /** Puts a newer set in force, even if it skips versions, as the set of a snapshot may. */
+  /** Switches to a newer member set. Versions may be skipped, as when the set comes from a snapshot. */
   install(set: MemberSet): void {
     if (set.version <= this.inForce.version) return;
     this.inForce = set;
-    // Replace a copy of the same version too: a set received from a peer lacks the invite key.
+    // Replace `latest` even if its version is the same, because a set that came from a peer lacks the invite key.
     if (set.version >= this.latest.version) this.latest = set;
     this.use();
   }
@@ -164,7 +167,7 @@ export class Membership {
     return 1 << index;
   }
 
-  /** True if the set in force predates this node, and its node id there belongs to a member that was since removed. */
+  /** True if this node reuses the id of a removed member, and the member set in force still lists that older member. */
   private get hasPredecessor(): boolean {
     const joinedWith = this.storageIdOf(this.self);
     return joinedWith === undefined ? this.names(this.self, this.storageId) : joinedWith !== this.storageId;

@@ -46,7 +46,7 @@ describe('a defined handler', () => {
     expect(() => at.job({ when: 'never', to: 'ada' })).toThrow('payload is not what at takes: when: ');
     // @ts-expect-error a payload without `to`
     expect(() => at.job({ when: 0 })).toThrow('to: ');
-    // @ts-expect-error this one has a payload
+    // @ts-expect-error this handler requires a payload
     expect(() => at.job()).toThrow('payload');
     const strict = defineHandler('strict', { payload: z.object({ when: z.date() }) });
     expect(() => strict.job({ when: new Date(0) })).toThrow('when: ');

@@ -34,8 +34,8 @@ export interface RunnerModules {
 export class AttemptRunner {
   private readonly held = new Map<string, HeldAttempt>();
   /**
-   * The attempts started since the last sweep. An attempt that finishes before the sweep needs no separate start
-   * report.
+   * The attempts started since the last periodic `sweep()`, which reports their starts. An attempt that finishes before
+   * then needs no separate start report.
    */
   private recent: HeldAttempt[] = [];
   /** Fencing tokens only increase, so an assignment at or below this token is a duplicate. */
@@ -153,7 +153,7 @@ export class AttemptRunner {
     return this.recentLogs.find(jobId, attempt);
   }
 
-  /** The held attempts, for the Hello message, in order of assignment. */
+  /** Lists the attempts that this worker has, in order of assignment, for the Hello message that opens a session. */
   refs(): WireAttemptRefInput[] {
     return [...this.held.values()].map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
   }

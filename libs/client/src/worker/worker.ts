@@ -193,7 +193,8 @@ export class SynodWorker {
   }
 
   private welcomed(welcome: WireWelcome, address: string): void {
-    // The first Welcome starts the lease, because a quorum chose the session's log entry after Hello was sent.
+    // The first Welcome starts the lease, counted from when Hello was sent. That is safe because a quorum of
+    // coordinators recorded this session after that moment.
     if (this.firstWelcome !== undefined) this.lease.heard(this.helloSentAtMs, systemTime.monotonicMs());
     this.lease.welcomed();
     this.runner.welcomed();

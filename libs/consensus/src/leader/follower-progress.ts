@@ -52,7 +52,7 @@ export class FollowerProgress {
     this.unansweredBytes += sizeBytes;
   }
 
-  /** Frees the window through the acknowledged slot. This is flow control only; `Phase2` counts the votes. */
+  /** Stops counting the slots through `slot` as in flight. This is flow control only; `Phase2` counts the votes. */
   noteAnswered(slot: Slot, nowMs: number): void {
     this.progressedAtMs = nowMs;
     this.answeredThrough = Math.max(this.answeredThrough, slot);

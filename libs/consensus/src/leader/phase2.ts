@@ -51,8 +51,8 @@ export class Phase2 {
   private nextSlot: Slot;
   private unchosenBytes = 0;
   /**
-   * True once a new member set is proposed. Nothing is proposed above it at this ballot until the new members have
-   * promised.
+   * True once a membership change is proposed. No later slot is proposed until the new members have promised this
+   * ballot.
    */
   private isEnding = false;
 
@@ -67,8 +67,8 @@ export class Phase2 {
   }
 
   /**
-   * Starts proposing after phase 1 with the members in force: first the recovered entries, then new ones. No slot may
-   * be open.
+   * Starts proposing, once the current members have completed phase 1. The entries recovered in phase 1 go first, then
+   * new entries. Every slot that this leader proposed earlier must already be chosen.
    */
   begin(recovered: readonly SlotEntry[]): void {
     const firstSlot = this.acceptor.chosenThroughSlot + 1;
@@ -117,7 +117,7 @@ export class Phase2 {
     return this.unchosenBytes;
   }
 
-  /** Proposes as much as the window allows, then streams accepts to the followers. */
+  /** Proposes as many entries as the in-flight limits allow, then streams accepts to the followers. */
   pump(queue: ProposalQueue): void {
     const firstSlot = this.nextSlot;
     while (this.recoveredIndex < this.recovered.length) {
@@ -161,8 +161,9 @@ export class Phase2 {
   }
 
   /**
-   * Resumes the stream to a stalled follower that has sent a status report. Open slots that it already voted for aren't
-   * resent. A follower so far behind that it would drop the accepts stays stalled until it has fetched more (P19).
+   * Resumes sending accepts to a follower that had timed out or disconnected, and has now sent a status report. Slots
+   * that it already voted for aren't resent. If the follower is so far behind that it would drop the accepts, sending
+   * stays paused until it has fetched more of the log (P19).
    */
   onSignOfLife(from: NodeId, followerChosenThroughSlot: Slot): void {
     const follower = this.followerOf(from);
@@ -172,8 +173,8 @@ export class Phase2 {
   }
 
   /**
-   * True if every proposed slot is chosen, and the follower has flushed them all and was sent that they are chosen.
-   * `itsChosenThroughSlot` is the value that the follower last reported.
+   * True if every proposed slot is chosen, the follower has flushed them all, and it has been told that they are
+   * chosen. `followerChosenThroughSlot` is the value that the follower last reported.
    */
   hasEverything(nodeId: NodeId, followerChosenThroughSlot: Slot): boolean {
     const follower = this.followerOf(nodeId);
@@ -319,8 +320,9 @@ export class Phase2 {
   }
 
   /**
-   * Sends an accept. Its `chosenThroughSlot` stays below the follower's cursor, or the follower would fetch entries
-   * that are about to be streamed to it. A follower that lost messages learns the rest from poll replies.
+   * Sends an accept. The message reports slots as chosen only if they were already sent to this follower. Otherwise the
+   * follower would fetch entries that are about to be streamed to it. A follower that lost messages learns of the
+   * remaining chosen slots from the replies to its election polls.
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);

@@ -11,7 +11,7 @@ export interface Batch {
   readonly sizeBytes: number;
 }
 
-/** Proposals that wait while a flush runs or a window is full, bounded in number and bytes. */
+/** Proposals that wait because the disk is busy or too many entries are in flight. Bounded in number and bytes. */
 export class ProposalQueue {
   private readonly waiting = new Queue<Proposal>();
   private waitingBytes = 0;
@@ -40,7 +40,7 @@ export class ProposalQueue {
     return [];
   }
 
-  /** An upper bound on the size of the next batch, as the window counts it. */
+  /** An upper bound on the size of the next batch, including the overhead that `entrySizeBytes` adds. */
   nextBatchSizeBytes(): number {
     const payload = Math.min(this.waitingBytes, this.options.maxEntryBytes);
     return payload + ENTRY_OVERHEAD_BYTES + this.nextBatchLimit() * COMMAND_OVERHEAD_BYTES;

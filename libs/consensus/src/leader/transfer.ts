@@ -63,7 +63,8 @@ export class LeadershipTransfer {
     if (current === undefined) return;
     // This node was deposed and re-elected with a new ballot, so it abandons the transfer.
     if (!equalBallots(phase2.ballot, current.ballot)) return this.end('timedOut');
-    // Check the target's fitness only before the hand-over, because a candidate briefly reports being unhappy.
+    // Check that the target is fit to lead only before the hand-over. Afterwards the target is a candidate, and briefly
+    // reports that it has no working leader, which would fail the check.
     if (current.handedOverAtMs === undefined && !this.mayLead(current.to)) return this.end('unfitTarget');
     const { nowMs, options, counters, outbox } = this.env;
     const repeats = current.handedOverAtMs !== undefined;
