@@ -41,7 +41,7 @@ export interface ScheduleSpec {
   readonly catchUp?: CatchUpPolicy;
   /** With the catch-up policy `window`, a missed run is still made up if it is at most this late. */
   readonly catchUpWindowMs?: number;
-  /** Each run is delayed by a random time of up to this long. Defaults to 0. */
+  /** Each run is delayed by a pseudo-random time of up to this long. Defaults to 0. */
   readonly jitterMs?: number;
   readonly startAtMs?: number;
   readonly endAtMs?: number;
