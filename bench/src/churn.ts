@@ -7,7 +7,7 @@ import { quantile } from './report.js';
 import type { Row, Span } from './report.js';
 
 export interface ChurnOptions {
-  /** How long the membership changes run. They then run for as long again with kills. */
+  /** The length of each of two phases: membership changes alone, then membership changes while members are killed. */
   readonly minutes: number;
 }
 

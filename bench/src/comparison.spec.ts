@@ -16,7 +16,8 @@ describe('a comparison in turns', () => {
   });
 
   it('says how many times the first one each other is, by the median of the ratios within the rounds', () => {
-    // The machine was ten times as fast in the third round: the ratio of the medians would be 4.
+    // The machine was ten times as fast in the third round. The per-round ratios are 2, 8 and 2, so their median is 2.
+    // Dividing the medians (400 / 100) would give 4.
     const rounds = new Map([
       ['first', [{ jobs: 100 }, { jobs: 50 }, { jobs: 1000 }]],
       ['other', [{ jobs: 200 }, { jobs: 400 }, { jobs: 2000 }]],

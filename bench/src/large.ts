@@ -20,7 +20,9 @@ const OTHERS_PER_S = 200;
 const WARM_UP_MS = 5_000;
 /** Time for the follow-up work of a file, such as checkpointing its jobs, to finish. */
 const FOLLOW_UP_MS = 1_000;
-/** A baseline period before each file, so that both are measured under the same machine conditions. */
+/**
+ * How long baseline latency is measured just before each file is submitted, so that machine conditions are the same.
+ */
 const QUIET_MS = 3_000;
 
 /**

@@ -18,9 +18,9 @@ const COORDINATORS = 3;
 const COMMANDS_PER_S = 2_000;
 const BATCH_JOBS = 1_000;
 /**
- * A short log, so that the others soon trim past the killed member: half a minute at this load, where the default is
- * 20,000 slots. Members delay trimming for a connected member that is at most four times this far behind, so the
- * snapshot must be transferred within two minutes.
+ * How many slots the log keeps (default: 20,000). This is half a minute of this load, so the killed member soon needs a
+ * snapshot. Members delay trimming their logs for a connected member that is at most four times this far behind, so the
+ * snapshot transfer may take up to two minutes.
  */
 const KEPT_SLOTS = 5_000;
 /** Time for the JIT compiler to warm up and for queues to settle. */

@@ -19,7 +19,10 @@ export interface EpisodePlan {
 export interface FaultRecord {
   readonly name: string;
   readonly atMs: number;
-  /** The time from the fault's start until a probe sent after it was acknowledged. Undefined if no such probe was. */
+  /**
+   * The time from the fault's start until the cluster acknowledged a job submitted after that start. Undefined if it
+   * never did.
+   */
   readonly unavailableMs: number | undefined;
   /** The time from the fault's end until every member was healthy again. */
   readonly healthyAgainMs: number | undefined;

@@ -22,7 +22,7 @@ const PROBE_INTERVAL_MS = 25;
 const PROBE_CLIENTS = 4;
 const READ_INTERVAL_MS = 30;
 const WRITERS = 4;
-/** The average pause between two operations of one writer. */
+/** The average pause between two operations of one simulated client. */
 const THINK_MS = 120;
 const CALL_DEADLINE_MS = 10_000;
 /** An attempt is lost when its worker has been silent for this long. This is the shortest value allowed. */
@@ -33,9 +33,10 @@ const SCRIPT =
   'echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN start" >> "$2"; sleep $3; echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN end" >> "$2"';
 
 /**
- * Generates an episode's load and records every response. Probes are submitted at a steady rate and run by a handler in
- * this process. Writers submit commands for the agents, resubmit idempotency keys and cancel jobs. Reads go to every
- * coordinator continuously.
+ * Generates the load on a test cluster, and records every response. The load has three parts:
+ * - Probe jobs are submitted at a steady rate, and run by a handler in this process.
+ * - Writer clients submit shell jobs for the agents, resubmit idempotency keys and cancel jobs.
+ * - Reads go to every coordinator continuously.
  */
 export class Workload {
   readonly probes: SteadyLoad;
@@ -164,7 +165,9 @@ export class Workload {
   }
 }
 
-/** Checks a job whose cancellation was acknowledged. No worker serves its handler, so it must be final at once. */
+/**
+ * Checks a job whose cancellation was acknowledged. No worker can run this job, so it must be in a final state at once.
+ */
 function mustBeFinal(job: Job): string | undefined {
   return isFinal(job.state) ? undefined : `is ${job.state} after its cancellation was acknowledged`;
 }

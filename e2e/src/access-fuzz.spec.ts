@@ -53,8 +53,8 @@ describe('mutated messages at every method and route', () => {
         const send = async (number: number): Promise<void> => {
           const dice = createHash('sha256').update(String(number)).digest();
           const endpoint = endpoints[number % endpoints.length] as Endpoint;
-          // Watch streams get no valid token: each would have to be cancelled, and HTTP/2 allows only a thousand
-          // cancellations.
+          // Never give a watch call a valid token. It would open a stream that has to be cancelled, and the HTTP/2
+          // server allows only a thousand cancellations.
           const valid = endpoint.name.startsWith('watch') ? '' : reader.token;
           const token = [
             '',

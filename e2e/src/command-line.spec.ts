@@ -97,7 +97,8 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
   });
 
   it('submit, wait, show and logs report the same job', async () => {
-    // To fix the order, the job waits until each line is in its output file, which is next to its working directory.
+    // To make the order of stdout and stderr deterministic, the job waits until each line has reached its output file.
+    // Those files are in the parent of its working directory.
     const arrived = (stream: string): string => `until [ -s ../${stream}.0 ]; do sleep 0.01; done`;
     const script = `echo text; ${arrived('stdout')}; echo error >&2; ${arrived('stderr')}; echo more; exit 3`;
     const submitted = await cluster.cli(['submit', '--output', 'json', '--', 'sh', '-c', script]);

@@ -45,7 +45,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     following = await visitor.open(`${base}/jobs/${jobId}`);
     ofAnotherSite = await visitor.open(`${base.replace('127.0.0.1', 'console.localhost')}/jobs?queue=x`, cluster.token);
     withoutCookie = await visitor.open(`${base}/jobs?queue=x`);
-    // Simulates other coordinators on a different site, to which the browser wouldn't send the cookie.
+    // Make the other coordinators answer 401, as if they were on another site to which the browser sends no cookie.
     await withoutCookie.route(
       (url) => url.origin !== base && url.pathname === '/v1/me',
       (route) => (withoutCookie.url().startsWith(base) ? route.fulfill({ status: 401 }) : route.continue()),

@@ -148,7 +148,7 @@ interface LongJobs {
   readonly gate: Gate;
 }
 
-/** Starts a job for each spec. The jobs run until their gate is opened. */
+/** Starts a job for each spec. The jobs keep running until the test releases them through the returned `gate`. */
 async function startLongJobs(
   cluster: LocalCluster,
   specs: readonly Pick<JobSpec, 'workerLabels'>[],

@@ -12,7 +12,7 @@ const describeWithConsul = 'path' in consul ? describe : describe.skip;
 
 const MASTER = '5f2d7a0e-1111-4222-8333-944455566677';
 const PREFIX = 'team-a';
-/** What docs/operating/consul.md says that a token needs, for this prefix. */
+/** The ACL rules that Synod's Consul token needs, according to docs/operating/consul.md. */
 const RULES = [
   `service_prefix "${PREFIX}-" { policy = "write" }`,
   'node_prefix "" { policy = "read" }',

@@ -56,8 +56,8 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     });
 
     /**
-     * Runs a section's blocks as a reader would: printed join tokens are pasted into later blocks, and shell functions
-     * persist. Returns the last block's output.
+     * Runs the code blocks under a heading of the documentation, as a reader would. Printed join tokens are pasted into
+     * later blocks, and shell functions persist. Returns the last block's output.
      */
     async function follow(heading: string): Promise<string> {
       let printed = '';
@@ -142,7 +142,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       expect(await cluster.wait(load.jobIds.at(-1) ?? '')).toMatchObject({ state: 'succeeded' });
       expect(followed).toEqual(blocks);
 
-      // Coordinator b doesn't have the certificate authority's key, so it asks a for the invitation.
+      // Coordinator b doesn't have the certificate authority's key, so it must get the invitation from coordinator a.
       const joinToken = await hosts.run(
         'a',
         'synod cluster invite --context default --address b:7401 --role coordinator',

@@ -112,8 +112,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       // The agents find the restored cluster without being restarted.
       await hasRun(load.jobIds.at(-1) ?? '');
 
-      // Restore the same backup again as a second cluster. The newer cluster gets a higher base, and its worker doesn't
-      // serve the older cluster.
+      // Restore the same backup again as a second cluster. Its log starts at a higher slot number (`base`). A worker
+      // that has served this newer cluster must refuse the older cluster.
       await hosts.start('e', restore.replace('a:7401', 'e:7401'));
       await hosts.run('SYNOD_ADDRESS=e:7401 synod cluster release');
       const second = hosts.client('e');

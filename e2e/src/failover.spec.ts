@@ -7,7 +7,10 @@ import { Gate } from './harness/gate.js';
 import { untilRunning } from './harness/jobs.js';
 
 const JOBS = 500;
-/** Arguments: the job's key, the journal, and the command that the job runs between its two lines. */
+/**
+ * A job's script. It appends a start line to a journal file, runs a command, and appends an end line. Its arguments are
+ * the job's key, the journal's path and the command.
+ */
 const SCRIPT =
   'echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN start" >> "$2"; eval "$3"; echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN end" >> "$2"';
 

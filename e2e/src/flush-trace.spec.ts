@@ -87,8 +87,8 @@ function firstSent(calls: readonly SystemCall[], jobId: string): number {
 }
 
 /**
- * When the record with the marker became durable on this coordinator: after its write, an fdatasync and the synchronous
- * write of the meta page.
+ * When the log record that contains `marker` became durable on this coordinator. That takes three steps: the record's
+ * write, an fdatasync, and the synchronous write of the database's meta page.
  */
 function durableAt(calls: readonly SystemCall[], marker: string): number {
   const ofLog = calls.filter(({ text }) => isLogFile(text));

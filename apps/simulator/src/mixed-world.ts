@@ -1,15 +1,15 @@
 import type { BasePlan, World } from './common/world.js';
 
-/** One world in a mixed campaign, with its share of the seeds. */
+/** One kind of simulation in a mix, with its share of the seeds. */
 export interface WorldShare {
   readonly world: World;
-  /** An integer weight: out of every `sum of all shares` consecutive seeds, this world gets `share`. */
+  /** An integer weight. With shares of 3 and 1, the first simulation runs three of every four consecutive seeds. */
   readonly share: number;
 }
 
 /**
- * Combines several worlds into one campaign. The seed alone selects the world, and each plan names its world. The
- * campaign must cover the faults and events of all the worlds.
+ * Combines several kinds of simulation (`World`s) into one. The seed alone selects which kind runs, and the run's plan
+ * records it. Together the runs must cover the faults and required events of every kind.
  */
 export function mixedWorld(name: string, shares: readonly WorldShare[]): World {
   const worlds = shares.map(({ world }) => world);

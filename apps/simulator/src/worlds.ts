@@ -9,8 +9,8 @@ const consensus = consensusWorld() as World;
 const scheduler = schedulerWorld() as World;
 
 /**
- * The worlds that `--world` can name; the first is the default. `all` runs more consensus seeds than scheduler seeds,
- * because a scheduler run costs several times as much.
+ * The simulations that `--world` can select; the first is the default. `all` runs more consensus seeds than scheduler
+ * seeds, because a scheduler run costs several times as much.
  */
 export const WORLDS: readonly World[] = [
   consensus,

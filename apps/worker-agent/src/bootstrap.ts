@@ -225,7 +225,8 @@ function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
     welcomed: (attempts) => void agent.guardWelcomed(attempts),
     started: (process) => agent.guardStarted(process),
     ended: (key, ending) => {
-      // The agent doesn't hold the trial attempt, so `guardEnded` only tells the guard to forget it.
+      // The health check's no-op command is not one of the agent's attempts, so for it `guardEnded` only tells the
+      // guard to forget it.
       if (key === TRIAL_KEY) health.tried(ending);
       agent.guardEnded(key, ending);
     },

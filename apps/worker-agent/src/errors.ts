@@ -1,7 +1,7 @@
 import { TypedError } from '@synod/base';
 
 export type AgentFacts =
-  /** A newer incarnation has registered with this worker id: two agents share the id, or this agent was replaced. */
+  /** A newer agent process has registered with this worker id: two agents share the id, or this agent was replaced. */
   | { readonly code: 'incarnationOutdated'; readonly workerId: string }
   /** The guard could not be started, or speaks another version of the protocol. */
   | { readonly code: 'guardUnusable'; readonly reason: string }

@@ -93,7 +93,7 @@ async function endRate(cluster: LocalCluster, count: number): Promise<number> {
   }
 }
 
-/** Reads from the leader's metrics how many planner passes ran, and how many of them took longer than 10 ms. */
+/** Reads from the leader's metrics how often the planner ran, and how many of those runs took longer than 10 ms. */
 async function passRows(cluster: LocalCluster): Promise<Row[]> {
   const metrics = await (await fetch(`${cluster.httpOf(await cluster.leader())}/metrics`)).text();
   const read = (name: string): number =>

@@ -16,7 +16,7 @@ export interface PlanningOptions {
 export interface PlanningFigures {
   /** The planning time per job in microseconds, as the median over all rounds. */
   readonly perJobUs: number;
-  /** The longest time that one planner pass blocked the event loop, with the coordinator's limits on a pass. */
+  /** The longest time that one run of the planner blocked the event loop. Runs are limited as in the coordinator. */
   readonly longestSliceMs: number;
   /** Like `longestSliceMs`, but excluding garbage collection pauses. */
   readonly longestOwnSliceMs: number;

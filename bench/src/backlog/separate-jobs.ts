@@ -3,8 +3,8 @@ import type { LocalCluster } from '@synod/e2e';
 
 const BATCH_JOBS = 1_000;
 /**
- * The lag that still counts as checkpointed. Even an idle cluster adds a few slots, which are checkpointed a second
- * later.
+ * A checkpoint counts as up to date if it is at most this many log slots behind. Even an idle cluster adds a few slots,
+ * which are checkpointed a second later.
  */
 const MAX_CHECKPOINT_LAG_SLOTS = 20;
 const LIMIT_MS = 600_000;

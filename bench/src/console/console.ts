@@ -12,7 +12,9 @@ import type { Browser } from 'playwright-core';
 const HANDLER_CAPACITY = 4_000;
 const BATCH = 100;
 const MAX_UNENDED = 10_000;
-/** The number of jobs whose events are recorded for the flood. Each job produces four events. */
+/**
+ * The number of jobs whose events are recorded, to be replayed to the console at a high rate. Each job has four events.
+ */
 const RECORDED_JOBS = 2_500;
 
 export interface ConsoleOptions {

@@ -33,7 +33,7 @@ export async function measureCpu(
     return { cluster: after.cluster - before.cluster, browser: after.browser - before.browser };
   };
   const results = [];
-  // History grows from run to run, so the order alternates.
+  // The job history grows with each run and affects its cost, so alternate which of the two variants runs first.
   for (let round = 0; round < rounds; round += 1)
     results.push(
       round % 2 === 0

@@ -46,7 +46,8 @@ async function singleJobs(client: SynodClient): Promise<Figures> {
 }
 
 /**
- * Times no-op gRPC calls. Their latency is reported for both metrics, since such a call completes with its response.
+ * Times no-op gRPC calls. Such a call is complete when it is answered, so its latency is reported both as the time to
+ * acknowledgement and as the time to completion.
  */
 async function bareCalls(bare: BareCalls): Promise<Figures> {
   const tookMs: number[] = [];

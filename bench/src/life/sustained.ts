@@ -6,7 +6,7 @@ import type { Build } from './build-cluster.js';
 import { runJobs } from './run-jobs.js';
 
 export interface SustainedOptions {
-  /** The total number of jobs. At most one burst's worth is unfinished at a time. Default: 1,000,000. */
+  /** The total number of jobs. At most `BURST_JOBS` of them are unfinished at a time. Default: 1,000,000. */
   readonly jobs: number | undefined;
   readonly warmUp: number;
   readonly beside: string | undefined;
@@ -18,9 +18,9 @@ const PARTS = 10;
 const RATE = 'jobs';
 
 /**
- * Checks that throughput and memory stay stable under continuous load. Reports the rate of each tenth of the jobs
- * against a short burst, and each coordinator's memory after each tenth. A compared build runs first, with the machine
- * to itself.
+ * Checks that throughput and memory stay stable under continuous load. After each tenth of the jobs, reports the
+ * throughput relative to that of a short burst, and each coordinator's memory. If two builds are compared, they run one
+ * after the other.
  */
 export async function measureSustained({ jobs = 1_000_000, warmUp, beside }: SustainedOptions): Promise<Row[]> {
   const rows: Row[] = [];

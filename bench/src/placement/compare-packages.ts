@@ -10,7 +10,7 @@ export interface PackageFigures {
   readonly name: string;
   readonly keys: KeyKind;
   readonly lookupsPerSecond: number;
-  /** The lookup rate of Synod's ring divided by this library's, each from its best pass. */
+  /** The best measured lookup rate of Synod's hash ring, divided by this library's best rate. */
   readonly ringIsFasterBy: number;
 }
 

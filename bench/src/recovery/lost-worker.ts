@@ -80,7 +80,7 @@ function signalLosses(cluster: LocalCluster): Loss[] {
 }
 
 function networkLosses(network: NamespaceNetwork): Loss[] {
-  // The agent still reaches the file server, so a surviving attempt would be detected.
+  // Keep the link to the file server that jobs write to, so that an attempt that wrongly keeps running is detected.
   const allButFiles = network.hosts.filter((host) => host !== 'files');
   const cutOffAgent = (): void => isolate(network, VICTIM, allButFiles);
   const repair = (): void => network.healAll();

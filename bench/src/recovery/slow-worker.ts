@@ -4,11 +4,12 @@ import type { Row } from '../report.js';
 import { promisedTime } from './promised-time.js';
 
 /**
- * A worker's share is measured over this many attempts, or three seconds of load. A change can't be detected sooner.
+ * A worker's share of the jobs is measured over this many recent attempts. That is three seconds of load, so a change
+ * can't be detected sooner.
  */
 const RECENT_ATTEMPTS = 60;
 const STEADY_ATTEMPTS = 120;
-/** docs/using/placement.md promises these two times. */
+/** How soon a slowed worker's share of the jobs must fall, and later recover. docs/using/placement.md promises both. */
 const FALLS_WITHIN_MS = 10_000;
 const RETURNS_WITHIN_MS = 30_000;
 

@@ -1,4 +1,4 @@
-/** The events that a campaign must reach. If one never happens, the campaign has not tested that situation. */
+/** Events that must each happen at least once in a large set of runs. Otherwise that situation went untested. */
 export const MUST_REACH = {
   leaderChanges: 'the leader changed',
   readsAnswered: 'a read was answered',

@@ -38,7 +38,8 @@ export interface RunModules {
   readonly createMachine?: StateMachineFactory;
   readonly codec?: MessageCodec<Message>;
   /**
-   * If true, a disk that lied comes back from a power cut without its acknowledged writes, which Paxos can't tolerate.
+   * If true, a disk that acknowledged writes before they were durable returns from a power cut without those writes.
+   * Paxos can't tolerate that.
    */
   readonly liarsReturn?: boolean;
 }
@@ -47,7 +48,7 @@ export interface RunModules {
 const HEALING_LIMIT_MS = 20_000;
 /** After converging, the cluster has this long to answer the final commands, and again for the final reads. */
 const SERVING_LIMIT_MS = 2_000;
-/** The longest time that a forwarded read, with its promise, takes to reach the leader. */
+/** The longest time that a read forwarded by another node takes to reach the leader. */
 const MAX_READ_DELAY_MS = 50;
 /** Time for pending flushes to finish at the end of a run, so that the final checks see durable state. */
 const SETTLING_MS = 50;
@@ -113,8 +114,8 @@ export class Run {
   }
 
   /**
-   * Sends a read to a node. Every second read acts as if another node had forwarded it: it carries that node's promise
-   * and arrives after a delay.
+   * Sends a read to a node. Every second read simulates forwarding by another node: it arrives after a delay, and
+   * carries the ballot that the forwarding node has promised.
    */
   private read(nodeId: NodeId, readId: number): void {
     const { hosts } = this.fleet;
@@ -206,7 +207,10 @@ export class Run {
     return group;
   }
 
-  /** Creates the listener for a group's hosts. Replies from a group that clients no longer follow become refusals. */
+  /**
+   * Creates the listener for a group's hosts. After a recovery or restore, clients that have seen the new group treat
+   * replies from the old group as refusals.
+   */
   private listener(group: () => Group): HostListener {
     return {
       onPacket: (from, to, packet) => this.send(from, to, packet),

@@ -8,8 +8,8 @@ import { Run } from './run.js';
 import type { RunModules } from './run.js';
 
 /**
- * The world that tests the consensus core alone: replicas, hosts, disks and the clients of a small key-value store,
- * under every fault that the core must tolerate.
+ * The simulation that tests the consensus core alone. It runs replicas, hosts, disks and the clients of a small
+ * key-value store, under every fault that the core must tolerate.
  */
 export function consensusWorld(modules: RunModules = {}): SyncWorld<RunPlan> {
   return {

@@ -77,7 +77,8 @@ export const BROKEN_MODULES: Readonly<Record<string, SchedulerModules>> = {
   'a leader that passes over a nominal time': altered((envelope) => {
     const { body } = envelope;
     if (body.type !== 'fireSchedules') return envelope;
-    // A proposal with no times left is refused, and the leader retries it when the next time is also due.
+    // Drop the scheduled times that fall in every seventh second. If that leaves none, the command is refused, and the
+    // leader proposes it again when the next time is also due.
     const due = body.due.map((it) => ({ ...it, nominalMs: it.nominalMs.filter((at) => at % 7_000 >= 1_000) }));
     return { ...envelope, body: { ...body, due } };
   }),

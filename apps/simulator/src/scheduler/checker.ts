@@ -145,7 +145,10 @@ export class SchedulerChecker {
     this.served.push({ ballot, atMs: this.view.nowMs() });
   }
 
-  /** Checks P8: the leader that acknowledged a heartbeat had not been replaced when the heartbeat was sent. */
+  /**
+   * Checks that the leader that acknowledged a heartbeat had not been replaced when the heartbeat was sent (invariant
+   * P8).
+   */
   heard(workerId: string, sentAtMs: number, leader: Ballot): void {
     const newer = this.served.find(({ ballot, atMs }) => atMs < sentAtMs && compareBallots(ballot, leader) > 0);
     this.expect(
@@ -180,7 +183,8 @@ export class SchedulerChecker {
     const { mode } = job.spec;
     const newest = job.processes.at(-1);
     if (mode !== 'atLeastOnce' && newest !== undefined) {
-      // Exception: a guard paused just before a launch starts the outdated attempt on resume, and kills it at once.
+      // Exception: a guard that was paused just before launching an attempt still launches it on resume, although its
+      // token is outdated by then. The guard kills that attempt at once.
       const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustResumed(workerId);
       this.expect(rises, 'fencing tokens rise', () => `${at()} after ${newest.fencingToken}`);
     }
@@ -215,7 +219,8 @@ export class SchedulerChecker {
    */
   private checkHolders(jobId: string, holders: ReadonlySet<JobProcess>): void {
     const now = this.view.nowMs();
-    // `<=` includes a process that the guard was about to launch when paused, which starts at the moment of the resume.
+    // The start time is compared with `<=`, because a launch delayed by the guard's pause happens exactly at the
+    // resume.
     const excused = ({ workerId, startedAtMs }: JobProcess): boolean => {
       const resumedAtMs = this.view.guardResumedAtMs(workerId);
       return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + RESUME_GRACE_MS);

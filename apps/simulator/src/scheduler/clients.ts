@@ -154,7 +154,9 @@ export class SchedulerClients {
     return answer.jobIds;
   }
 
-  /** Checks P7: a read on any coordinator finds the job, at a revision no older than any that was read before. */
+  /**
+   * Checks that a read on any coordinator finds the job, at a revision no older than any read before (invariant P7).
+   */
   private async read(jobId: string): Promise<void> {
     const { checker } = this.modules;
     const atLeast = this.seenRevision.get(jobId) ?? 0;
@@ -194,8 +196,8 @@ export class SchedulerClients {
         } catch (error) {
           const failure = toRpcError(error);
           if (refusals.includes(failure.reason)) return undefined;
-          // The feature level stays low until all members have been up at the same time, so that error is retryable
-          // too.
+          // FEATURE_LEVEL_TOO_LOW is temporary too: the cluster enables newer features once all members have been up at
+          // the same time.
           const retryable = isTransient(failure) || failure.reason === 'FEATURE_LEVEL_TOO_LOW';
           const detail = (): string => `${method}: ${failure.status} ${failure.reason} ${failure.message}`;
           checker.expect(retryable, 'no client is answered by anything but success or try again', detail);

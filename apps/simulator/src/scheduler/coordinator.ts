@@ -238,7 +238,8 @@ export class SimulatedCoordinator {
     this.observe(process, replication);
     this.observeSnapshots(catchUp);
 
-    // The features that schedule jobs. Their order decides the order of listeners and timers, and so the digest of a run.
+    // Create the components that schedule jobs. Reordering them reorders their listeners and timers, which changes the
+    // run that a seed produces.
     const propose = proposeForCallers(kernel.propose, kernel.view);
     const workers = workersFeature(kernel, { propose, manyWorkers: this.plan.manyWorkers });
     const placement = placementFeature(kernel, { workers: workers.exports });

@@ -237,9 +237,9 @@ export class SchedulerFaults {
   }
 
   /**
-   * Pauses the leader, which is deposed meanwhile. On resume it finds heartbeats that were sent after its successor
-   * took over. With `alsoCut` it stays isolated a little longer and doesn't learn of the successor, but it still must
-   * not acknowledge those heartbeats (P8).
+   * Pauses the leader, so that another member takes over. On resume, the old leader finds heartbeats that were sent
+   * after the takeover, and must not acknowledge them (invariant P8). With `alsoCut` it stays cut off from its peers a
+   * little longer, so it doesn't learn of the new leader.
    */
   private leaderStopped(leader: SimulatedCoordinator, alsoCut: boolean): Repair | undefined {
     const resume = stopped(leader);

@@ -1,4 +1,4 @@
-/** The faults that a plan of the scheduler world can inject. */
+/** The faults that the scheduler simulation can inject. */
 export const SCHEDULER_FAULTS = [
   'coordinatorCrash',
   'leaderCrash',
@@ -30,7 +30,7 @@ export const SCHEDULER_FAULTS = [
 
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
 
-/** Continuous link and clock noise, at the rates that the plan sets. */
+/** Faults of links and clocks that are continuous. The run's plan sets their rates. */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
 export const FAULT_DESCRIPTIONS: Readonly<Record<SchedulerFault | (typeof NOISE_KINDS)[number], string>> = {
@@ -67,7 +67,7 @@ export const FAULT_DESCRIPTIONS: Readonly<Record<SchedulerFault | (typeof NOISE_
   clockRate: 'clocks run up to 2 % fast or slow',
 };
 
-/** The events that a campaign must reach. If one never happens, the campaign has not tested that situation. */
+/** Events that must each happen at least once in a large set of runs. Otherwise that situation went untested. */
 export const MUST_REACH = {
   leaseLapsed: 'a worker lease lapsed and its guard ended the attempt',
   orphanKilled: 'a guard whose agent did not come back ended an attempt',

@@ -79,7 +79,8 @@ export class ParentModel {
   }
 
   /**
-   * Models a retry: failed and cancelled steps run again, with everything downstream. If there are none, all steps do.
+   * Models a retry: failed and cancelled steps run again, and so do all steps that depend on them. If no step failed or
+   * was cancelled, every step runs again.
    */
   reopen(): void {
     this.cancelRequested = false;

@@ -28,7 +28,7 @@ export interface RollingRestartPlan {
   readonly downMs: number;
 }
 
-/** Everything that a seed determines before a run of the scheduler world starts. */
+/** Everything that a seed determines before a run of the scheduler simulation starts. */
 export interface SchedulerPlan extends BasePlan {
   readonly coordinators: readonly MachineClockPlan[];
   readonly workers: readonly WorkerPlan[];
@@ -54,9 +54,9 @@ export interface SchedulerPlan extends BasePlan {
   readonly keptEvents: number;
   /** With more workers than this, coordinators ask each worker to send heartbeats less often. */
   readonly manyWorkers: number;
-  /** Set only in the rolling-restart world. */
+  /** Set only in the rolling-restart simulation. */
   readonly rollingRestart?: RollingRestartPlan;
-  /** The number of steps in the large workflow. Set only in the workflows world. */
+  /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
 }
 
@@ -75,8 +75,8 @@ export const SCHEDULER_WORLD = 'scheduler';
 const PLAN_VERSION = 2;
 
 /**
- * The clock drift that a lease's safety margin covers. The margin is 700 ms on at most 6 s, minus the time to kill a
- * job.
+ * The largest relative error of a simulated clock's rate. A lease's safety margin must cover this drift plus the time
+ * to kill a job. The margin is 700 ms, and leases here last at most 6 s.
  */
 const MAX_DRIFT = 0.02;
 
@@ -145,8 +145,8 @@ export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
 }
 
 /**
- * A window of the fault phase, as fractions of its length, in which no fault targets coordinators. A new leader
- * restarts every worker's timeout, so without this window no worker would ever be declared lost.
+ * A period in which no fault targets coordinators. Its start and end are fractions of the time during which faults are
+ * injected. A new leader restarts every worker's timeout, so without this period no worker would ever be declared lost.
  */
 const CALM = [0.38, 0.78] as const;
 
@@ -154,7 +154,10 @@ function affectsWorkers(kind: SchedulerFault): boolean {
   return /^(agent|guard|machine)/.test(kind);
 }
 
-/** Worker faults with durations that outlast a lease, or fall on either side of a guard's wait for its agent. */
+/**
+ * Worker faults and their durations. Some outlast a lease. The agent crashes last either less or more than the time
+ * that a guard waits for its agent to return.
+ */
 const WORKER_FAULTS: readonly (readonly [SchedulerFault, minMs: number, maxMs: number])[] = [
   ['agentIsolated', 4_000, 9_000],
   ['agentCrash', 200, 700],

@@ -114,7 +114,8 @@ export class QueueChecker {
     if (after === undefined) return;
     this.settings.set(queue, after);
     if (after.maxRunning > 0 && (this.running.get(queue) ?? 0) > after.maxRunning) event('limitFellBelowWhatRuns');
-    // Starts under the old rate don't count against the new rate: at most one burst carries over.
+    // When the rate limit changes, forget earlier job starts. They don't count against the new limit: at most one burst
+    // carries over.
     if (JSON.stringify(before.rate) !== JSON.stringify(after.rate)) this.starts.delete(queue);
   }
 
@@ -157,7 +158,9 @@ export class QueueChecker {
     return running;
   }
 
-  /** Checks that no time window has more starts than the burst plus the tokens added during that window. */
+  /**
+   * Checks the token-bucket limit: no time window has more job starts than the burst size plus the tokens added in it.
+   */
   private checkRate(queue: string, rate: NonNullable<QueueSettings['rate']>, start: Start): void {
     const starts = this.starts.get(queue) ?? [];
     this.starts.set(queue, starts);

@@ -23,13 +23,14 @@ const DOWN_MS = 150;
 const JOBS_PER_WORKER = 10;
 const CAPACITY = 2;
 /**
- * The usual plan's queue limits suit this many workers. They are scaled up, or most of the 200 workers would be idle.
+ * The number of workers that the normal simulation's queue limits are sized for. The limits are scaled up from this, or
+ * most of the 200 workers would be idle.
  */
 const WORKERS_OF_USUAL_PLAN = 6;
 
 /**
  * Restarts all workers of a loaded cluster in turn, with several restarts overlapping. Links and disks have no faults,
- * so nothing may be lost. In addition to the scheduler world's checks, this world checks the guarantees of a graceful
+ * so nothing may be lost. Runs all checks of the scheduler simulation, and also checks the guarantees of a graceful
  * restart.
  */
 export function rollingRestartWorld(): World<SchedulerPlan> {
@@ -80,7 +81,8 @@ function planRollingRestart(seed: number): SchedulerPlan {
     // A submission has three jobs on average, and submissions must continue until the last agent is back.
     meanThinkMs: (faultPhaseMs * 3) / jobs,
     queues: widened(calm.queues, WORKERS / WORKERS_OF_USUAL_PLAN),
-    // No operators: a manual retry would legitimately start a job twice, which this world reports as a violation.
+    // No simulated operators: their manual retries would start a job twice, which this simulation reports as a
+    // violation.
     operations: [],
     keptEvents: 200_000,
     orphanGraceMs: 2_000,
@@ -150,7 +152,8 @@ function mayRunOnce({ spec }: KnownJob): boolean {
 }
 
 /**
- * True if the job was started again although the previous process had not exited with an error that justifies a retry.
+ * True if the job was started again without cause. The only valid cause is that its previous process exited with an
+ * error code.
  */
 function wasStartedUnasked({ processes }: KnownJob): boolean {
   return processes.slice(0, -1).some(({ end }) => end === undefined || end.code === 0 || end.code === null);

@@ -36,8 +36,8 @@ const HEALING_LIMIT_MS = 60_000;
 /** The delay before a simulated supervisor restarts a coordinator that exited. */
 const RESTART_MS = 400;
 /**
- * The slot interval for checking the invariants of the whole state. It grows for plans with more than `USUAL_JOBS`
- * jobs.
+ * The invariants of the whole state are checked once per this many log slots. Runs with more than `USUAL_JOBS` jobs
+ * check less often.
  */
 const INVARIANTS_EACH_SLOTS = 64;
 const USUAL_JOBS = 500;

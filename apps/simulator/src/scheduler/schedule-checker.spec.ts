@@ -14,7 +14,7 @@ const ENVELOPE = { groupId: 0, version: 1, stampMs: 0, principal: '', traceConte
 const SET = { type: 'setSchedule', scheduleId: 's', spec: SPEC } as never;
 const MADE = { type: 'scheduleChanged', change: 'created', scheduleId: 's', revision: 1 } as const;
 
-/** A test fixture: a manually triggered schedule whose firings must not overlap. */
+/** A test fixture: a manually triggered schedule whose jobs must not overlap. */
 class Bench {
   readonly checker = new ScheduleChecker(() => undefined);
 

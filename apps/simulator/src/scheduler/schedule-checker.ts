@@ -15,7 +15,7 @@ import { intervalOf } from './schedules.js';
 interface KnownSchedule {
   spec: ScheduleSpec;
   paused: boolean;
-  /** Every nominal time up to this one has been decided, or is recorded in the ledger as not taken. */
+  /** Every scheduled time up to this one is accounted for: it was run, skipped or missed, or passed during a pause. */
   throughMs: number;
 }
 
@@ -25,7 +25,7 @@ interface Definition {
   readonly atMs: number;
 }
 
-/** A job that a schedule's firing created. */
+/** A job that a schedule created. */
 interface FiredJob {
   readonly scheduleId: string;
   readonly overlap: OverlapPolicy;
@@ -34,11 +34,12 @@ interface FiredJob {
 }
 
 /**
- * Checks schedules by recomputing their times independently. From a schedule's creation on, each nominal time must be
- * decided exactly once, and as its policies require. Jobs that may not overlap must be active one at a time.
+ * Checks schedules by recomputing their times independently. From a schedule's creation on, each scheduled time must
+ * get exactly one decision (run, skip or miss), and the decision must follow the schedule's policies. Jobs that may not
+ * overlap must be active one at a time.
  */
 export class ScheduleChecker {
-  /** How many nominal times were decided. */
+  /** How many scheduled times have been run, skipped or missed. */
   decided = 0;
   private timeMs = 0;
   private readonly schedules = new Map<string, KnownSchedule>();
@@ -49,7 +50,7 @@ export class ScheduleChecker {
 
   /**
    * Checks a log entry when the first replica applies it. `isNew` is false for the entry's duplicate commands. Returns
-   * the specs of the jobs that the entry's firings created.
+   * the specs of the jobs that schedules created in this entry.
    */
   learn(
     { events, replies }: AppliedEntry,
@@ -119,7 +120,7 @@ export class ScheduleChecker {
     return known.spec;
   }
 
-  /** Checks that the decision starts at the first undecided nominal time, and covers `count` consecutive times. */
+  /** Checks that the decision starts at the first undecided scheduled time, and covers `count` consecutive times. */
   private checkTimes({ spec, throughMs: before }: KnownSchedule, decision: FiringDecision, at: string): void {
     const { everyMs, offsetMs } = intervalOf(spec);
     const next = (Math.floor((before - offsetMs) / everyMs) + 1) * everyMs + offsetMs;

@@ -37,7 +37,8 @@ export class ScheduleClients {
       await wait(random.between(500, 2_500));
       if (restless && !isStopped()) await this.change(random.pick(SCHEDULE_IDS));
     }
-    // An abandoned request may still arrive and resume a schedule, so wait for those before pausing.
+    // A request that timed out may still arrive and resume a schedule. Wait until none can, and only then pause the
+    // schedules.
     await wait(FORGOTTEN_MS);
     for (const scheduleId of SCHEDULE_IDS) await this.pause(scheduleId);
     this.quiet = true;

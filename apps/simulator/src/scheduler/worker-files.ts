@@ -4,7 +4,7 @@ import type { Spool, SpoolEntry } from '@synod/storage';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { SimulatedProcess } from './process.js';
 
-/** The disk of one worker machine: the attempts' files, the agent's spool and its incarnation number. */
+/** The disk of one worker machine: the attempts' files, the agent's attempt records (spool) and its restart number. */
 export class WorkerFiles {
   readonly directory: ReturnType<typeof dataDirectory>;
   incarnation = 0;
@@ -54,7 +54,9 @@ export class WorkerFiles {
   }
 }
 
-/** A spool whose flushes take simulated time. Writes that are not flushed when the process dies are lost. */
+/**
+ * The agent's on-disk store, with flushes that take simulated time. Unflushed writes are lost when the process dies.
+ */
 export class SimulatedSpool implements Spool {
   constructor(
     private readonly durable: Map<string, Uint8Array>,

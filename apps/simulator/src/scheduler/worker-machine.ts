@@ -241,7 +241,8 @@ export class WorkerMachine {
   }
 
   /**
-   * Connects to the running guard or starts a new one, mirroring `GuardLink`. Calls `first` after the first welcome.
+   * Connects to the running guard or starts a new one, as the real `GuardLink` does. Calls `first` once a guard has
+   * answered with its welcome message.
    */
   private obtainGuard(running: RunningAgent, first: () => void): void {
     const { process } = running;

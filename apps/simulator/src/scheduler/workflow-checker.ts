@@ -46,7 +46,10 @@ export class WorkflowChecker {
     }
   }
 
-  /** A parent job can fail because its children failed, and a broadcast's child job because its worker left. */
+  /**
+   * Whether the job can fail without a failed process of its own. A parent job fails when its children fail. A
+   * broadcast's child job fails when the worker that it is pinned to leaves.
+   */
   mayFailWithoutProcess(jobId: string): boolean {
     return this.parents.has(jobId) || this.pinned.has(jobId);
   }

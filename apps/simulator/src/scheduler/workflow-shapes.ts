@@ -2,7 +2,10 @@ import type { InnerSpec, JobSpec, Resources, Step } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import { commandLine } from './process-table.js';
 
-/** The resources that each simulated worker offers. They are small enough to run out before its capacity does. */
+/**
+ * The resources that each simulated worker offers. They run out before the worker's limit on concurrent jobs is
+ * reached.
+ */
 export const OFFERED: Resources = { cpu: 2, gpu: 2, licence: 1 };
 
 const WANTED: readonly Resources[] = [

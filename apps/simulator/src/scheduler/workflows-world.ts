@@ -14,8 +14,8 @@ const MUST_REACH = {
 };
 
 /**
- * The scheduler world with its usual faults, but most jobs are replaced by a workflow of 1,000 steps, small workflows,
- * arrays and broadcasts.
+ * The scheduler simulation with its usual faults, but most jobs are replaced by a workflow of 1,000 steps, small
+ * workflows, arrays and broadcasts.
  */
 export function workflowsWorld(): World<SchedulerPlan> {
   const scheduler = schedulerWorld();

@@ -7,8 +7,8 @@ import { SchedulerRun } from './run.js';
 import type { SchedulerModules } from './run.js';
 
 /**
- * The world that tests coordinators, agents and guards: the product's real logic on simulated machines, disks and
- * networks.
+ * The simulation that tests coordinators, agents and guards. It runs the product's real logic on simulated machines,
+ * disks and networks.
  */
 export function schedulerWorld(modules: SchedulerModules = {}): World<SchedulerPlan> {
   return {

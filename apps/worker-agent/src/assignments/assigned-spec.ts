@@ -67,8 +67,9 @@ function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Res
 }
 
 /**
- * Gives an HTTP task the values that a command would get as variables, plus earlier results, as headers. Values that
- * are too long are left out. A step without a body of its own also sends results and item as a JSON body.
+ * Adds headers to an HTTP task: the values that a command would get as environment variables, and the results of
+ * earlier steps. Values that are too long are left out. A workflow step that has no request body also sends the results
+ * and its item as a JSON body.
  */
 function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
   const results = `{${Object.entries(part.results)

@@ -26,7 +26,7 @@ export function startReport(ref: AttemptRef, startedAtMs: number): AttemptReport
 }
 
 export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
-  // Flag lost output in the report too: a completely full disk can't even hold the file that marks the gap.
+  // Flag lost output in the report. The output files normally mark the gap, but on a completely full disk they can't.
   const lostOutput = ending.outcome === 'succeeded' && ending.tails !== undefined;
   const errorType = lostOutput ? OUTPUT_LOST : ending.errorType;
   const end: AttemptEnd = {

@@ -26,7 +26,7 @@ export interface HeldAttempt {
   spec: AssignedSpec | undefined;
   /** The attempt's process, once the guard has started it. */
   process: AttemptProcess | null;
-  /** The cluster no longer counts this attempt, so it is stopped and not reported. */
+  /** True if the cluster no longer considers this attempt current. It is then stopped, and its end is not reported. */
   outdated: boolean;
   /** The stop order already sent, kept so that it can be resent after the guard reconnects. */
   stop: StopOrder | undefined;

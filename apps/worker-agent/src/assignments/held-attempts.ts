@@ -35,7 +35,7 @@ export class HeldAttempts {
     return held;
   }
 
-  /** Adds an attempt that the guard has but that this incarnation of the agent didn't know about. */
+  /** Adds an attempt that the guard already has but this agent doesn't know, for example after an agent restart. */
   adopt(ref: AttemptRef, leaseMs: number): HeldAttempt {
     return this.add(heldAttempt(ref, leaseMs, 'ordered'));
   }

@@ -140,7 +140,8 @@ describe('the worker agent', () => {
     const bench = new Bench();
     bench.agent.heard(bench.nowMs);
     bench.nowMs += 9_300;
-    // The attempts were declared lost while their assignment was stuck in the session. Heartbeats now work again.
+    // Heartbeats work again. While they didn't, the assignment below was delayed and the cluster declared attempts
+    // lost.
     bench.agent.heard(bench.nowMs);
     bench.agent.assigned([
       { ref: ref('outdated', 1), spec: spec() },

@@ -52,7 +52,10 @@ export interface WorkerAgentModules {
    */
   reportUnhealthy?(reason: string | undefined): boolean;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
-  /** Called when pending assignments may be outdated. Only the Welcome of a new session can settle that. */
+  /**
+   * Called when waiting assignments may be outdated. The agent needs a new session, whose Welcome lists outdated
+   * attempts.
+   */
   onDoubt(): void;
   /** Called when the outbox has reports to send. */
   onReports(): void;
@@ -100,7 +103,7 @@ export class WorkerAgent {
     this.outbox = new ReportOutbox((key) => this.#acknowledged(key));
   }
 
-  /** Loads the attempts that an earlier incarnation left on disk. Must be called before any other method. */
+  /** Loads the attempts that an earlier agent process left on disk. Must be called before any other method. */
   recover(): void {
     for (const record of this.modules.spool.recover().values()) {
       const phase = record.report === undefined ? 'ordered' : 'ended';
@@ -113,7 +116,10 @@ export class WorkerAgent {
     }
   }
 
-  /** Lists the attempts for a Hello that is being sent now: running, waiting, or with an unacknowledged report. */
+  /**
+   * Lists the attempts that are running, waiting, or have an unacknowledged report. Call it only when sending the Hello
+   * that opens a session, because it also records the time of that Hello.
+   */
   held(): AttemptRef[] {
     this.#lease.helloSent(this.modules.clock.monotonicMs());
     return this.#held
@@ -146,7 +152,8 @@ export class WorkerAgent {
   /** Called when a session opens. Drops or stops the attempts that the cluster lists as outdated. */
   welcomed(clusterId: string, outdated: readonly AttemptRef[]): void {
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) {
-      // The cluster was restored from a backup. Tokens restart, and the old cluster's attempts are in `outdated`.
+      // The cluster was restored from a backup, so fencing tokens start over. `outdated` lists the old cluster's
+      // attempts.
       this.modules.log.warn({ clusterId, previous: this.#clusterId }, 'the cluster id has changed');
       this.#highestToken = { generation: 0, counter: 0 };
     }
@@ -217,14 +224,17 @@ export class WorkerAgent {
   }
 
   /**
-   * Whether a drain gives this attempt back by reporting it as lost. A lost at-most-once attempt is never retried, so
-   * it is either run or given back by the session's goodbye.
+   * Whether this unstarted attempt should be reported as lost, so that it moves off a draining worker. An at-most-once
+   * attempt is exempt, because it would never be retried. It either runs here, or returns to the cluster when the agent
+   * ends its session with a goodbye message.
    */
   #givesBack({ atMostOnce }: HeldAttempt): boolean {
     return this.#draining && !atMostOnce;
   }
 
-  /** Extends the lease: a quorum confirmed the leader after the heartbeat that was sent at `sentAtMs`. */
+  /**
+   * Extends the lease after an acknowledged heartbeat. The lease counts from `sentAtMs`, when that heartbeat was sent.
+   */
   heard(sentAtMs: number): void {
     if (!this.#lease.heard(sentAtMs, this.modules.clock.monotonicMs())) return;
     this.modules.guard.send({ type: 'heard', heardAtMs: sentAtMs });
@@ -232,8 +242,8 @@ export class WorkerAgent {
   }
 
   /**
-   * Reconciles the held attempts with the list from a guard that just connected. An ordered attempt that is missing
-   * from the list belonged to a guard that died.
+   * Reconciles the agent's attempts with the list from a guard that just connected. If an attempt was sent to a guard
+   * but is missing from the list, that earlier guard has died.
    */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
@@ -266,7 +276,8 @@ export class WorkerAgent {
 
   /**
    * Stops taking work and stops the running attempts, with their grace period unless `immediate`. During a drain,
-   * at-most-once attempts keep running. Waiting attempts stay untouched: the session's goodbye gives them back.
+   * at-most-once attempts keep running. Unstarted attempts are left alone: they return to the cluster when the agent
+   * ends its session with a goodbye message.
    */
   endAll(immediate: boolean): void {
     this.#stopping = true;
@@ -304,7 +315,9 @@ export class WorkerAgent {
     return this.#held.until(() => this.#held.all().every((it) => it.phase === 'waiting'));
   }
 
-  /** The attempts that shutdown may stop. Like an eviction, a drain spares at-most-once attempts: they can't rerun. */
+  /**
+   * The attempts that shutdown may stop. During a drain this excludes at-most-once attempts, because they can't rerun.
+   */
   #endable(): HeldAttempt[] {
     return this.#held.withGuard().filter((it) => !(this.#draining && it.atMostOnce));
   }
@@ -412,7 +425,7 @@ export class WorkerAgent {
     } else {
       const report = endReport(held.ref, ending, this.modules.files.tails(held.key));
       this.#report(held, report);
-      // The guard keeps the ending until the spool has it.
+      // Let the guard forget how the attempt ended only after the agent has stored the report on disk.
       void this.modules.spool.put(held.key, { ...spooled(held), report }).then((kept) => {
         if (kept) this.modules.guard.send({ type: 'forget', keys: [held.key] });
       });

@@ -4,13 +4,21 @@ import type { ProcessSignals } from './attempt-host.js';
 
 const POLL_MS = 20;
 
-/** A scan of all processes takes milliseconds, so only every fifth poll scans while a known group is still alive. */
+/**
+ * Scanning all processes takes milliseconds. So while a known process group is still alive, only every fifth poll
+ * scans.
+ */
 const POLLS_PER_SCAN = 5;
 
-/** Time for leftover processes to exit by themselves after the command, such as the reader of a pipe it wrote to. */
+/**
+ * After the command exits, its leftover processes (such as the reader of a pipe) get this long to exit by themselves.
+ */
 const WIND_DOWN_MS = 100;
 
-/** Pids can't wrap around within this time, so a session this young holds only pids issued after its leader's. */
+/**
+ * Pids can't wrap around within this time. So to find the processes of a younger session, it is enough to check the
+ * pids issued after the session leader's.
+ */
 const YOUNG_MS = 10_000;
 
 /**

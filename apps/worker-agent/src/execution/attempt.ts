@@ -31,8 +31,8 @@ interface Exit {
 }
 
 /**
- * Whether a service manager may have caused this exit, in which case a signal or stop order should follow shortly.
- * `unitStops` says that the guard has already received a stop signal.
+ * Whether a service manager such as systemd may have caused this exit by stopping the whole service. If it did, the
+ * guard will shortly get a signal or a stop order. `unitStops` is true if the guard has already received a stop signal.
  */
 function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
   return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
@@ -74,7 +74,9 @@ export class GuardedAttempt implements GuardedWork {
   #exit: Exit | undefined;
   #unitStops = false;
   #hungUpUntilMs = -Infinity;
-  /** Set while an ending waits for {@link stop} or {@link unitStops}. */
+  /**
+   * Set while the command has exited and the guard waits to see whether a stop order or signal follows. Ends that wait.
+   */
   #onStopSignal: (() => void) | undefined;
   #timeout: CancelTimer | undefined;
   #resolveEnded: () => void = () => undefined;
@@ -138,8 +140,9 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Called when the guard receives a stop signal. The command probably received it too, so a failure from now on counts
-   * as lost, not failed. SIGHUP stops neither agent nor guard, so its effect lasts only `UNIT_STOP_MS`.
+   * Called when the guard receives a stop signal. The command probably received it too, so if the command now fails,
+   * the attempt counts as lost instead of failed. After SIGHUP this applies only for `UNIT_STOP_MS`, because agent and
+   * guard keep running.
    */
   unitStops(signal: NodeJS.Signals): void {
     if (signal === 'SIGHUP' && this.#exit === undefined) {
@@ -187,9 +190,9 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Waits briefly to learn whether a service manager caused the exit. A manager that stops a unit signals agent, guard
-   * and commands one by one, and the command may be first. The guard's own signal or a stop order then follows, and
-   * shows that the command didn't fail.
+   * Waits briefly to learn whether a service manager caused the exit. When it stops the service, it signals the agent,
+   * the guard and the commands one by one, and the command may be first. If the guard then gets a signal or a stop
+   * order, the command was stopped and didn't fail.
    */
   async #awaitStopSignal(exit: Exit): Promise<void> {
     if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;

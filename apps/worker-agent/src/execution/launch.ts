@@ -151,7 +151,10 @@ function refuseMissing(
   return undefined;
 }
 
-/** Builds the command line. A missing command is refused here, since the wrapper tools would give only a status. */
+/**
+ * Builds the command line. A missing command is detected here, because wrappers such as `prlimit` would report it only
+ * as an exit status.
+ */
 function lineOf(
   order: StartOrder,
   env: NodeJS.ProcessEnv,
@@ -237,7 +240,8 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   try {
     return createUserWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
-    // A job that sets its own `cwd` and isn't a step can still run. It just can't leave a result.
+    // A job that sets its own `cwd` can run without this directory, unless it is a workflow step. It can't leave a
+    // result.
     if (order.cwd !== '' && order.results === undefined) return files.work;
     // Wrap the error, or an ENOENT would be reported as "command not found".
     throw isShortage(cause)

@@ -11,7 +11,8 @@ export interface FamilyTraits {
   /** A `NAME=value` entry that every process of the attempt inherits, unless it clears its environment. */
   readonly mark: string;
   /**
-   * Processes found by an earlier scan. An unmarked process is recognized by its parent, which may have exited since.
+   * Processes found by an earlier scan. A process that cleared its environment is recognized only through its parent,
+   * so it must be remembered in case the parent exits.
    */
   readonly seen?: readonly FamilyMember[];
 }
@@ -33,8 +34,9 @@ export class ProcessSnapshot {
   readonly #environments = new Map<number, readonly string[]>();
 
   /**
-   * Finds all processes of an attempt: those in its session, those with its mark, and their descendants. Any session
-   * that contains such a process belongs to the attempt entirely. The calling process is never included.
+   * Finds all processes of an attempt: those in its session, those with its marker variable in their environment, and
+   * their descendants. Any session that contains such a process belongs to the attempt entirely. The calling process is
+   * never included.
    */
   familyOf({ leader, mark, seen = [] }: FamilyTraits): ProcessFacts[] {
     const sessions = new Set(leader === 0 ? [] : [leader]);

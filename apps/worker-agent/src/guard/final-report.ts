@@ -11,7 +11,10 @@ import { messageOf } from '../platform/platform.js';
 import type { AttemptSnapshot } from './guard-protocol.js';
 import type { FinalReport } from './guard.js';
 
-/** How long the guard retries. By then the cluster has declared the attempts lost, unless their jobs allow longer. */
+/**
+ * How long the guard retries its report. By then the cluster has declared the attempts lost anyway, unless their jobs
+ * set a longer `lostAfterMs`.
+ */
 const REPORT_DEADLINE_MS = 60_000;
 
 /** Deadline for a call to one coordinator. */

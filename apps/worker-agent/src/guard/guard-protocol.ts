@@ -58,7 +58,7 @@ export interface StartOrder {
   readonly timeoutMs: number;
   /** The time between SIGTERM and SIGKILL. */
   readonly killGraceMs: number;
-  /** How long the worker lease lasts after `heardAtMs`. 0 means that the attempt has no lease. */
+  /** How long the attempt may run after the last acknowledged heartbeat was sent (`heardAtMs`). 0 means no lease. */
   readonly leaseMs: number;
   /** Resource limits of the process. Requires the guard feature `limits`. */
   readonly limits?: ExecLimits;
@@ -151,7 +151,7 @@ export interface ReportTarget {
 }
 
 export type AgentMessage =
-  /** The first message. The guard answers with `welcome`, and closes any older incarnation's connection. */
+  /** The first message. The guard answers with `welcome`, and closes the connection of any older agent process. */
   | {
       readonly type: 'hello';
       readonly version: number;
@@ -163,7 +163,9 @@ export type AgentMessage =
   /** Repeating an order is harmless. */
   | { readonly type: 'start'; readonly order: StartOrder; readonly heardAtMs: number }
   | { readonly type: 'stop'; readonly key: string; readonly stop: StopOrder }
-  /** A quorum confirmed the leader after a heartbeat sent at `heardAtMs` (time since boot). Leases count from then. */
+  /**
+   * The cluster acknowledged a heartbeat that was sent at `heardAtMs` (time since boot). Leases now count from then.
+   */
   | { readonly type: 'heard'; readonly heardAtMs: number }
   /** The agent has stored these attempts' endings, so the guard can drop them. */
   | { readonly type: 'forget'; readonly keys: readonly string[] }

@@ -70,7 +70,7 @@ describe('an exec attempt under the guard', () => {
     agent.start(order);
     const ending = await agent.ended(order.key);
     expect(ending).toMatchObject({ outcome: 'failed', signal: 'SIGTERM' });
-    // The guard waits 2 s for a signal of its own. That wait comes after the command's finish time.
+    // The guard waits 2 s to see whether it gets a SIGTERM too. The recorded finish time must not include that wait.
     expect(Date.now() - ending.finishedAtMs).toBeGreaterThan(1_900);
   });
 

@@ -30,7 +30,7 @@ export interface FinalReport {
   readonly target: ReportTarget;
   /** Attempts that were lost, typically killed because the agent died. */
   readonly ended: readonly AttemptSnapshot[];
-  /** Attempts with any other outcome, which the agent had not yet taken over. */
+  /** Attempts that ended with an outcome other than lost, and whose result the agent had not yet stored. */
   readonly results: readonly AttemptSnapshot[];
 }
 
@@ -214,7 +214,10 @@ export class Guard {
     this.modules.leases?.watch(this.#live().flatMap((it) => this.#leaseOf(it)));
   }
 
-  /** The attempt's lease for the watchdog. Empty for an attempt without a lease, or a request, which has no process. */
+  /**
+   * The lease that the watchdog should enforce. Empty if the attempt has no lease, or is an HTTP request and so has no
+   * process.
+   */
   #leaseOf(attempt: GuardedWork): WatchedLease[] {
     const { key, leaseMs, request } = attempt.order;
     if (request !== undefined || leaseMs === 0) return [];

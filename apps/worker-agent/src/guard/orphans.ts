@@ -46,7 +46,8 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
   });
-  // Spare this agent's own children. If an attempt started this agent, the new guard inherited the attempt's mark.
+  // Spare this agent's own children. If a job started this agent, the new guard has inherited that job's marker
+  // variable and looks like one of its processes.
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
   return groups.size > 0;

@@ -10,7 +10,9 @@ import { signalGroup } from '../platform/process-table.js';
 /** An attempt that must be killed at `untilMs`, by the host's monotonic clock. */
 export interface WatchedLease {
   readonly untilMs: number;
-  /** Null while the command is starting. Its processes are then found only by their environment mark. */
+  /**
+   * Null while the command is starting. Its processes are then found only by a marker variable in their environment.
+   */
   readonly process: AttemptProcess | null;
   /** Directory of the attempt. */
   readonly root: string;

@@ -29,7 +29,10 @@ const FRESH_MS = 50;
 export class HostHealth {
   #problem: string | undefined;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
-  /** Whether the previous check found a guard. One miss is tolerated, since a dead guard is replaced that fast. */
+  /**
+   * Whether the previous check found a guard. One miss is tolerated, because a dead guard is replaced before the next
+   * check.
+   */
   #hadGuard = true;
   #cancelChecks: CancelTimer | undefined;
 
@@ -102,8 +105,8 @@ export function shortageIn(directory: string): string | undefined {
 }
 
 /**
- * Key of the no-op trial command. The cluster doesn't know this attempt, so if it outlives its agent, the next session
- * declares it outdated.
+ * The attempt key of the no-op command that tests whether the host can run jobs. The cluster doesn't know this attempt,
+ * so if it outlives its agent, the cluster tells the next agent to drop it.
  */
 export const TRIAL_KEY = 'trial.1';
 

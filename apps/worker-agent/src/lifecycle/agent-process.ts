@@ -70,7 +70,7 @@ export class AgentProcess {
       this.#usable = resolve;
       signal.addEventListener('abort', () => resolve(), { once: true });
     });
-    // Recover the previous incarnation's attempts first, because the session's Hello lists all held attempts.
+    // Recover the previous agent process's attempts first, because the session's first message must list them.
     agent.recover();
     await guard.start();
     health.start();
@@ -85,8 +85,8 @@ export class AgentProcess {
   }
 
   /**
-   * Called when a newer incarnation has registered with this worker's id. The attempts here no longer count, so they
-   * are killed and the process exits.
+   * Called when a newer agent process has registered with this worker's id. The cluster now ignores this agent's
+   * attempts, so they are killed and the process exits.
    */
   outdated(): void {
     if (this.#stopping !== undefined) return;
@@ -126,8 +126,8 @@ export class AgentProcess {
   }
 
   /**
-   * Leaves the running attempts to the next agent. An assignment that has not reached the guard would be lost,
-   * permanently if it is at-most-once. So this stops new assignments first, then starts the pending ones.
+   * Leaves the running attempts to the next agent. First stops new assignments, then sends the waiting ones to the
+   * guard. An assignment that hasn't reached the guard would be lost, and an at-most-once job would then never run.
    */
   async #leave(): Promise<void> {
     const { agent, guard, session } = this.modules;
@@ -155,7 +155,8 @@ export class AgentProcess {
       );
       await agent.untilEnded();
     }
-    // A goodbye promises that every started attempt was reported. An unreported attempt would run again.
+    // Send the goodbye message only if all reports were acknowledged. The cluster takes it to mean that unreported
+    // attempts never started, and would run them again.
     if (await this.#within(ACKNOWLEDGE_TIMEOUT_MS, agent.untilAcknowledged())) await session.goodbye();
     else session.stop();
     await guard.stop('retire');

@@ -274,7 +274,7 @@ describe('logs', () => {
     const last = chunks.at(-1);
     expect(Number(last?.position) + (last?.data.length ?? 0)).toBe(total + 3);
     expect(chunks.every((it) => it.times.length > 0)).toBe(true);
-    // Each segment may exceed its limit by one batch, and the arrival indexes add an eighth.
+    // Each output file may exceed its size limit by one write, and the index files of arrival times add an eighth.
     expect(bytesBelow(join(data, 'attempts/gusher.1'))).toBeLessThan(1.25 * outputBytes + 8 * 512 * 1024);
     for (const pid of [agentPid, guard]) expect(peakMemoryBytes(pid)).toBeLessThan(300 * 2 ** 20);
     await stop(agent);

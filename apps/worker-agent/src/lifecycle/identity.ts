@@ -11,8 +11,8 @@ interface StoredIdentity {
 }
 
 /**
- * Stores and returns the incarnation (restart number) for this start. It exceeds every earlier incarnation, even if the
- * clock was set back, or if the directory is new (Unix time then exceeds the old directory's number). The caller must
+ * Stores and returns the incarnation (restart number) for this start: the current Unix time, or the stored number plus
+ * one if that is higher. So the number rises even if the clock was set back or the directory is new. The caller must
  * hold the directory's lock.
  */
 export function nextIncarnation(directory: DataDirectory, workerId: string, wallMs: number): number {

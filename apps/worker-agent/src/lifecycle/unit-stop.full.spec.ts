@@ -63,8 +63,9 @@ async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
 }
 
 /**
- * Sends SIGTERM to the jobs, and to guard and agent once the jobs have ended. The guard waits 2 s for its own signal, so a run in
- * which the test itself needed more than half of that time and a job failed shows nothing, and is repeated.
+ * Sends SIGTERM to the jobs first, and to guard and agent once the jobs have ended. The guard waits only 2 s for its
+ * own signal before it reports a job as failed. So if a job failed and this test took over 1 s to signal the guard, the
+ * run proves nothing and is repeated.
  */
 async function outcomesWhenJobsGoFirst(mode: string): Promise<string[]> {
   const all = await unit(mode, BY_SIGTERM, BY_SIGTERM.length);

@@ -85,7 +85,8 @@ describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
     const subject = pusherOf('short', 'all of it\n');
     subject.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, proxy.address);
-    // Pusher and reader each check once to read the output, and once to find that nothing is left.
+    // Four calls of `isActive` mean that all output was read: the pusher and its reader each call it once to read the
+    // output, and once more to find that nothing is left.
     await eventually('all was read and written', () => subject.activeChecks === 4 && proxy.connections.size === 1);
     expect(coordinator.logs).toEqual([]);
     proxy.open();

@@ -93,7 +93,7 @@ export class FileLogReading implements LogReading {
   #isStdoutFirst(): boolean {
     const stdout = this.#stdout.isNextAfter(this.#stderr);
     const stderr = this.#stderr.isNextAfter(this.#stdout);
-    // If both streams or neither claim to be next, the index is coarse or has a gap here: compare times.
+    // The arrival index normally says which stream is next. If it is too coarse or has a gap here, compare timestamps.
     return stdout === stderr ? this.#stdout.timeMs <= this.#stderr.timeMs : stdout;
   }
 

@@ -30,9 +30,11 @@ export interface OutputLoss {
   readonly tail: Buffer;
 }
 
-/** No output is dropped this soon after the attempt's start, which gives a lossless reader time to connect. */
+/**
+ * No output is dropped this soon after the attempt's start, so that a reader that wants every byte has time to connect.
+ */
 const READER_GRACE_MS = 1_000;
-/** How often to check whether a lossless reader has advanced. */
+/** How often to check whether a reader that wants every byte has advanced, so that old output can be dropped. */
 const HOLD_CHECK_MS = 50;
 
 /** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
@@ -141,13 +143,17 @@ export class OutputFile {
     this.#pump();
   }
 
-  /** Drops old segments until the stream fits its limit. The command is paused while a lossless reader needs them. */
+  /**
+   * Deletes the oldest output files until the stream fits its size limit. If a reader that wants every byte still needs
+   * them, this waits, which pauses the command.
+   */
   async #dropOldest(): Promise<void> {
     const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
     const writer = this.#writer;
     while (writer.filledSegments > keep - 1) {
       if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionAfterOldest)) {
-        // A finishing attempt doesn't wait for readers. The rest of the pipe is kept in excess of the limit.
+        // Once the command has exited, don't wait for readers. Keep its remaining output, even though that exceeds the
+        // limit.
         if (this.#finishing) return;
         await new Promise<void>((resolve) => this.modules.timers.after(HOLD_CHECK_MS, resolve));
       } else {
@@ -157,8 +163,8 @@ export class OutputFile {
   }
 
   /**
-   * Whether a reader may still need the bytes before `end`. Half of the size limit is kept behind the reader's
-   * position, because it may lose data in transit and ask for it again.
+   * Whether a reader may still need the bytes before `end`. That includes bytes it has recently read (up to half the
+   * size limit), because it may lose them in transit and ask again.
    */
   #isHeld(end: number): boolean {
     const { clock } = this.modules;

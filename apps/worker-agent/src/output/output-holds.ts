@@ -10,14 +10,20 @@ export interface Reached {
   readonly stderr: number;
 }
 
-/** Prefix of the hold files in an attempt's directory. Each has a reader's position, and expires unless renewed. */
+/**
+ * Name prefix of the hold files in an attempt's directory. A hold file records a reader's position, so that unread
+ * output isn't deleted. It expires unless renewed.
+ */
 const PREFIX = 'reader.';
 const RENEW_INTERVAL_MS = 1_000;
-/** A hold expires this long after its last renewal: enough for a reader to reconnect through another coordinator. */
+/**
+ * A reader's claim on unread output expires this long after its last renewal. That is enough to reconnect through
+ * another coordinator.
+ */
 const HOLD_TTL_MS = 10_000;
-/** How long output is held for a reader that has stopped reading. */
+/** How long unread output is kept for a reader that has stopped reading. */
 const MAX_STALL_MS = 600_000;
-/** The hold file is rewritten when the reader has advanced this far, or has caught up. */
+/** The file with the reader's position is rewritten when the reader has advanced this far, or has caught up. */
 const STEP_BYTES = 1024 * 1024;
 
 /** Publishes a lossless reader's position in a file, so that the guard doesn't drop output before it is read. */
@@ -50,7 +56,10 @@ export class OutputHold {
     if (this.#unwrittenBytes > 0) this.#write();
   }
 
-  /** Stops renewing the hold. The file stays valid for a while, in case the reader reconnects. */
+  /**
+   * Stops renewing the file with the reader's position. The file stays valid for a while, in case the reader
+   * reconnects.
+   */
   close(): void {
     this.#cancel();
   }
@@ -69,7 +78,7 @@ export class OutputHold {
   }
 }
 
-/** The position of the slowest lossless reader in each stream, or undefined if there is no such reader. */
+/** The slowest position in each stream among the readers that want every byte. Undefined if there is no such reader. */
 export function heldFrom(root: string, nowMs: number): Reached | undefined {
   const readers = readersIn(root).flatMap((name) => {
     const path = join(root, name);

@@ -3,16 +3,16 @@ import type { Readable } from 'node:stream';
 import type { Timers } from '@synod/base';
 
 const CHECK_INTERVAL_MS = 200;
-/** Output from a daemon that keeps writing is kept for this many checks, which is one second. */
+/** If a daemon keeps writing to the pipe, stop recording its output after this many checks (one second). */
 const MAX_CHECKS = 5;
 /** The capacity of the largest pipe. */
 const PIPE_BYTES = 1024 * 1024;
 
 /**
  * Reads the rest of a pipe after the attempt's processes have exited, without waiting for a daemon that may hold it
- * open forever. Their output is complete once the pipe was read without a pause between two checks, or once more bytes
- * arrived than a pipe can hold. A timeout alone would not be safe: the disk may be slow, or the guard may have been
- * frozen.
+ * open forever. The exited processes' output is complete in two cases: reading went on unpaused for a whole check
+ * interval, or more bytes arrived than a pipe can hold. A timeout alone would not be safe: the disk may be slow, or the
+ * guard may have been frozen.
  */
 export function drainPipe(source: Readable, timers: Timers): void {
   let bytesLeft = PIPE_BYTES + source.readableLength;

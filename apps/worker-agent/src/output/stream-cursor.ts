@@ -57,12 +57,15 @@ export class StreamCursor {
     return this.#times[0]?.timeMs ?? 0;
   }
 
-  /** Whether every byte of `other` that arrived before this stream's next bytes has been handed out. */
+  /** Whether this stream is next in arrival order: all bytes of `other` that arrived earlier have been handed out. */
   isNextAfter(other: StreamCursor): boolean {
     return isAfter(this.#times[0], other);
   }
 
-  /** Takes buffered bytes up to the point where `other` is next. Pass no `other` if that stream has no more data. */
+  /**
+   * Takes buffered bytes, and stops where bytes of the `other` stream arrived in between. Pass undefined for `other` if
+   * that stream has no more data.
+   */
   take(maxBytes: number, other: StreamCursor | undefined): StreamPart {
     const position = this.#position;
     const truncated = this.#truncated;

@@ -8,7 +8,10 @@ import { GuardError } from '../guard/errors.js';
 
 const POLL_MS = 20;
 const CPU_PERIOD_US = 100_000;
-/** The expected `DelegateSubgroup=` of the systemd unit. A group that delegates controllers can't hold processes. */
+/**
+ * The subgroup in which systemd should start the agent (`DelegateSubgroup=`). The agent needs a subgroup, because a
+ * control group that enables controllers for its children can't hold processes itself.
+ */
 const AGENT_SUBGROUP = 'agent';
 /** The group for daemons that outlived their attempt. It is a sibling of the attempts' groups. */
 const DAEMONS = 'daemons';

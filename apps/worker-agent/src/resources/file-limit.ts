@@ -19,19 +19,19 @@ export interface LimitSources {
 }
 
 /**
- * Finds the soft limit of open files that the agent was started with. Undefined means: keep this process's limit. Node
- * raises its soft limit to the hard limit and its children inherit that, so programs that loop over all possible
- * descriptors take minutes.
+ * Finds the soft limit of open files that the agent was started with, so that jobs can be given that limit. Node raises
+ * its own soft limit to the hard limit. If jobs inherited that, programs that loop over all possible descriptors would
+ * take minutes.
  *
- * The original value comes from the nearest ancestor that didn't raise it (Node programs such as `npx` do), or else
- * from the systemd service.
+ * The value comes from the nearest ancestor process that didn't raise its limit, or else from the systemd service.
+ * Returns undefined if jobs should keep this process's limit.
  */
 export async function givenFileLimit(pid = process.pid, sources: LimitSources = host): Promise<string | undefined> {
   const own = sources.limitOf(pid);
   let ancestor = sources.parentOf(pid);
   while (ancestor !== undefined && ancestor > 1) {
     const limit = sources.limitOf(ancestor);
-    // A different hard limit means that the limit was changed on purpose below this ancestor, so keep it.
+    // If the ancestor's hard limit differs, someone changed the limits on purpose since. Keep this process's limit.
     if (limit === undefined || limit.hard !== own?.hard) return undefined;
     if (limit.soft !== limit.hard) return limit.soft;
     ancestor = sources.parentOf(ancestor);

@@ -93,7 +93,8 @@ describe('limits of a command', () => {
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     };
     const open = (): Cgroups => Cgroups.open(base, '/data', { timers: hostTimers, log: jsonLogger(() => undefined) });
-    // The kernel populates a new group's files; here the test does. The first, failing `open` creates the root.
+    // These are plain directories, so the test creates the files that the kernel would. The first `open` fails, but
+    // creates the `synod-*` directory, which is then filled too.
     fill(base, { 'cgroup.procs': '', 'cgroup.controllers': 'memory' });
     expect(open).toThrow();
     const root = join(base, readdirSync(base).find((it) => it.startsWith('synod-')) ?? '');

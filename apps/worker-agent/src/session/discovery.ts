@@ -79,7 +79,8 @@ export class Discovery {
   }
 
   /**
-   * With `leave`, deregisters the worker. Otherwise the next incarnation takes the entry over, or the entry expires.
+   * With `leave`, deregisters the worker. Otherwise its entry stays until a restarted agent takes it over, or it
+   * expires.
    */
   async stop(worker: RegisteredWorker, leave: boolean): Promise<void> {
     const { store, log } = this.settings;

@@ -121,7 +121,7 @@ export class FakeCoordinator {
   knowsReady = true;
   outdated: { jobId: string; attempt: number; fencingToken: string }[] = [];
   newestIncarnation = 0;
-  /** The ballot that confirms heartbeats. If undefined, no heartbeat is confirmed. */
+  /** The leader's ballot, which is sent in heartbeat responses. If undefined, no heartbeat is confirmed. */
   leader: { round: number; priority: number; nodeId: string } | undefined = { round: 5, priority: 1, nodeId: 'c1' };
   /**
    * An agent sends its first heartbeat at once, and leaves a coordinator that has not answered for three intervals. The default is

@@ -31,7 +31,7 @@ export interface SessionOwnerModules {
   /** Called when a session is open and heartbeats have started. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
-  /** Called when a newer incarnation of this worker has registered. */
+  /** Called when a newer agent process has registered with this worker's id. */
   readonly onOutdated: () => void;
 }
 

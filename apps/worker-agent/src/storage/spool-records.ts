@@ -4,8 +4,8 @@ import type { Logger } from '@synod/base';
 import { messageOf } from '../platform/platform.js';
 
 /**
- * The spool's record of an attempt. It is written when the attempt goes to the guard, and again with the report when
- * the attempt ends.
+ * The agent's on-disk record of an attempt. It is written when the attempt is sent to the guard. When the attempt ends,
+ * it is rewritten with the report.
  */
 export interface SpoolRecord {
   readonly ref: AttemptRef;

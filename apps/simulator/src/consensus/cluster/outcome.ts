@@ -6,7 +6,7 @@ import type { Group } from './group.js';
 import { commandName, decodeCommand, KEY_VALUE_MODEL, KeyValueMachine } from './key-value.js';
 
 const COMMANDS_PER_SLOT = 100_000;
-/** Enough steps for the linearizability search when it has order hints, with room for some backtracking. */
+/** The step limit of the linearizability check. The check is given the log order as a hint, so it rarely backtracks. */
 const MAX_SEARCH_STEPS = 300_000;
 
 /** A reference replica that has executed the chosen commands in order, without faults. */

@@ -10,7 +10,7 @@ import type { Remains, SimulatedHost } from './host.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
 
-/** How many slots above the survivors' known chosen slot to search. Chosen slots are rarely further ahead. */
+/** How many slots to search beyond the last one that a survivor knows to be chosen. More are rarely chosen. */
 const OPEN_SLOTS = 64;
 
 /** The cluster id of a new group, and its start time by the wall clock of its first host. */
@@ -47,7 +47,8 @@ export function hasLastChosen({ checker }: Group, { log, goodCheckpointSlot }: S
 }
 
 /**
- * True if, for a slot that no survivor knows to be chosen, one accepted the chosen value and another a different value.
+ * True if two survivors disagree about a slot: one accepted the chosen value, and another accepted a different value.
+ * Only slots that no survivor knows to be chosen count.
  */
 export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]): boolean {
   const known = Math.max(
@@ -64,8 +65,9 @@ export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]
 }
 
 /**
- * Creates a one-member group from everything that the survivors have accepted, as `synod cluster recover` does. Every
- * chosen value that some survivor can know is kept. If the survivors intersect every quorum, no chosen value is lost.
+ * Creates a one-member group from everything that the surviving hosts have accepted, as `synod cluster recover` does. A
+ * chosen value is kept if a survivor accepted it in the ballot that chose it, or in a later ballot. If every quorum
+ * includes a survivor, no chosen value is lost.
  */
 export function recovered(
   group: Group,
@@ -100,7 +102,10 @@ function appliedOf({ durable }: Remains): Slot {
   return durable.chosenThroughSlot;
 }
 
-/** Checks that `entries` includes every chosen value above `appliedSlot` that some survivor can know. */
+/**
+ * Checks that recovery lost no chosen value above `appliedSlot` that a survivor still has. A survivor has the value if
+ * it accepted it in the ballot that chose it, or in a later ballot.
+ */
 function expectAllKnown(
   { checker, durability }: Group,
   survivors: readonly SimulatedHost[],

@@ -73,7 +73,7 @@ export class SnapshotTransfer {
     return whole;
   }
 
-  /** Discards the received chunks and pinned checkpoints, which exist only in memory. */
+  /** Simulates a crash: forgets the received chunks, and the checkpoints kept for peers that are downloading them. */
   crash(): void {
     this.asking = undefined;
     this.partial = undefined;

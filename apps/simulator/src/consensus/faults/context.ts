@@ -15,17 +15,18 @@ export interface FaultModules {
   readonly network: SimulatedNetwork<Packet>;
   readonly counts: Counts;
   readonly events: Counts;
-  /** A source of randomness. Each injection replaces it with its own, seeded from its salt. */
+  /** A source of randomness. Each injected fault replaces it with a generator that has the fault's own seed. */
   readonly random: SeededRandom;
   /** Sends a node many commands at once, so that many slots are undecided when it crashes. */
   readonly surge: (host: SimulatedHost) => void;
   /**
-   * If true, a disk that lied comes back without its acknowledged writes and undetected, which Paxos can't tolerate.
+   * If true, a disk that acknowledged writes before they were durable returns from a power cut without those writes,
+   * and nobody detects the loss. Paxos can't tolerate that.
    */
   readonly liarsReturn: boolean;
 }
 
-/** The context of one injection. It has its own `random`, and `named` is the target node if the plan specifies one. */
+/** What one injected fault can use. It has its own `random`. `named` is the target node, if the plan specifies one. */
 export interface FaultContext extends FaultModules, Disaster {
   /** The hosts of the current group. The checkers and the operator below also belong to that group. */
   readonly hosts: readonly SimulatedHost[];
@@ -39,7 +40,7 @@ export interface FaultContext extends FaultModules, Disaster {
 }
 
 /**
- * Injects a fault, and returns the function that repairs it. Returns undefined if there is no suitable target or the
- * fault budget forbids the fault.
+ * Injects a fault, and returns the function that repairs it. Returns undefined if there is no suitable target, or if
+ * the fault would damage more nodes than the cluster can tolerate.
  */
 export type InjectFault = (context: FaultContext) => (() => void) | undefined;

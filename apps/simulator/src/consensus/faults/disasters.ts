@@ -7,8 +7,9 @@ const WATCH_EVERY_MS = 1;
 
 export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], InjectFault>> = {
   /**
-   * The leader loses messages and crashes, and the others continue. The group is destroyed as soon as two members
-   * disagree about a slot, or else when the fault ends. Usually those two members are the survivors.
+   * Destroys the group and recovers it from a few survivors. First the leader loses messages and crashes, so that
+   * members may accept different values for a slot. The group is destroyed as soon as two members disagree, and usually
+   * those two survive. If none disagree, it is destroyed when the fault ends.
    */
   recover: (context) => {
     const { clock, lineage, random } = context;

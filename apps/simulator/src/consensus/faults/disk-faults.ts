@@ -95,8 +95,9 @@ function flipLog(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Lets a bare quorum choose a slot, then corrupts one of its votes while the rest of that quorum is down. A replica
- * that treats the damaged record as empty would choose a new value with the nodes that never saw the slot (P14).
+ * Has a slot chosen by the smallest possible quorum. Then crashes that quorum, corrupts one member's record of the
+ * slot, and restarts only that member. If the member treated the damaged record as empty, it could choose a different
+ * value together with the nodes that never saw the slot (invariant P14).
  */
 function flipVotes(context: FaultContext): (() => void) | undefined {
   const { checker, clock, random, durability, network, surge } = context;
@@ -142,8 +143,8 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Crashes one node, then corrupts the records that it will need to catch up. They are corrupted on the leader, or on
- * another node if the fault budget protects the leader.
+ * Crashes one node, then corrupts the log records that it will need to catch up. They are corrupted on the leader, or
+ * on another node if the cluster couldn't tolerate damage to the leader.
  */
 function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
   const { clock, random, durability, durationMs } = context;
@@ -165,7 +166,8 @@ function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Picks the slots that may be corrupted: those a lagging node still needs, the newest (whose votes may matter), or all.
+ * Picks the slots that may be corrupted. It chooses at random between the slots that a lagging node still needs, the
+ * newest slots (which may be undecided), and all slots.
  */
 function rangeToDamage(context: FaultContext, host: SimulatedHost): number[] {
   const { random } = context;
@@ -207,7 +209,8 @@ function vanish(context: FaultContext, host: SimulatedHost): () => void {
 
 /**
  * Makes a disk acknowledge writes before they are durable. A process crash doesn't reveal this, but a power cut does.
- * The disk then counts as lost, because nobody knows what else it forgot. A lying disk counts against the fault budget.
+ * The disk then counts as lost, because nobody knows what else it forgot. Its node counts as one of the damaged nodes
+ * that the cluster must tolerate.
  */
 function lyingDisk(context: FaultContext): (() => void) | undefined {
   const { clock, random, durationMs, liarsReturn } = context;

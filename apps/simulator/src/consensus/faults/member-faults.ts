@@ -63,7 +63,7 @@ function crashChanging(context: FaultContext): () => void {
 
 /**
  * Replaces some healthy members. As soon as the change is chosen, the leader and the new members are cut off from the
- * old members, who don't know of the change and are numerous enough to choose conflicting values.
+ * old members. The old members don't know of the change, and there are enough of them to choose conflicting values.
  */
 function splitChanging(context: FaultContext): (() => void) | undefined {
   const { checker, hosts, operator, random } = context;

@@ -18,7 +18,8 @@ export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
     return cut(context, pairs([host], context.random.chance(0.5) ? rest : rest.slice(0, 1)));
   },
   /**
-   * Only one node can reach the others. This covers the quorum-loss and constrained-election scenarios of OmniPaxos.
+   * Cuts all links except those of one node. This covers two partial partitions from the OmniPaxos paper: "quorum loss"
+   * and "constrained election".
    */
   hub: (context) => {
     const rest = others(context, [anyone(context)]);

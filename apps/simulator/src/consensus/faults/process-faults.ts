@@ -59,7 +59,8 @@ function crashServer(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Drops most of the leader's messages during a surge, then crashes it, so that some accepts reach few nodes or none.
+ * Sends the leader a burst of commands, drops most of its outgoing messages, and then crashes it. Some of its accept
+ * messages therefore reach few nodes or none.
  */
 export function lossyCrash(context: FaultContext): (() => void) | undefined {
   const { clock, random, hosts, network, plan, surge } = context;

@@ -9,7 +9,7 @@ import { leaders, present } from './targets.js';
 
 type RequestKind = 'transfer' | 'strangers';
 
-/** A round far above any that a run reaches, so that the effect is obvious if a node accepts a stranger's message. */
+/** The ballot round of forged messages. No run gets near it, so it is obvious if a node accepts such a message. */
 const STRANGER_ROUND = 1_000_000;
 
 export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {

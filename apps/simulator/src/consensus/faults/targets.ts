@@ -20,14 +20,17 @@ export function anyone(context: FaultContext, leaderChance = 0.3): SimulatedHost
   return leader !== undefined && random.chance(leaderChance) ? leader : drawn;
 }
 
-/** Calls `begin` and returns `end` as the repair if the host is running. Otherwise returns undefined. */
+/**
+ * If the host is running, calls `begin` to inject a fault and returns `end`, which repairs it. Otherwise returns
+ * undefined.
+ */
 export function on(host: SimulatedHost, begin: () => void, end: () => void): (() => void) | undefined {
   if (!host.alive) return undefined;
   begin();
   return end;
 }
 
-/** Picks a host whose durable state can be damaged within the fault budget, or undefined if there is none. */
+/** Picks a host whose disk can be damaged without exceeding what the cluster tolerates. Undefined if there is none. */
 export function victim(context: FaultContext): SimulatedHost | undefined {
   const { durability, random, named } = context;
   if (named !== undefined) return durability.mayImpair(named.nodeId) ? named : undefined;

@@ -41,10 +41,10 @@ export const INJECTED_KINDS = [
 
 export type InjectedKind = (typeof INJECTED_KINDS)[number];
 
-/** Continuous link and clock noise. If a plan includes a kind, it is active from the start of the run. */
+/** Faults of links and clocks that are continuous. If a run's plan includes one, it is active from the start. */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
-/** The kinds that change the group's membership. */
+/** The fault kinds that change the group's membership. */
 export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
   'addMember',
   'removeMember',
@@ -57,13 +57,13 @@ export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
   'restore',
 ]);
 
-/** The kinds that replace the whole group with a new one. */
+/** The fault kinds that replace the whole group with a new one. */
 export const DISASTERS = ['recover', 'restore'] as const;
 
-/** The kinds that wait for a membership change to be in progress, and so need a longer duration. */
+/** The fault kinds that wait for a membership change to be in progress, and so need a longer duration. */
 export const LASTING_KINDS: ReadonlySet<string> = new Set<InjectedKind>(['crashChanging', 'splitChanging']);
 
-/** The kinds that usually cause a leader change. */
+/** The fault kinds that usually cause a leader change. */
 export const LEADER_KINDS = [
   'crashLeader',
   'isolateLeader',
@@ -72,7 +72,9 @@ export const LEADER_KINDS = [
   'wrongLeaderClock',
 ] as const;
 
-/** The kinds that a single-node cluster can't have: they need peers, or exceed its fault budget of zero. */
+/**
+ * The fault kinds that a single-node cluster can't have: they need peers, or would damage its only copy of the data.
+ */
 export const NEEDS_PEERS: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'lossyLeaderCrash',
   'isolate',
@@ -94,14 +96,14 @@ export const NEEDS_PEERS: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'splitChanging',
 ]);
 
-/** The kinds whose preconditions are rarely met. Plans pick them twice as often to compensate. */
+/** The fault kinds whose preconditions are rarely met. They are picked twice as often to compensate. */
 export const SELDOM_POSSIBLE: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'flipImage',
   'flipLog',
   'crashServer',
 ]);
 
-/** Descriptions for reports. */
+/** A description of each fault kind, for the simulator's reports. */
 export const FAULT_DESCRIPTIONS: Readonly<Record<InjectedKind | (typeof NOISE_KINDS)[number], string>> = {
   crash: 'a node crashes and restarts',
   crashLeader: 'the leader crashes and restarts',

@@ -20,7 +20,10 @@ export const PLAN_VERSION = 5;
 /** Usually enough time for a node to join, catch up and become a voter. */
 const TIME_TO_JOIN_MS = 800;
 
-/** The seed offset for disasters. They use their own random sequence, so they don't affect the run's other faults. */
+/**
+ * Added to the run's seed to plan disasters (the loss of the whole group). With their own random sequence, they don't
+ * affect the run's other faults.
+ */
 const DISASTER_SEEDS = 2 ** 40;
 
 /** How a node writes checkpoints, trims its log and transfers snapshots. */
@@ -120,7 +123,7 @@ function planLoad(random: SeededRandom) {
 }
 
 function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm: boolean): NodePlan {
-  // Wall clocks stay within the skew limit until a fault changes them. The rates drift far more than real clocks do.
+  // Wall clocks stay within the allowed skew until a fault changes them. Clock rates vary far more than on real hosts.
   const offsetMs = Math.min(2_000, Math.floor(maxClockSkewMs / 4));
   return {
     priority: random.chance(0.5) ? 0 : random.integer(0, MAX_PRIORITY),
@@ -131,7 +134,10 @@ function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm
   };
 }
 
-/** Swarm testing: each kind of noise is off in some runs, because one kind can hide a bug that another would expose. */
+/**
+ * Plans message loss, duplication and the like. Each is off in some runs, because one can hide a bug that another would
+ * expose ("swarm testing").
+ */
 function planLink(random: SeededRandom): LinkFaults {
   return {
     dropRate: random.pick([0, 0, 0.005, 0.03, 0.1]),
