@@ -165,7 +165,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
   },
 });
 
-/** How much of the log is kept. The minimum size of a trim is capped at a twentieth of the kept slots. */
+/** How much of the log is kept. Trimming happens in steps, whose minimum size is at most 5 % of the kept slots. */
 export function trimOptions(options: { readonly logKeptSlots: number; readonly logKeptMib: number }): TrimOptions {
   const { logKeptSlots: keptSlots, logKeptMib } = options;
   const stepSlots = Math.min(DEFAULT_TRIM_OPTIONS.stepSlots, Math.ceil(keptSlots / 20));

@@ -1,6 +1,6 @@
 /**
- * The released order of the routes in the OpenAPI document. A new RPC needs no line here: its route is placed after the
- * listed routes.
+ * The order of the routes in the OpenAPI document, as already released. A new RPC needs no line here: its route is
+ * placed after the listed routes.
  */
 export const ROUTE_ORDER: readonly string[] = [
   'submitJobs',

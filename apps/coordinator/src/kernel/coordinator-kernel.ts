@@ -202,7 +202,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.leaderTasks.add([this.replication.featureLevels]);
     for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
     this.leadership.onChange(() => this.leaderTasks.update());
-    // An applied entry may release a held cluster, which starts the remaining leader tasks.
+    // A cluster restored from a backup runs only some leader tasks until an operator releases it. The release is a log
+    // entry, so check after each entry whether the remaining tasks can start.
     this.onApplied(() => this.leaderTasks.update());
   }
 

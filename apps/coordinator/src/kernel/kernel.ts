@@ -34,7 +34,7 @@ export interface KernelLeadership {
   confirmBallot(): Promise<Ballot>;
 }
 
-/** What the kernel offers to features: the replicated state, the ways to change and read it, and the group around it. */
+/** The core services that features use: the replicated state, ways to change and read it, and the group's status. */
 export interface Kernel {
   readonly identity: LogIdentity;
   /** Grows with each start of this coordinator. */
@@ -45,7 +45,7 @@ export interface Kernel {
   readonly reads: Pick<ReadGate, 'pass'>;
   /** The finished jobs that have left the state. */
   readonly history: History;
-  /** Looks in the state, then in the history, and asks other members while the history here has a gap. */
+  /** Finds a job in the state or the history. While the local history is incomplete, it also asks other members. */
   readonly findJob: FindJob;
   /** True while finished jobs that this member missed are still being fetched. */
   hasHistoryGap(): boolean;

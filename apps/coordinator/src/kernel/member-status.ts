@@ -89,7 +89,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
-    // A certificate problem doesn't affect `happy`, because existing connections keep working.
+    // A certificate problem doesn't make the member unhealthy (`happy` ignores it): existing connections keep working.
     problem: problem || (own.certificate?.problem ?? ''),
     incarnation: String(identity.incarnation),
     version: identity.version,

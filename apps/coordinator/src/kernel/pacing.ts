@@ -1,20 +1,23 @@
 import type { Clock, Timers } from '@synod/base';
 import type { CommandEnvelope } from '@synod/jobs';
 
-/** Paces one long computation that is split into slices. */
+/** Paces one long computation that is split into short steps. */
 export interface Pacer {
-  /** Await this between two slices. */
+  /** Await this between two steps. */
   rest(): Promise<void>;
 }
 
-/** The most time counted for one slice. A longer slice was mostly waiting for the network or the CPU. */
+/**
+ * The pause after a step is proportional to the step's duration, which is capped at this value. A step that took longer
+ * was mostly waiting for the network or the CPU.
+ */
 const MAX_SLICE_MS = 15;
 /** After this long without other clients' commands, long computations run at full speed. */
 const QUIET_AFTER_MS = 1_000;
 
 /**
- * Slows long computations down while other clients use the cluster. Yielding between slices is not enough: answering a
- * request takes a dozen turns of the event loop, and each turn would also run a slice.
+ * Slows long computations down while other clients use the cluster. Just yielding to the event loop between steps is
+ * not enough: answering a request takes a dozen turns of the loop, and each turn would also run a step.
  */
 export class Pacing {
   private othersSeenMs = -Infinity;

@@ -8,11 +8,11 @@ export interface FakeOptions {
   /** Returns the name of the invariant that the plan breaks, or undefined if the run passes. */
   readonly failure?: (plan: FakePlan) => string | undefined;
   readonly injections?: number;
-  /** Gives every run a different digest, like a world that reads the real clock. */
+  /** Gives every run a different digest, like a simulation that reads the real clock and so isn't deterministic. */
   readonly drifting?: boolean;
 }
 
-/** A world that derives its report from the plan without simulating, for fast tests of campaigns and the shrinker. */
+/** A fake simulation that derives its report directly from the plan, for fast tests of campaigns and the shrinker. */
 export function fakeWorld({ failure = () => undefined, injections = 12, drifting = false }: FakeOptions = {}) {
   let runs = 0;
   const world: World<FakePlan> & { readonly runs: () => number } = {

@@ -14,7 +14,10 @@ export interface RegressionSeed {
   readonly found: string;
 }
 
-/** These seeds run before every unrestricted campaign. After fixing a bug that a campaign found, add its seed here. */
+/**
+ * These seeds run before every campaign, unless flags restrict its plans. After fixing a bug that a campaign found, add
+ * its seed here.
+ */
 export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     world: 'consensus',
@@ -52,7 +55,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
 ];
 
-/** Runs the world's regression seeds, and returns one message for each seed that fails. */
+/** Runs the regression seeds of the given kind of simulation, and returns one message for each seed that fails. */
 export async function runRegressions(
   world: World,
   seeds: readonly RegressionSeed[] = REGRESSION_SEEDS,

@@ -20,8 +20,9 @@ const MAX_IDLE_CHECKS = 20;
 const LEAST_WORK_MS = 1;
 
 /**
- * Detects a run that will never finish because it loops or waits forever. It counts processor time and checks instead
- * of wall-clock time, so that a slow machine or a process suspended for an hour doesn't abort a healthy run.
+ * Detects a run that will never finish because it loops or waits forever. It measures processor time and counts
+ * consecutive idle checks. It ignores wall-clock time, so that a slow machine or a process suspended for an hour
+ * doesn't abort a healthy run.
  */
 export class RunWatch {
   private last: RunReading;

@@ -13,9 +13,10 @@ export interface ShrinkOptions {
 }
 
 /**
- * Searches for a smaller plan that breaks the same invariant. It tries less time, fewer injections (removing halves,
- * then single ones, as in delta debugging), fewer clients and the world's own simplifications, and repeats until
- * nothing helps. The result is not necessarily the smallest such plan. Returns undefined if the plan doesn't fail.
+ * Searches for a smaller plan that breaks the same invariant. It tries a shorter run, fewer injected faults, fewer
+ * clients, and the plans from `world.simpler`, and repeats until nothing helps. Faults are removed by halves and then
+ * one by one, as in delta debugging. The result is not necessarily the smallest such plan. Returns undefined if the
+ * plan doesn't fail.
  */
 export async function shrink<P extends BasePlan>(
   world: World<P>,

@@ -34,7 +34,7 @@ export interface BasePlan {
 
 /** Command-line changes to the plan that a seed produces. */
 export interface PlanOverrides {
-  /** The fault kinds to keep. All other injections, and all other link, disk or clock noise, are removed. */
+  /** The fault kinds to keep. All other faults are removed, including background link, disk and clock faults. */
   readonly onlyFaults?: readonly string[] | undefined;
   /** The injections to keep, by their index in the seed's plan. */
   readonly onlyInjections?: readonly number[] | undefined;
@@ -84,7 +84,7 @@ export interface World<P extends BasePlan = BasePlan> {
   readonly mustReach: Readonly<Record<string, string>>;
   /** Creates the plan for a seed. The same seed always gives the same plan. */
   plan(seed: number): P;
-  /** Returns the plan with only the given fault kinds. Other injections and other noise are removed. */
+  /** Returns the plan with only the given fault kinds. All other faults are removed, including background faults. */
   keepFaults(plan: P, kinds: readonly string[]): P;
   /** Returns simpler plans for the shrinker to try, in addition to fewer injections, fewer clients and less time. */
   simpler(plan: P): readonly P[];
@@ -92,7 +92,7 @@ export interface World<P extends BasePlan = BasePlan> {
   simulate(plan: P): RunReport | Promise<RunReport>;
 }
 
-/** A world that simulates synchronously. */
+/** A kind of simulation whose `simulate` is synchronous. */
 export interface SyncWorld<P extends BasePlan = BasePlan> extends World<P> {
   simulate(plan: P): RunReport;
 }

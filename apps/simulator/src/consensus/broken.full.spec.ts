@@ -36,7 +36,7 @@ describe('a campaign finds replicas that', () => {
   });
 
   it('answer reads without being confirmed (P7)', async () => {
-    // Only one run in dozens exposes this bug, so start at a seed that is known to.
+    // Only one run in dozens exposes this bug, so start at a seed that is known to expose it.
     const failure = await firstFailure({ wrapReplica: broken.confirmsEarly }, 25, 35);
     expect(failure?.invariant).toBe('linearizable read');
   });
@@ -72,7 +72,7 @@ describe('a campaign finds, in more runs,', () => {
 
 describe('a campaign finds, where disks do more than the protocol can stand,', () => {
   it('that acknowledged writes are gone after a power cut (P13)', async () => {
-    // Only one run in hundreds exposes this loss, so start at a seed that is known to.
+    // Only one run in hundreds loses acknowledged writes, so start at a seed that is known to lose them.
     const failure = await firstFailure({ liarsReturn: true }, 180, 100_019);
     expect(['I4', 'agreement', 'P2 ballot used twice', 'I3', 'one good copy']).toContain(failure?.invariant);
   });

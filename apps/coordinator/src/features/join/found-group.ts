@@ -174,7 +174,8 @@ function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity):
 }
 
 /**
- * The group knows this member by another data directory. The exit status tells a supervisor not to restart the process.
+ * Thrown when the group was founded with a different data directory for this member. The exit status tells a process
+ * supervisor not to restart the coordinator.
  */
 class DirectoryUnknown extends TypedError<{ readonly code: 'directoryUnknown'; readonly clusterId: string }> {
   readonly exitStatus = EXIT_STATUS.storageIdRefused;

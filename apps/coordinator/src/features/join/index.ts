@@ -12,7 +12,7 @@ import type { SigningPlan } from './signing-options.js';
 
 export interface JoinOptions {
   readonly propose: ProposeFor;
-  /** Undefined: this coordinator signs no certificates. */
+  /** The settings for signing certificates, or undefined if this coordinator signs none. */
   readonly signingPlan: SigningPlan | undefined;
   readonly memberManager: MemberManager;
   readonly peers: Peers;
@@ -22,7 +22,10 @@ export interface JoinOptions {
   readonly directory: string;
 }
 
-/** Join tokens, certificates for new hosts, and admitting new coordinators. Founding and joining a group run before the kernel exists. */
+/**
+ * Issues join tokens and certificates for new hosts, and admits new coordinators. This coordinator's own founding or
+ * joining of a group is not part of the feature, because it happens earlier in the startup.
+ */
 export function joinFeature(kernel: Kernel, options: JoinOptions) {
   const { propose, signingPlan, memberManager, peers, transport, address, directory } = options;
   const { view, members, clock, logger } = kernel;

@@ -12,9 +12,9 @@ interface Invitation {
 
 export interface InviteModules {
   readonly clock: Pick<Clock, 'wallMs'>;
-  /** Undefined without `--tls-ca-key`. */
+  /** Undefined if this coordinator has no CA key (`--tls-ca-key`). */
   readonly signer: Pick<Signer, 'invite'> | undefined;
-  /** Gets a token from the leader that admits a new coordinator to the group. */
+  /** Asks the leader for a token that admits a new coordinator to the group. */
   readonly inviteToGroup: () => Promise<Invitation>;
   /** The other coordinators to ask if this coordinator doesn't have the CA key. */
   readonly others: readonly string[];
@@ -66,7 +66,7 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
   for (const other of others) {
     try {
       const invitation = await ask(other);
-      // An older coordinator ignores the role and returns a token without a certificate grant. Skip such a token.
+      // An older coordinator ignores the requested role, and its token can't be exchanged for a certificate. Skip it.
       if (parseJoinToken(invitation.token) !== undefined) return invitation;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;

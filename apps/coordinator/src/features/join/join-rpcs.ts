@@ -20,7 +20,7 @@ import type { Signer } from './signer.js';
 export interface JoinRpcModules {
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'invite' | 'join'>;
-  /** Undefined without `--tls-ca-key`. */
+  /** Undefined if this coordinator has no CA key (`--tls-ca-key`). */
   readonly signer: Signer | undefined;
   readonly peerIds: () => readonly NodeId[];
   readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
@@ -82,7 +82,8 @@ function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest,
     const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
     return callUnary(transport.clusterClient(other), 'inviteMember', request, options);
   };
-  // The coordinator with the authority's key asks the leader, even if this call was relayed to it.
+  // A relayed call is normally not relayed again. Here it must be: the call may have been relayed to this coordinator
+  // for its CA key, but only the leader can issue the token that admits a new member.
   const inviteToGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
   return inviteWithCertificate({ clock, signer, others, ask, inviteToGroup }, request);
 }

@@ -66,8 +66,8 @@ export class Signer {
   }
 
   /**
-   * Gives the join port a certificate from the signing CA, and returns that CA's fingerprint. The coordinator's own
-   * certificate won't do: during a CA rotation it is still from the old CA.
+   * Issues a server certificate for the join port from the signing CA, and returns that CA's fingerprint. The
+   * coordinator's own certificate can't be used, because during a CA rotation it is still signed by the old CA.
    */
   private async presentAuthority(): Promise<string> {
     const { id: name, address } = this.modules;

@@ -5,11 +5,13 @@ import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Returns the job after checking that the requested attempt exists. Call this only after passing the read gate.
+ * Returns the job after checking that the requested attempt exists. Call this only after `reads.pass()`, which waits
+ * until this replica is up to date.
  *
- * Throws `jobUnknown`, or `invalidRequest` for an unknown attempt, whose output would just look empty. NOT_FOUND would
- * be wrong, because clients take it for a lagging replica and retry. A reader that follows may name a future attempt,
- * or an old attempt that the job record has already dropped.
+ * Throws `jobUnknown` for an unknown job. Throws `invalidRequest` for an unknown attempt, whose output would otherwise
+ * just look empty. That error isn't NOT_FOUND, because clients would assume a lagging replica and retry.
+ *
+ * With `follow`, the request may also name a future attempt, or an old one that the job record no longer lists.
  */
 export async function checkAttempt(
   { findJob }: Pick<RpcContext, 'findJob'>,

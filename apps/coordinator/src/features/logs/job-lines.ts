@@ -82,7 +82,8 @@ export async function* linesAsText(
     if (!query.backwards) yield text;
     else if (text.length > 0) buffered.unshift(text);
     if (!more) break;
-    // Continue past the start of the last line. That line may still be growing, and must not be returned twice.
+    // Reading forwards, the next page must begin after the start of the last returned line. The job may still be
+    // writing that line, and it must not be returned twice.
     const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
       const last = lines.findLast((line) => line.stream === ENUM_NAMES.LogStream[stream]);
       return query.backwards

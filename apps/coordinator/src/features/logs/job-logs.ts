@@ -141,7 +141,8 @@ export class JobLogs {
       const before = position.stdout + position.stderr;
       try {
         yield* trackPosition(this.modules.relay(member, rest, signal), position);
-        // An empty reply proves nothing: this member may have asked the worker, whose files are gone.
+        // An empty reply doesn't mean that the log is complete. The other member may have asked the worker, which sends
+        // nothing once it has deleted its log files.
         if (position.stdout + position.stderr > before) return true;
       } catch {
         // This member has no complete copy or is unreachable. Try the next member.

@@ -28,8 +28,8 @@ interface Manifest {
   /** The stream offsets at which each stored piece ends. */
   readonly ends: readonly LogPositions[];
   /**
-   * The offsets just past the last stored data, not counting a trailing gap. Absent in manifests from the first
-   * release.
+   * For each stream, the offset just past the last stored byte. Output that was lost after that byte doesn't count.
+   * Manifests written by the first release lack this field.
    */
   readonly lastBytes?: LogPositions;
 }
@@ -41,8 +41,9 @@ const MIN_LOGS_THAT_FIT = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
 /**
- * Keeps logs in a task store so that they outlive their workers. Each job has a record, by which logs are pruned for
- * age and size. Each attempt has a manifest and a series of pieces, which hold the chunks as they were received.
+ * Keeps logs in a task store so that they outlive their workers. An attempt's log is stored as a series of blobs
+ * ("pieces") that hold the chunks as they were received, plus a manifest that lists the pieces. Each job also has a
+ * record in the store, which pruning uses to find and delete the oldest logs.
  */
 export class LogArchive {
   private cancelPrune: CancelTimer | undefined;
@@ -101,8 +102,8 @@ export class LogArchive {
         const stream = streamOf(chunk);
         const position = Number(chunk.position);
         const seen = Math.max(0, reached[stream] - position);
-        // Skip chunks that end at or before the reader's offset. An empty chunk beyond it is kept, because it marks a
-        // gap.
+        // Skip chunks that end at or before the reader's offset. An empty chunk after that offset is not skipped,
+        // because it tells the reader that output is missing.
         if (position + chunk.data.length <= reached[stream]) continue;
         reached[stream] = position + chunk.data.length;
         const rest = { ...chunk, position: String(position + seen), data: chunk.data.subarray(seen) };

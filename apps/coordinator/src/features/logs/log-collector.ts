@@ -21,8 +21,8 @@ interface Copy {
 /** The most logs that are copied live while their attempts run. Other logs are copied after their attempts end. */
 const MAX_FOLLOWED = 96;
 /**
- * The most logs of finished attempts that are copied at once, and that may queue. Further logs stay only on their
- * workers.
+ * Limits for copying the logs of finished attempts: how many copies run at once, and how many may wait in the queue.
+ * When the queue is full, a log is not archived and stays only on its worker.
  */
 const MAX_COPYING = 8;
 const MAX_WAITING = 10_000;
@@ -31,8 +31,10 @@ const FLUSH_INTERVAL_MS = 10_000;
 
 /**
  * Copies logs into the archive from the workers that are connected to this coordinator. It uses the same streams as
- * readers do, and pulls only as fast as the archive writes. Copying is best effort: an interrupted copy keeps what it
- * received, and starts over when the attempt ends if the worker is connected to any coordinator.
+ * readers do, and pulls only as fast as the archive writes.
+ *
+ * Copying is best effort. An interrupted copy keeps what it received. When the attempt ends, the log is copied again
+ * from the start, provided that the worker is connected to some coordinator.
  */
 export class LogCollector {
   private readonly inProgress = new Set<string>();

@@ -35,8 +35,9 @@ const MAX_TAILS = 2_000;
 const RETRY_AFTER_MS = 1_000;
 
 /**
- * Pairs each request for a log with the PushLogs stream that its worker opens for it. The reader pulls; nothing is stored here,
- * so a slow reader slows only its own stream. A reader that leaves ends the worker's call, also while it waits for output.
+ * Connects readers of logs to workers. For each read, the worker opens a PushLogs stream, and this class hands that
+ * stream to the reader. Nothing is buffered here, so a slow reader slows only its own stream. When a reader
+ * disconnects, the worker's call is ended, even if no output is arriving.
  */
 export class LogTails {
   private readonly open = new Map<string, OpenTail>();

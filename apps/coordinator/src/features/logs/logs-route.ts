@@ -145,7 +145,10 @@ async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGener
   yield { ...(last === undefined ? {} : { id: cursorToId(last) }), event: 'end', data: {} };
 }
 
-/** Yields the raw output. Plain bytes can't mark a gap, so a lossless response with a gap is aborted at its end. */
+/**
+ * Yields the raw output. A plain byte stream has no way to mark missing output. So if the caller asked for `lossless`
+ * and some output is missing, this throws after the last chunk, which aborts the response.
+ */
 async function* bytesOf(
   chunks: AsyncIterable<ChunkWithCursor>,
   { jobId, lossless }: JobLogsQuery,
@@ -159,8 +162,8 @@ async function* bytesOf(
 }
 
 /**
- * Waits for the first chunk, so that an early failure becomes an HTTP status. Skipped when following, where output may
- * take long to arrive.
+ * Waits for the first chunk, so that an early failure can still be sent as an HTTP status. With `follow` it doesn't
+ * wait, because the job may print nothing for a long time.
  */
 async function awaitFirstChunk(bytes: AsyncGenerator<Uint8Array>, follow: boolean): Promise<AsyncIterable<Uint8Array>> {
   if (follow) return bytes;

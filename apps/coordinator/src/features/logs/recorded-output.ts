@@ -6,9 +6,11 @@ import type { WireGetJobLogsResponseInput } from '@synod/wire';
 const MAX_TAIL_BYTES = 4_096;
 
 /**
- * Yields the output after the given offsets from the tails in the attempt's record, for use when the worker is gone.
- * Returns false if output may be missing: the offset of a truncated tail is unknown, so it can't be joined to what was
- * already read.
+ * A fallback for when the worker is gone. The attempt's record keeps the last few KiB (the tail) of stdout and stderr,
+ * and this yields what they hold after the given offsets.
+ *
+ * Returns false if output may be missing. That happens when a stream was partly read and is longer than its tail: the
+ * tail's offset is then unknown, so it can't be joined to what was already read.
  */
 export function* recordedTail(
   { attempt, end }: AttemptRecord,

@@ -24,18 +24,21 @@ export interface Line {
 }
 
 const NEWLINE = 0x0a;
-/** Longer lines are split at multiples of this offset, so the fragments are the same wherever a reader starts. */
+/**
+ * Very long lines are split into fragments at stream offsets that are multiples of this size. The fragments are
+ * therefore the same wherever a reader starts.
+ */
 const CUT_BYTES = 16 * 1024;
 const CHARACTER_BYTES = 4;
-/** The maximum length of a line fragment. Each window is read with this margin on both sides. */
+/** The maximum length of a line fragment. Each read fetches this many extra bytes before and after its range. */
 const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
 const FIRST_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 2 ** 20;
 const MAX_SCANNED_BYTES = 16 * 2 ** 20;
 
 /**
- * Reads the lines of one stream from a position, forwards or backwards. It reads in windows that grow while more lines
- * are needed.
+ * Reads the lines of one stream from a position, forwards or backwards. It fetches one byte range (a window) at a time,
+ * and uses larger windows while more lines are needed.
  */
 export class StreamLines {
   readonly start: number;

@@ -14,7 +14,7 @@ export interface NotificationsOptions {
   readonly smtp: NotifySettings['smtp'];
   /** The URL of the console that messages link to, or undefined if there is no console. */
   readonly consoleUrl: () => string | undefined;
-  /** True if scheduled backups have no passphrase, so that they can't hold secret URLs. */
+  /** True if scheduled backups have no passphrase. Such backups are not encrypted, and can't hold secret URLs. */
   readonly makesPlainBackups: boolean;
 }
 

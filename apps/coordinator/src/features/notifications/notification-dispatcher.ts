@@ -17,7 +17,7 @@ export interface NotificationDispatcherModules extends MessageSource {
   readonly logger: Logger;
 }
 
-/** Log entries that are applied within this time are handled in one pass. */
+/** The delay between an applied log entry and the next scan of the outbox, so that one scan covers many entries. */
 const BATCH_DELAY_MS = 100;
 const POLL_INTERVAL_MS = 1_000;
 const MAX_IN_FLIGHT = 128;
@@ -40,7 +40,7 @@ export class NotificationDispatcher implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** Schedules a pass over the outbox. Called after each applied log entry. */
+  /** Schedules a scan of the outbox for messages to send. Called after each applied log entry. */
   wake(): void {
     this.loop.wake(BATCH_DELAY_MS);
   }

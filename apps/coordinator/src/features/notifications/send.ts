@@ -19,7 +19,10 @@ export type Send = (message: Message, to: string, signingKey: string | undefined
 export const NO_MAIL_SERVER = 'no mail server is set: start every coordinator with --smtp smtp://HOST:PORT';
 const TIMEOUT_MS = 10_000;
 const DELIVERED: Outcome = { error: '', isRefused: false };
-/** 401, 403 and 404 are left out and retried, because proxies also return them while the receiver is being deployed. */
+/**
+ * HTTP statuses after which a delivery is not retried. 401, 403 and 404 are deliberately not listed, because proxies
+ * also return them while the receiver is being deployed.
+ */
 const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
 const MAX_ERROR_CHARACTERS = 300;
 /** Slack allows 3,000 characters in a block. */

@@ -54,7 +54,7 @@ export async function answerForwarded(
   try {
     const appliedSlot = await modules.read(promiseOf(request));
     if (!heartbeats) return { requestId, readIndexed: { appliedSlot: String(appliedSlot) } };
-    // The quorum round confirmed only the ballot that was held when the round started.
+    // The quorum confirmed the ballot that this leader had before the await. That says nothing about a newer ballot.
     if (!equalBallots(modules.ballot(), before)) return { requestId, error: notLeading(modules) };
     return { requestId, heartbeatsConfirmed: { heartbeats: heartbeats.heartbeats, leader: ballotToWire(before) } };
   } catch {
@@ -79,8 +79,9 @@ function compared(
 }
 
 /**
- * Records relayed heartbeats on arrival. Only a quorum round that starts afterwards confirms them. Disconnects are
- * handled first, because the same message may show that the worker has reconnected.
+ * Records the worker heartbeats that a follower relayed, as soon as they arrive. They are acknowledged later, once a
+ * quorum has confirmed this leader. Disconnects are handled first, because a heartbeat in the same message may show
+ * that the worker has reconnected.
  */
 function recordHeartbeats(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
   for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire))

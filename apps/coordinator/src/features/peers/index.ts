@@ -52,7 +52,8 @@ export function peersFeature(
       if (address !== '') members.foundAt(from, address);
       return transport.registerStream(from, answer);
     },
-    // The log holds the storage id of a member that joined. For a founding member, use the id in its first message.
+    // A storage id identifies a member's data directory. For a member that joined later, the id is in the replicated
+    // member list. For a founding member, use the id that it sent at first contact.
     storageIdOf: (peer) =>
       members.set.members.find(({ nodeId }) => nodeId === peer)?.storageId || host.storageIdOf(peer),
   };

@@ -38,11 +38,12 @@ export interface PeerRpcModules {
   readonly groupId: number;
   readonly isMember: (nodeId: NodeId) => boolean;
   /**
-   * Called when a coordinator opens an Exchange stream. `address` is the address that it advertises, and `answer`
-   * replies on the stream if it isn't a member. Returns a function to call when the stream closes.
+   * Called when another coordinator opens an Exchange stream. `address` is that coordinator's advertised address.
+   * `answer` sends a message back on the same stream, which is how non-members get replies. Returns a function to call
+   * when the stream closes.
    */
   readonly exchangeOpened: (from: NodeId, address: string, answer: (message: Message) => void) => () => void;
-  /** The storage id that a peer is known by, or undefined if none is known yet. */
+  /** The id of the data directory that this peer is known to have, or undefined if none is known yet. */
   readonly storageIdOf: (peer: NodeId) => string | undefined;
   readonly snapshots: Pick<SnapshotServer, 'serve'>;
   readonly roster: Roster;
@@ -138,8 +139,8 @@ export function peerRpcs(modules: PeerRpcModules) {
 }
 
 /**
- * The error for a member of the group from before a restore or recovery. Such members must stop, or they could form a
- * majority and serve outdated state.
+ * The error for a caller that still belongs to the old group, which a restore or recovery has replaced. The old members
+ * must stop, or they could form a majority and serve outdated state.
  */
 function superseded(formerClusterId: string, clusterId: string): Error {
   const message = `${formerClusterId} was restored or recovered without this member, and is ${clusterId} now`;

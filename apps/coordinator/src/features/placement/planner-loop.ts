@@ -13,20 +13,20 @@ export interface PlannerLoopModules {
   readonly view: JobsView;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
-  /** Called after each planner pass with the number of assignments and the duration. */
+  /** Called after each run of the planner, with the number of assignments and the duration. */
   readonly planned?: (assignments: number, durationMs: number) => void;
-  /** Proposes only under the current leadership, because a plan is of no use to another leader. */
+  /** Proposes a command only while this node leads. It is never forwarded to a new leader, which plans for itself. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** The most assignments in one pass. This bounds the duration of the pass and the size of its command. */
+/** The most assignments in one run of the planner. This bounds the run's duration and the size of its command. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 /**
- * The time budget of one pass, which a garbage collection may overrun. The next pass continues after the leader's other
- * work.
+ * The time budget for one run of the planner. A garbage collection may overrun it. When the time is up, the planner
+ * lets the leader do other work, and then continues in a new run.
  */
 const MAX_PASS_MS = 2;
-/** The most passes whose commands have not been applied yet. */
+/** The most planner runs whose assignments may be proposed but not yet applied. */
 const MAX_PASSES_IN_FLIGHT = 4;
 /** How often the leader checks for lost workers and drain deadlines, and runs the planner even without a wake-up. */
 const CHECK_INTERVAL_MS = 200;
@@ -47,7 +47,7 @@ export class PlannerLoop implements LeaderTask {
     this.loops = [this.planning, this.monitoring];
   }
 
-  /** The number of passes whose command has been neither applied nor refused yet. */
+  /** The number of planner runs whose command has been neither applied nor refused yet. */
   get passesInFlight(): number {
     return this.inFlight;
   }
@@ -62,7 +62,7 @@ export class PlannerLoop implements LeaderTask {
     this.modules.planner.reset();
   }
 
-  /** Call when a change may allow a job to start. This is cheap: many calls result in a single pass. */
+  /** Call when a change may allow a job to start. This is cheap: many calls result in a single run of the planner. */
   wake(): void {
     if (this.planning.leading && this.modules.view.readyCount() > 0) this.planning.wake();
   }

@@ -27,8 +27,8 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
   };
   const queuesToWire = (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
-    // `oldestReady` searches only a queue's oldest jobs. If none of them is ready, use the wait of the next job in
-    // line.
+    // `oldestReady` searches only a queue's oldest jobs, and finds nothing if none of them is ready. As a fallback,
+    // also consider how long the jobs at the front of the queue have waited.
     const heads = headWaitsMs(view, nowMs);
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));

@@ -17,7 +17,7 @@ interface CalendarModules extends Pick<RpcContext, 'view' | 'findJob'> {
 const PAGE_SCHEDULES = 100;
 const MAX_UPCOMING_TIMES = 200;
 
-/** Returns the outcomes of past nominal times and the upcoming times, for one schedule or a page of schedules. */
+/** Returns the outcomes of past scheduled runs and the times of upcoming runs, for one schedule or a page of them. */
 export async function calendar(
   modules: CalendarModules,
   query: CalendarQuery,

@@ -29,9 +29,10 @@ const RETRY_AFTER_MS = 100;
 const SETTLE_BATCH_SIZE = 20;
 
 /**
- * A leader task that computes when schedules are due and proposes their firings. Calendars and time zones are handled
- * here, not in the state machine, which accepts a proposal only if it was computed from the current state. So if this
- * leader fails, the next one continues exactly after the last decided time.
+ * A leader task that computes when schedules are due, and proposes the commands that start their jobs. Calendars and
+ * time zones are handled here, not in the state machine. The state machine accepts a proposal only if it was computed
+ * from the current state. So if this leader fails, the next one continues right after the last scheduled time in the
+ * log.
  */
 export class ScheduleLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];

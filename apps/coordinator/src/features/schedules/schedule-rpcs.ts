@@ -284,7 +284,8 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number
 }
 
 /**
- * Fires the schedule's nominal times in a period, using commands of bounded size. Each command is applied atomically.
+ * Starts a job for each scheduled time from `fromMs` through `toMs`, subject to the overlap policy. A long period is
+ * split into several commands, each of which is applied atomically.
  */
 async function backfill(
   modules: Modules,

@@ -5,19 +5,19 @@ import type { ScheduleRecord } from '@synod/jobs';
 
 const NO_TIMES: NominalTimes = { next: () => undefined };
 
-/** A nominal time for which no job has succeeded yet, and the time at which the schedule therefore becomes late. */
+/** A scheduled time whose job has not succeeded yet, and the deadline after which the schedule counts as late. */
 export interface OwedSuccess {
   readonly nominalMs: number;
   readonly lateAtMs: number;
 }
 
-/** Computes the nominal times of stored schedules, and caches their parsed timings. */
+/** Computes the times at which stored schedules are due, and caches their parsed cron expressions and intervals. */
 export class ScheduleTimes {
   private readonly kept = new KeptTimes();
 
   /**
-   * Returns the nominal times between the schedule's start and end. There are none if a newer version wrote a timing
-   * that can't be parsed.
+   * Returns the times at which the schedule is due, between its start and end. There are none if a newer version wrote
+   * a timing that this version can't parse.
    */
   of({ spec: { timing, startAtMs = 0, endAtMs = Infinity } }: ScheduleRecord): NominalTimes {
     try {
@@ -35,8 +35,8 @@ export class ScheduleTimes {
   }
 
   /**
-   * Returns the next success that the schedule must have to avoid being late, or undefined if it can't be late. A
-   * paused schedule can be late, so that a forgotten pause is noticed.
+   * Returns the next scheduled time that needs a successful job, and the deadline for that job. Returns undefined if
+   * the schedule can't be late. A paused schedule can be late, so that a forgotten pause is noticed.
    */
   owed(record: ScheduleRecord): OwedSuccess | undefined {
     const { lateMs } = record.spec;

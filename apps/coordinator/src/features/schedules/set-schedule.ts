@@ -12,7 +12,10 @@ export interface SetScheduleModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Creates or replaces a schedule. Masked values in its job keep the secrets of the existing schedule. */
+/**
+ * Creates or replaces a schedule. Where the request's job has a masked placeholder instead of a secret, the secret of
+ * the existing schedule is kept.
+ */
 export async function setSchedule(
   { view, readPoint, propose }: SetScheduleModules,
   request: WireSetScheduleRequest,
@@ -22,7 +25,8 @@ export async function setSchedule(
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
-  // Require the revision that the secrets came from, so that a secret that was replaced concurrently is not restored.
+  // Fail if the schedule has changed since its secrets were read above. Otherwise this could overwrite a secret that
+  // someone has just replaced with its old value.
   return propose({ ifRevision: kept?.revision ?? 0, ...commandOf(view, { ...request, spec: { ...spec, job } }) });
 }
 

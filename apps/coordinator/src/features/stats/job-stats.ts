@@ -13,7 +13,7 @@ export interface JobStatsModules {
 }
 
 const MINUTE_MS = 60_000;
-/** Keep 24 hours, plus one hour because a query's first step may start before the 24-hour window. */
+/** Keep 24 hours, plus one hour because a query's first time bucket may start before the 24-hour window. */
 const KEPT_MINUTES = 25 * 60;
 /**
  * The most per-queue, per-minute tallies to keep, at about 1 KB each. Above this limit, the oldest minutes keep only
@@ -53,8 +53,8 @@ export class JobStats {
   }
 
   /**
-   * Counts the jobs that ended before the state was loaded. Resolves immediately if that has already started or the
-   * history has a gap. Never rejects.
+   * Reads from the history the jobs that ended before the state was loaded, and adds them to the statistics. Does
+   * nothing if an earlier call has already started this, or if the history is incomplete. Never rejects.
    */
   async readEarlier(): Promise<void> {
     const { earlier } = this;

@@ -1,6 +1,6 @@
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
-/** The most classes of ready jobs that `headWaitsMs` examines. */
+/** Ready jobs are grouped by queue and requirements. `headWaitsMs` examines at most this many groups. */
 const MAX_CLASSES = 10_000;
 
 /** Returns the jobs that ended in a log entry. Call this right after the entry is applied. */

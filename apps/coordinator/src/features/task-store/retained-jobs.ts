@@ -6,8 +6,8 @@ const BATCH_SIZE = 200;
 const MAX_TRACKED = 20_000;
 
 /**
- * Tracks finished jobs that remain in the state, such as dead letters, and still have to be sent to the task store.
- * They reach the history only much later.
+ * Tracks finished jobs that stay in the replicated state, such as dead letters, until they are sent to the task store.
+ * Other finished jobs are sent from the history, but these move to the history only much later.
  */
 export class RetainedJobs {
   /** Undefined means that every finished job in the state has to be sent. */

@@ -72,8 +72,8 @@ export class SharedHistory {
 export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
-  // Stop at the higher of the two page ends. Below it, one source may still have jobs that belong between the other
-  // source's jobs.
+  // Both pages are complete only down to the higher of their two cursors, so stop there. Below that id, one source has
+  // jobs that were not read yet, and the merged page would skip them.
   const [seenThrough] = ends.sort().reverse();
   const seen = [...byId.keys()].filter((id) => seenThrough === undefined || id >= seenThrough);
   const ids = seen.sort().reverse().slice(0, limit);

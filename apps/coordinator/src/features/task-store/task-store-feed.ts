@@ -29,9 +29,9 @@ const BATCH_BYTES = 128 * 1024;
 const BATCH_DELAY_MS = 100;
 const RETRY_MS = 1_000;
 /**
- * A batch ends with the block that reaches this many jobs. Larger batches cost Redis and this process a fifth more per
- * job, and block other Redis clients meanwhile. Batches grow to the full `BATCH_BYTES` only when the store lags by more
- * than `CATCH_UP_LAG_MS`.
+ * The target number of jobs in a batch. Whole history blocks are added until it is reached. Larger batches cost Redis
+ * and this process about 20 % more per job, and block other Redis clients for longer. Only when the store lags by more
+ * than `CATCH_UP_LAG_MS` may a batch exceed this target, up to `BATCH_BYTES`.
  */
 const BATCH_JOBS = 250;
 const CATCH_UP_LAG_MS = 1_000;
@@ -53,7 +53,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   readonly loops: readonly LeaderLoop[];
   /** The log position that the store has reached. Undefined means that it must be read from the store. */
   private position: string | undefined;
-  /** The position that this leader last left the store at. */
+  /** The store's log position after the last batch that this leader sent. */
   private fedThrough = '';
   private contactedAtMs = -Infinity;
   private maintainedAtMs = -Infinity;
@@ -94,8 +94,9 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 
   /**
-   * Returns the first slot that the history must keep for the store. Followers call this too, since any of them may
-   * lead next. The result lags by one call, because a store that fails over loses its latest writes.
+   * Returns the first log slot whose jobs the history must keep for the store. Followers call this too, since any of
+   * them may lead next. It uses the store's position from the previous call if that is lower, because a store that
+   * fails over loses its latest writes.
    */
   async neededFromSlot(): Promise<number> {
     const before = this.reachedSlot;

@@ -6,7 +6,7 @@ import { TraceExport } from './trace-export.js';
 
 export interface TelemetryOptions {
   readonly stats: Stats;
-  /** The OpenTelemetry collector. Undefined: no traces are sent. */
+  /** The URL of the OpenTelemetry collector, or undefined if no traces are sent. */
   readonly otlpEndpoint: string | undefined;
 }
 

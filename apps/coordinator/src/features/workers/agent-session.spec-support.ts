@@ -57,7 +57,7 @@ export class TestCoordinator {
     disconnected: (workerId, incarnation) => this.disconnected.push(`${workerId}.${String(incarnation)}`),
   });
 
-  /** Runs when a session waits for a read point. Tests use it to apply entries that this replica was missing. */
+  /** Runs when a session waits for this replica to catch up. Tests use it to apply the missing entries. */
   catchUp: () => void = () => undefined;
 
   session(stream: TestStream): AgentSession {

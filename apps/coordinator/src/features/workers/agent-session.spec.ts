@@ -313,7 +313,8 @@ describe('agent sessions', () => {
     const { fencingToken: last } = coordinator.state.refOf(before);
     const lost = { jobId, attempt: 1, fencingToken: { ...last, counter: last.counter + 1 } };
     const first = coordinator.state.assignment(jobId, 'w1');
-    // One of these assignments has the job's revision at that point; the others are refused.
+    // The job's revision after the lost attempt isn't known here, so try several. Only the assignment with the right
+    // revision is accepted.
     const again = [1, 2, 3, 4].map((later) => ({ ...first, jobRevision: first.jobRevision + later }));
     coordinator.apply(
       { type: 'assignJobs', assignments: [first] },

@@ -49,8 +49,8 @@ const CLOSE_TIMEOUT_MS = 5_000;
 /** If reports are not applied within this time, the session ends and the worker resends them in a new session. */
 const REPORT_TIMEOUT_MS = 30_000;
 /**
- * The most unread messages queued for a worker. At the limit its session ends, and the next Welcome brings it up to
- * date.
+ * The most unread messages queued for a worker. At the limit its session ends. The worker then opens a new session,
+ * whose Welcome message brings it up to date.
  */
 const MAX_UNSENT_MESSAGES = 1_024;
 /** The most batches of reports in flight to the log. At the limit, the worker's stream is not read. */
@@ -63,9 +63,9 @@ type SessionState = 'opening' | 'open' | 'closing' | 'ended';
 export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'>;
 
 /**
- * One worker's session with this coordinator. The Hello goes through the log, so by the time its reply arrives, this
- * replica has applied everything that any coordinator previously acknowledged to the worker. The session therefore
- * never sends state that is older than what the worker knows.
+ * One worker's session with this coordinator. The worker's Hello message is proposed to the log as a command. By the
+ * time that command is applied here, this replica has also applied everything that any coordinator previously
+ * acknowledged to the worker. The session therefore never sends state that is older than what the worker knows.
  */
 export class AgentSession {
   private state: SessionState = 'opening';
@@ -119,7 +119,8 @@ export class AgentSession {
   }
 
   /**
-   * Called when the log has closed this worker. Unless the worker said goodbye, an error makes it open a new session.
+   * Called when a log entry has marked this worker as offline. Unless the worker is shutting down, the session ends
+   * with an error, which makes the worker open a new one.
    */
   workerClosed(): void {
     if (this.state === 'closing') return;
@@ -142,7 +143,8 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
-    // Check before the session opens: an open session is assigned jobs, which this worker would refuse.
+    // A higher base means that the worker has served a restored cluster that replaced this one, so it would refuse our
+    // jobs. Check this before the session opens, because an open session is assigned jobs.
     if (Number(hello.servedBase) > this.modules.base) {
       this.modules.foundOutdated(worker.workerId, 'leftBehind');
       throw clusterOutdated();
@@ -167,9 +169,9 @@ export class AgentSession {
   }
 
   /**
-   * Throws if the worker's fencing token is still unknown after this replica has caught up, which means that the
-   * cluster runs on old copies of its disks. This must happen before the session opens: an open session is assigned
-   * jobs, and their new tokens would soon overtake the worker's token and hide the problem.
+   * Throws if the worker's fencing token is still unknown after this replica has caught up. That means that the
+   * coordinators were started from outdated copies of their disks. The check must come before the session opens: an
+   * open session is assigned jobs, and their new tokens would soon overtake the worker's token and hide the problem.
    */
   private async refuseOldCopies(hello: WireHello, { workerId, incarnation }: WorkerDescription): Promise<void> {
     await this.modules.readPoint();
@@ -243,7 +245,10 @@ export class AgentSession {
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
   }
 
-  /** Resolves when a batch of reports settles or the session ends. Only one caller may wait at a time. */
+  /**
+   * Resolves when a batch of reports has been applied or has failed, or when the session ends. Only one caller may wait
+   * at a time.
+   */
   private async reportSettled(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.resume = resolve;
@@ -258,8 +263,8 @@ export class AgentSession {
   }
 
   /**
-   * Handles the worker's own request to drain or resume. It applies to this incarnation only, and an operator's setting
-   * takes precedence.
+   * Handles the worker's own request to drain or resume. The request lasts only until the worker process restarts, and
+   * an operator's setting takes precedence.
    */
   private async schedule(scheduling: 'active' | 'draining', reason: string): Promise<void> {
     const worker = this.description;

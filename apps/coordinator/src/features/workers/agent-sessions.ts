@@ -22,7 +22,7 @@ export class AgentSessions {
 
   constructor(private readonly modules: AgentSessionsModules) {}
 
-  /** Why this cluster is outdated, if a worker has shown that it served a newer one. */
+  /** Why this cluster is outdated, if a worker has reported a newer state than this cluster has. */
   get outdated(): OutdatedCluster | undefined {
     return this.outdatedCluster;
   }

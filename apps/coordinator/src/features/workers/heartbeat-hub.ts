@@ -2,7 +2,7 @@ import type { CancelTimer, Timers } from '@synod/base';
 import type { Ballot } from '@synod/consensus';
 import type { WorkerLoad } from '@synod/contracts';
 
-/** One heartbeat of a worker, identified by the worker's incarnation and an increasing sequence number. */
+/** One heartbeat, identified by the worker's incarnation (which grows with each restart) and a sequence number. */
 export interface HeartbeatMark {
   readonly workerId: string;
   readonly incarnation: number;
@@ -11,7 +11,7 @@ export interface HeartbeatMark {
   readonly load?: WorkerLoad;
 }
 
-/** The heartbeats that a confirmation round covered, and the ballot of the leader that a quorum confirmed. */
+/** The result of a quorum's confirmation of the leader: the heartbeats that may be acknowledged, and its ballot. */
 export interface ConfirmedMarks {
   readonly covered: readonly HeartbeatMark[];
   readonly ballot: Ballot;
@@ -45,10 +45,11 @@ interface Arrived {
   readonly recorded: boolean;
 }
 
-/** Heartbeats are collected for this long and then share one confirmation round. */
+/** Heartbeats are collected for this long, so that one quorum confirmation of the leader covers all of them. */
 const ROUND_MS = 100;
 /**
- * The most unanswered rounds. At the limit no new round starts, and only the latest heartbeat of each worker is kept.
+ * The most leadership confirmations that may be unanswered. At the limit no new one starts, and only the latest
+ * heartbeat of each worker is kept.
  */
 const MAX_ROUNDS_IN_FLIGHT = 10;
 
@@ -121,8 +122,8 @@ export class HeartbeatHub {
             if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);
           }
         },
-        // There is no leader right now. The next heartbeat tries again, and the lease runs from the last acknowledged
-        // one.
+        // There is no leader right now, so nothing is acknowledged. The next heartbeat tries again. Meanwhile the
+        // worker's lease still counts from its last acknowledged heartbeat.
         () => undefined,
       )
       .finally(() => {

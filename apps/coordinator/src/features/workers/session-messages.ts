@@ -21,8 +21,9 @@ export function assignmentMessages(
     const { jobId, attempt, fencingToken, spec, part, gpus } = active;
     return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
   });
-  // The items of one step share their input results, which are counted once. A message that starts in the middle of a
-  // step repeats those results, so it is larger than counted by one copy.
+  // Consecutive items of one workflow step share the results of earlier steps as input, so those bytes are counted only
+  // once. If a step's items are split across messages, each message repeats the results. A message can therefore exceed
+  // its estimate by one copy of them.
   let last: { readonly spec: JobSpec; readonly input: PartInput | undefined; readonly bytes: number } | undefined;
   const bytesOf = ({ spec, input }: AssignedAttempt): number => {
     const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;

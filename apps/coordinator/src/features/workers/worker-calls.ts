@@ -9,8 +9,9 @@ import type { AgentSessionModules } from './agent-session.js';
 // token.
 
 /**
- * How far in the future an incarnation (a start time) may be. The highest incarnation owns a worker id, so one from the
- * far future would block the id long after its token has expired.
+ * A worker's incarnation is its start time, and may be at most this far in the future. A worker id belongs to the
+ * process with the highest incarnation. A start time in the far future would therefore block the id long after the
+ * caller's token has expired.
  */
 const MAX_AHEAD_MS = 300_000;
 

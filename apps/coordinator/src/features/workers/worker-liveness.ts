@@ -85,8 +85,8 @@ export class WorkerLiveness {
   }
 
   /**
-   * Whether the worker may be assigned new work. `incarnation` is that of its last session: a newer incarnation must
-   * first open a session and report the attempts that it holds.
+   * Whether the worker may be assigned new work. Pass the `incarnation` (restart number) from the worker's last
+   * session. A worker that has restarted since then must first open a new session and report its attempts.
    */
   eligible(workerId: string, incarnation: number): boolean {
     const known = this.records.get(workerId);
@@ -94,8 +94,8 @@ export class WorkerLiveness {
   }
 
   /**
-   * The time since the worker's last heartbeat. Without a heartbeat, the time since this node became leader or, in a
-   * restored cluster that is still held, since this node started.
+   * The time since the worker's last heartbeat. If none has arrived, this is the time since this node became leader. In
+   * a restored cluster that an operator hasn't released yet, it is the time since this node started.
    */
   silentForMs(workerId: string): number {
     return this.clock.monotonicMs() - (this.records.get(workerId)?.atMs ?? this.leadingSinceMs);

@@ -31,8 +31,8 @@ export async function changeOfChild(modules: ChildChangeModules, command: Change
 }
 
 /**
- * A finished child job is retried through its parent. A step is retried as a whole, so retrying one of its items is
- * refused.
+ * Turns the retry of a finished child job into a command on its parent. A workflow step with many items can only be
+ * retried as a whole, so retrying a single item is refused.
  */
 export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
   const job = await findChild(modules, command);

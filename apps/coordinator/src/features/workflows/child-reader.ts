@@ -16,7 +16,7 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'liveChild'>;
-  /** This coordinator's own history, because it is indexed by parent. */
+  /** This coordinator's local history of finished jobs. Unlike the task store, it is indexed by parent job. */
   readonly history: ListJobsModules['history'];
   readonly findJob: FindJob;
 }
@@ -33,7 +33,7 @@ export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobSt
 };
 
 const RECORDS_AT_ONCE = 1_000;
-/** The most pages of finished jobs that are read for one group of child indexes. */
+/** The history indexes children in groups of consecutive indexes. At most this many pages are read per group. */
 const MAX_PAGES = 8;
 
 /** Extends `findJob` to also resolve the names of child jobs, such as `ID.load`, `ID.17` and `ID.load.17`. */
@@ -85,7 +85,7 @@ export class ChildReader {
     const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
     const newest = this.group.ended.find(({ part }) => part?.index === index);
-    // A record whose state differs from the state that the parent has for this child predates a retry.
+    // Ignore a record whose state doesn't match what the parent says about this child. It is from before a retry.
     return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
   }
 

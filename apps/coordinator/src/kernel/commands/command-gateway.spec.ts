@@ -221,7 +221,7 @@ describe('command gateway', () => {
     for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     expect(route.sequences).toEqual([[1, 2, 3]]);
-    // The window advances only when the oldest command is settled.
+    // The send window advances only when the oldest command has been applied.
     gateway.settled(2, reply);
     gateway.settled(3, reply);
     await settled();

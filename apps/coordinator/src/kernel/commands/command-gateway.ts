@@ -20,7 +20,8 @@ interface Pending {
   /** The number of the batch in which the command was last sent; 0 if it was never sent. */
   batch: number;
   /**
-   * How often the command was sent. After a second send it may already be in the log, so it must not be shed any more.
+   * How many times the command was sent. A command that was sent more than once must not be refused as `overloaded`,
+   * because an earlier send may have put it in the log.
    */
   sends: number;
 }
@@ -36,7 +37,8 @@ export interface GatewayModules {
 }
 
 /**
- * Gets this coordinator's commands into the log exactly once. It is the client session of one coordinator incarnation.
+ * Gets this coordinator's commands into the log exactly once. Towards the state machine, it acts as one client session
+ * that lasts until this process exits.
  *
  * Each command gets a sequence number and is encoded once. After a leader change, a broken link or a refusal, the same
  * bytes are resent until this replica has applied the command. The state machine ignores duplicates (P9). The reply
@@ -96,7 +98,7 @@ export class CommandGateway {
     });
   }
 
-  /** Called when the route to the leader changes or reconnects. Resends all unsettled commands, in order. */
+  /** Called when the route to the leader changes or reconnects. Resends all pending commands, in order. */
   routeChanged(route: CommandRoute | undefined): void {
     this.route = route;
     this.endBackoff();
@@ -184,8 +186,8 @@ export class CommandGateway {
   }
 
   /**
-   * Fails the caller's promise. A command that was already sent stays pending, so that the session does not acknowledge
-   * its sequence number before it is applied.
+   * Fails the caller's promise. A command that was already sent stays pending, because it may still be applied. Until
+   * then, the gateway must not tell the state machine that it is done with that sequence number.
    */
   private timedOut(pending: Pending): void {
     if (pending.sends > 0) return pending.reject(refused('outcomeUnknown'));
@@ -254,8 +256,9 @@ export class CommandGateway {
   }
 
   /**
-   * Handles a refused batch: drops the commands that may be shed, and resends the rest after a backoff. Skips commands
-   * that were resent meanwhile, because their newer batch will report its own outcome.
+   * Handles a refused batch. Commands that may be refused under load are dropped if they certainly weren't proposed,
+   * and so are commands that must not be sent twice. The rest are resent after a backoff. A command that was resent
+   * meanwhile is skipped, because its newer batch will report its own outcome.
    */
   private refusedBatch(batch: number, commands: readonly Pending[], outcome: 'shed' | 'unknown'): void {
     for (const pending of commands) {
@@ -308,8 +311,8 @@ export class CommandGateway {
 }
 
 /**
- * How many of the oldest commands are resent while no command at all is being applied. Once they get through, the
- * others count as overtaken and are resent too. Resending thousands each time would swamp a host that is short of CPU.
+ * When no command at all is being applied, only this many of the oldest commands are resent. The rest are resent once
+ * commands get through again. Resending thousands each time would swamp a host that is short of CPU.
  */
 const MAX_RESENT_WHILE_STALLED = 64;
 /** The first backoff after a refusal: short enough to go unnoticed after a leader change, long enough not to spin. */

@@ -12,7 +12,7 @@ export interface GatewayLimits {
    * limit would not bound the time to apply them, because 10,000 identical jobs encode to 200 bytes.
    */
   readonly maxJobsInFlight: number;
-  /** With this many commands pending, sent or not, new sheddable commands are refused. */
+  /** With this many commands pending, sent or not, new job submissions (`sheddable` commands) are refused. */
   readonly maxPending: number;
   /** Like `maxPending`, for the total size of the pending commands. */
   readonly maxPendingBytes: number;

@@ -38,7 +38,8 @@ export class LeaderProposals {
 
   /**
    * Proposes a batch. `settled` is called once, when every command has been applied here or refused. If the queue fills
-   * up partway through the batch, the outcome is `unknown`, because `shed` promises that no command was proposed.
+   * up partway through the batch, the outcome is `unknown`. The outcome `shed` would wrongly tell the sender that no
+   * command was proposed.
    */
   submit(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');

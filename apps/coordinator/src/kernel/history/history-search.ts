@@ -82,7 +82,8 @@ async function* allPlaces(
   store: SearchedHistory['store'],
   below: JobPlace | undefined,
 ): AsyncGenerator<FoundPlace, void, undefined> {
-  // Each call sorts all jobs of several slots, so the batch size grows as the caller keeps reading.
+  // Each `jobsBelow` call sorts all jobs of several slots, however few it returns. To need fewer calls, the batch size
+  // grows as the caller keeps reading.
   for (let from = below, size = LISTED_AT_ONCE; ; size = Math.min(8 * size, MAX_LISTED_AT_ONCE)) {
     const listed = store.jobsBelow(from, size);
     yield* listed;
@@ -107,8 +108,8 @@ async function* placesWith(
 }
 
 /**
- * Finds an upper bound on the positions of jobs submitted before `timeMs`. A binary search works because job ids grow
- * with submission time. A few later jobs may also be below the bound.
+ * Returns a position in the history such that all jobs submitted before `timeMs` are below it. A few later jobs may be
+ * below it too. A binary search works because job ids grow with submission time.
  */
 async function belowTime(
   { store, idOf, recordOf }: SearchedHistory,

@@ -14,17 +14,17 @@ export interface HistoryServerModules {
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 /**
- * The target size of one response. With one job per block that is several hundred blocks, and more would stall a
- * leader.
+ * The target size of one response. If each block holds a single job, this is already several hundred blocks. Reading
+ * more at once would stall a leader.
  */
 const MAX_RESPONSE_BYTES = 128 * 1024;
 /** The pause between two responses. */
 const RESPONSE_INTERVAL_MS = 3;
 
 /**
- * Streams this coordinator's history to a member that misses blocks. If this coordinator also misses part of the range
- * or is behind, it serves only single jobs that it has, and otherwise throws HISTORY_INCOMPLETE. The requester would
- * take a partial answer as complete and never ask again.
+ * Streams this coordinator's history to a member that lacks some blocks. Throws HISTORY_INCOMPLETE if this coordinator
+ * lacks part of the range too, or is behind, because the requester would take a partial answer as complete and never
+ * ask again. A request for a single job is always answered if the job is here.
  */
 export async function* serveHistory(
   { history, appliedSlot, timers }: HistoryServerModules,

@@ -2,8 +2,9 @@ import type { JobFilter, JobRecord } from '@synod/jobs';
 import { childGroupOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
-// The fields by which finished jobs are indexed. A term is a hash of a field and its value. Terms collide, so a search
-// must check each job that it finds. Having few distinct terms keeps writes small even if every job has unique labels.
+// The fields by which finished jobs are indexed. The index key, called a term, is a short hash of a field and its
+// value. Different values can share a term, so a search must check each job that it finds. In return, index writes stay
+// small even if every job has unique labels.
 
 const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup'] as const;
 const TERMS_PER_FIELD = 1_024;
@@ -35,8 +36,8 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
 }
 
 /**
- * Returns the index terms that a job needs to match the filter: one from each inner list. Empty if no indexed field is
- * set.
+ * Converts a filter to lists of index terms. A matching job has at least one term from each list. Returns no lists if
+ * the filter uses no indexed field.
  */
 export function termsOfFilter(filter: JobFilter): JobTerms {
   const { states, queue, schedule = '', worker = '', labels = {}, parent, partGroup } = filter;

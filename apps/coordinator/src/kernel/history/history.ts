@@ -41,8 +41,8 @@ const READ_AT_ONCE_BYTES = 64 * 1024;
 const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /**
- * Blocks are batched for this long, or up to the size below, into one transaction. Fewer flushes then delay those of
- * the log.
+ * Blocks are collected for this long, or up to `MAX_GATHERED_BYTES`, and written in one transaction. This keeps the
+ * history's disk flushes rare, so that they seldom delay the flushes of the log.
  */
 const GATHER_MS = 2_000;
 const MAX_GATHERED_BYTES = 2 ** 20;

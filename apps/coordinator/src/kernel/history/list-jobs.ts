@@ -41,8 +41,8 @@ export async function listJobs(
 }
 
 /**
- * Scans the active jobs in slices. Labels and waiting jobs are not indexed, so a filter may have to scan a million
- * jobs.
+ * Scans the active jobs in batches, yielding to the event loop between them. Labels and waiting jobs are not indexed,
+ * so a filter may have to scan a million jobs.
  */
 async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];

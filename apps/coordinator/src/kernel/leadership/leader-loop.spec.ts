@@ -2,7 +2,7 @@ import { VirtualClock } from '@synod/testkit';
 import { advance, settled } from '../../testing/basics.spec-support.js';
 import { LeaderLoop } from './leader-loop.js';
 
-/** A loop whose passes return the given results in order, and then Infinity. */
+/** Creates a loop whose iterations return the given results in order, and then Infinity. */
 function setUp(...results: (number | Promise<number>)[]) {
   const clock = new VirtualClock();
   const startMs = clock.monotonicMs();

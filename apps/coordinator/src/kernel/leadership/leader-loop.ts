@@ -6,7 +6,8 @@ export interface LeaderLoopModules {
 }
 
 /**
- * One pass of a leader loop: checks for work and starts it. The return value schedules the next pass.
+ * One iteration ("pass") of a leader loop, which checks for work and starts it. The return value schedules the next
+ * pass.
  *
  * - A number: no work is in progress. The next pass runs after that many milliseconds, or earlier if the loop is woken.
  * - A promise, which must never reject: work is in progress. The next pass waits for the promise, and then for the
@@ -14,7 +15,7 @@ export interface LeaderLoopModules {
  */
 export type LoopPass = () => number | Promise<number>;
 
-/** Runs a function repeatedly while this node leads. Passes, including their asynchronous work, never overlap. */
+/** Runs a function repeatedly while this node leads. Its calls, including their asynchronous work, never overlap. */
 export class LeaderLoop {
   /**
    * Numbers the current leadership, so that work left from an earlier one can be ignored. 0 while this node doesn't
@@ -55,15 +56,15 @@ export class LeaderLoop {
     this.disarm();
   }
 
-  /** Returns a function that checks whether the leadership at the time of this call still lasts. */
+  /** Returns a function that tells whether this node has been the leader without interruption since this call. */
   stillLeading(): () => boolean {
     const { current } = this;
     return () => current !== 0 && current === this.current;
   }
 
   /**
-   * Schedules a pass within `waitMs`, by default right after this turn of the event loop. Cheap if one is already due
-   * by then.
+   * Schedules the next iteration within `waitMs`, by default right after this turn of the event loop. This is cheap if
+   * an iteration is already due by then.
    */
   wake(waitMs = 0): void {
     if (!this.leading || this.busy) return;

@@ -8,7 +8,7 @@ interface ReadPointRequest {
   fail: () => void;
 }
 
-/** A read gate whose read-point requests the test answers. */
+/** Wraps a ReadGate. The test plays the leader, and answers each request for the slot that reads must wait for. */
 class TestGate {
   readonly clock = new VirtualClock();
   readonly board = new LeadershipBoard();

@@ -29,9 +29,9 @@ const MAX_WAITING = 50_000;
 const RETRY_AFTER_MS = 500;
 
 /**
- * Provides linearizable reads on any coordinator. A read waits until this replica has applied a read point (a slot
- * confirmed by the leader) that was requested after the read arrived (P7). Only one request is in flight at a time, and
- * reads that arrive meanwhile share the next one.
+ * Provides linearizable reads on any coordinator. After a read arrives, the leader is asked for its applied slot (the
+ * read point), and the read waits until this replica has applied that slot too (P7). Only one request to the leader is
+ * in flight at a time. Reads that arrive meanwhile share the next request.
  */
 export class ReadGate {
   /** The reads that the request in flight will serve. All of them arrived before it was sent. */
@@ -92,7 +92,10 @@ export class ReadGate {
     this.running = false;
   }
 
-  /** Requests a read point and waits until it is applied. Retries until that succeeds or no read is waiting. */
+  /**
+   * Asks the leader for its applied slot, and waits until this replica has applied it too. Retries until that succeeds
+   * or no read is waiting.
+   */
   private async awaitReadPoint(): Promise<void> {
     do {
       // A retry is a new request, so it can also serve the reads that arrived since the last one.

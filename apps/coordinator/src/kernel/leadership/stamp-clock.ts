@@ -16,8 +16,8 @@ export interface StampClockModules {
  */
 const CONFIRM_MS = 2_000;
 /**
- * Stamps that are ahead of the real time advance at this speed until it catches up. Stopping them would stall all
- * delays.
+ * While timestamps are ahead of the real time, they advance at this fraction of normal speed until the real time
+ * catches up. Freezing them instead would stall everything that waits for a delay to end.
  */
 const SPEED_WHILE_AHEAD = 0.5;
 
@@ -43,13 +43,13 @@ interface Reading {
 export class StampClock implements Clock {
   /** The last time that `wallMs` returned. While undefined, the wall clock is trusted. */
   private last: Reading | undefined;
-  /** The previous leader's newest stamp, and the monotonic time at which it was applied here. */
+  /** The previous leader's newest timestamp, and the monotonic time at which its entry was applied here. */
   private previousLeader: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
   /**
-   * True while stamps still continue from the previous leader's. They may differ from the local clock merely because
-   * its entries were applied late here, so the difference is not logged as a warning.
+   * True while this clock still counts on from the previous leader's last timestamp. It may then differ from the local
+   * clock merely because that leader's entries were applied late here, so the difference is not logged as a warning.
    */
   private isInherited = false;
 
@@ -63,7 +63,10 @@ export class StampClock implements Clock {
     this.previousLeader = { wallMs: timeMs, monotonicMs: this.modules.clock.monotonicMs() };
   }
 
-  /** Must be called before a new leader stamps anything, which is why this class is not a leader task. */
+  /**
+   * Must be called before a new leader timestamps any entry. Leader tasks start too late for that, so this class isn't
+   * one.
+   */
   setLeading(leading: boolean): void {
     if (leading === this.leading) return;
     this.leading = leading;

@@ -7,15 +7,19 @@ import { renameDurably } from '@synod/storage';
 /** The identity that a coordinator with an empty data directory presents when it founds or joins a group. */
 export interface FirstStart {
   readonly storageId: string;
-  /** The base slot if this coordinator founds the group. It is above every slot that an earlier group can have used. */
+  /**
+   * The number from which log slots count up if this coordinator founds the group. It is above every slot that an
+   * earlier group can have used.
+   */
   readonly base: number;
 }
 
 const FILE = 'first-start.json';
 
 /**
- * Loads or creates the first-start identity. Other members learn it before the log exists, so it is saved first, and a
- * restart reuses it. If the disk is lost meanwhile, the new storage id reveals that.
+ * Loads or creates the identity that a new coordinator presents to the others. They learn it before this coordinator
+ * has a log to store it in, so it is saved in a file of its own, and a restart reuses it. If the disk is lost
+ * meanwhile, a new storage id is generated, which reveals the loss.
  */
 export async function firstStart(directory: string, wallMs: number): Promise<FirstStart> {
   await mkdir(directory, { recursive: true });

@@ -6,18 +6,19 @@ export interface DiskWatchModules {
   readonly logger: Logger;
   readonly diskHealth: (directory: string) => Promise<DiskHealth>;
   /**
-   * Creates the ballast file, if missing. It reserves space, and is deleted to let a coordinator start on a full disk.
+   * Creates a filler ("ballast") file that reserves disk space, unless it exists. Deleting that file lets a coordinator
+   * start on a full disk.
    */
   readonly createBallast: (directory: string) => Promise<unknown>;
 }
 
-/** In this interval, even a busy coordinator writes less than the distance between two disk-level thresholds. */
+/** Short enough that even a busy coordinator can't cross two free-space thresholds between two checks. */
 const POLL_INTERVAL_MS = 250;
 
-/** How often to recreate the ballast file if it is missing and the disk has room. */
+/** How often to recreate the filler file that reserves disk space, if it is missing and the disk has room. */
 const BALLAST_INTERVAL_MS = 60_000;
 
-/** What an operator should do, at each level. */
+/** What an operator should do at each level of free disk space. */
 const ADVICE: Readonly<Record<DiskLevel, string>> = {
   ok: 'there is room on the disk again',
   low: 'little room on the disk: this coordinator gives up leadership; free or add space on the file system of its data directory',

@@ -3,7 +3,7 @@ import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 /** A peer counts as unreachable after this long without a message, which is several poll rounds. */
 export const UNREACHABLE_AFTER_MS = 2_000;
 
-/** Human-readable text for each `unfitReason`. */
+/** Human-readable text for each reason why a member may not lead (`unfitReason`). */
 const EXPLAINED: Readonly<Record<string, string>> = {
   disk: 'disk slow or nearly full',
   diskFull: 'disk full',

@@ -329,7 +329,8 @@ export class ReplicaHost {
   private roleChanged({ role, ballot, leader, serving }: Extract<Effect, { type: 'roleChanged' }>): void {
     const before = this.current;
     this.current = { role, ballot, leader, serving };
-    // `lost` is safe even for a leader that removed itself: it has already applied that change and reported success.
+    // Pending membership changes end with an unknown outcome (`lost`). This doesn't affect a leader that stepped down
+    // because it removed itself: it has already applied that change and reported success.
     if (role !== 'leader') this.endMemberChanges('lost');
     logLeadership(this.modules.logger, before, this.current, this.replica?.status().unfitReason ?? '');
     this.modules.listener.leadershipChanged(this.current);

@@ -74,7 +74,10 @@ export interface Replication {
   readonly start: (recovered: RecoveredLog) => void;
 }
 
-/** Hashing this many changed rows takes a few milliseconds. More are hashed in slices ahead of a state comparison. */
+/**
+ * The most changed state entries that are hashed in one go, which takes a few milliseconds. Larger numbers are hashed
+ * in several batches before the members compare their states.
+ */
 const MAX_HASHED_AT_ONCE = 2_000;
 
 /** Creates the empty state machine that every member starts from. */
@@ -228,7 +231,8 @@ function buildReads(
 function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
-    // A joining or removed member refuses only submissions. Other commands, which include its own, wait.
+    // A joining or removed member refuses only job submissions. All other commands wait instead, including those that
+    // the member proposes itself.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;
@@ -328,7 +332,8 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
 }
 
 /**
- * Durably records that the slots through `slot` are chosen. That mark normally piggybacks on other writes and may lag.
+ * Writes to the log that the slots through `slot` are chosen, and waits for the flush. Normally this fact is only
+ * written along with other records, so the disk may lag behind.
  */
 async function persistChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
   const status = host.status();
@@ -374,7 +379,8 @@ function newReplica(
       featureLevel,
       members: inForce ?? first,
       contacts: roster.set,
-      // If a removed member's node id is reused, the new priority keeps its ballots distinct from the old ones.
+      // A node may join under the id of a removed member. A ballot includes the priority, so a new priority keeps this
+      // node's ballots distinct from those of the removed member.
       priority: joined?.version ?? 0,
       options: DEFAULT_REPLICA_OPTIONS,
     },

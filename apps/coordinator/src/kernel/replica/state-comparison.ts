@@ -17,7 +17,7 @@ export interface StateComparisonModules {
   readonly leading: () => boolean;
   /** Sends these hashes to the leader, and resolves with the hashes that a majority agrees on. */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
-  /** Hashes a slice of the changed rows in advance, so that the next state hash doesn't block the event loop. */
+  /** Hashes some of the state's changes in advance, so that the next full state hash doesn't block the event loop. */
   readonly prepareHash: () => void;
   /** Called when a majority has a different state than this replica at the same slot (I11). */
   readonly differs: (own: StateAt, agreed: StateAt) => void;
@@ -25,7 +25,7 @@ export interface StateComparisonModules {
 
 /** States are compared at slots that are multiples of this number. */
 export const COMPARED_EVERY_SLOTS = 1_000;
-/** `prepareHash` runs after each of this many slots before a compared slot. */
+/** Hashing starts this many slots before a comparison, with one `prepareHash` call per slot to spread the work. */
 const PREPARING_SLOTS = 40;
 /**
  * How many hashes a member keeps. They span 8,000 slots, so members that are slightly apart still have a slot in

@@ -119,8 +119,8 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
 }
 
 /**
- * Flushes the checkpoint before serving a snapshot. It may be seconds old, and the receiver would have to apply all
- * entries since.
+ * Brings the checkpoint up to date before serving a snapshot of it. The checkpoint may be seconds old, and the receiver
+ * would otherwise have to apply all later entries.
  */
 function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
   return {

@@ -165,8 +165,8 @@ export class SnapshotFetcher implements SnapshotPort {
 
   private async receive(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<Download> {
     if (this.download !== undefined && this.download.offer.slot <= aboveSlot) this.download = undefined;
-    // Two rounds: the first chunk identifies the snapshot, and may reveal a partial download from an earlier run to
-    // resume.
+    // Up to two requests are needed. The first chunk identifies the snapshot. If part of that snapshot is already on
+    // disk from before a restart, a second request resumes after that part.
     for (let round = 0; this.download?.incoming.hasAll !== true && round < 2; round += 1) {
       await this.receiveFrom(peer, aboveSlot, abort);
     }
@@ -176,8 +176,8 @@ export class SnapshotFetcher implements SnapshotPort {
   }
 
   /**
-   * Receives chunks from the peer. Returns early on a chunk that is already stored, so that the caller can resume later
-   * in the snapshot.
+   * Receives chunks from the peer. Returns early if a chunk is already stored, so that the caller can send a new
+   * request that starts at the first missing chunk.
    */
   private async receiveFrom(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<void> {
     const { timers } = this.modules;

@@ -20,8 +20,8 @@ export interface SnapshotServerModules {
 const MAX_TRANSFERS = 2;
 const RETRY_AFTER_MS = 2_000;
 /**
- * The pause between two chunks. A chunk of about 1 MiB blocks this process for about 3 ms, and it may be the leader or
- * be needed for every quorum.
+ * The pause between two chunks. Sending a chunk of about 1 MiB blocks this process for about 3 ms. That can delay the
+ * whole group, because this member may be the leader or be needed for every quorum.
  */
 const CHUNK_INTERVAL_MS = 25;
 /** The interval of keepalives while a snapshot is being created. It is well below the fetcher's timeout. */
@@ -143,7 +143,8 @@ export class SnapshotServer {
       const reachedSlot = known?.chosenThroughSlot ?? 0;
       const at = Math.max(hold.slot, reachedSlot);
       const gone = known === undefined || !isReachable(known, nowMs);
-      // Use the progress that the peer reports: the log keeps growing while the peer restores the snapshot.
+      // Stop keeping the log for a peer that is unreachable, takes too long or has caught up. Judge catching up by the
+      // peer's reported progress, because the log keeps growing while the peer restores the snapshot.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);
       else slots.push(at);
@@ -152,7 +153,8 @@ export class SnapshotServer {
   }
 
   private holdFor(peer: NodeId, slot: Slot): Hold {
-    // Overlapping streams of one member share a hold, so that each of them counts down the same number.
+    // A `Hold` keeps the log from being trimmed for one peer. Concurrent streams to that peer share the same object, so
+    // that its count of open streams stays correct.
     const hold = this.holds.get(peer) ?? { slot, sinceMs: 0, streams: 0 };
     hold.slot = slot;
     hold.sinceMs = this.modules.clock.monotonicMs();

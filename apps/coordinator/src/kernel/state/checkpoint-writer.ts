@@ -6,15 +6,16 @@ import type { Pacer } from '../pacing.js';
 
 export interface CheckpointWriterOptions {
   /**
-   * A batch is written as soon as this many rows are dirty, counting rows that share a record with a changed row. A
-   * higher value writes less in total, because most jobs that finish within one batch are never written.
+   * A batch is written as soon as this many rows (entries of the state, such as jobs) need writing. Rows are stored in
+   * groups, so a changed row also counts the unchanged rows in its group. A higher value writes less in total, because
+   * most jobs that start and finish between two batches are never written.
    */
   readonly maxChanges: number;
   /** A smaller batch is written this long after its first change. This bounds how much a restart replays. */
   readonly maxDelayMs: number;
-  /** How many records are encoded between two pauses. Most records hold up to 32 rows. */
+  /** How many checkpoint records are encoded between two pauses. Most records hold up to 32 entries of the state. */
   readonly encodeSlice: number;
-  /** How many changed rows are hashed between two pauses. A row takes about 4 µs. */
+  /** How many changed entries of the state are hashed between two pauses. Each takes about 4 µs. */
   readonly hashSlice: number;
 }
 
@@ -31,8 +32,8 @@ export interface CheckpointSource {
   /** An upper bound on the number of changes that `takeChanges` would return now. */
   readonly changedCount: number;
   /**
-   * Does the work for `stateHash` and `takeChanges` in advance, for about `rowCount` rows. Returns true when none are
-   * left.
+   * Hashes and prepares about `rowCount` changed entries of the state in advance, so that `stateHash` and `takeChanges`
+   * later return quickly. Returns true when no changed entries are left.
    */
   prepareChanges(rowCount: number): boolean;
   takeChanges(): readonly StateChange[];
@@ -69,7 +70,7 @@ export interface CheckpointWriterStats {
   readonly batches: number;
   readonly records: number;
   readonly lastBatchRecords: number;
-  /** The longest time that cutting a batch (taking its hash and changes from the state) has blocked the event loop. */
+  /** The longest time that the event loop was blocked while the hash and changes for a batch were taken. */
   readonly longestCutMs: number;
 }
 
@@ -79,8 +80,8 @@ type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
 /**
  * Writes changes of the state to the checkpoint in the background. Each batch brings the checkpoint to one applied
- * slot, and only one batch is written at a time. Meanwhile changes accumulate, and a row that changes twice is written
- * once, so a slow disk causes lag but no growing queue.
+ * slot, and only one batch is written at a time. Meanwhile changes accumulate, and anything that changes twice is
+ * written once, so a slow disk causes lag but no growing queue.
  */
 export class CheckpointWriter {
   private phase: Phase = 'idle';
@@ -215,15 +216,16 @@ export class CheckpointWriter {
   }
 
   /**
-   * Hashes the changed rows in slices, including rows that change meanwhile, which are the majority during a burst. The
-   * slices grow, so the loop ends however fast rows change.
+   * Hashes the changed entries of the state in batches, with a pause after each. It also covers entries that change
+   * during the pauses, which are the majority during a burst. The batches grow, so the loop ends however fast the state
+   * changes.
    */
   private async prepare(pacer: Pacer): Promise<void> {
     const { source } = this.modules;
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      // Call `prepareChanges` even for a few rows, because it also packs waiting jobs.
+      // Don't skip `prepareChanges` when there are few changes: it also converts waiting jobs to their compact form.
       const isFew = source().changedCount <= slice;
       if (source().prepareChanges(slice) || isFew) return;
       await pacer.rest();

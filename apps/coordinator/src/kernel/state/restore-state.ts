@@ -12,8 +12,8 @@ export interface RestoreModules<Record = CheckpointRecord> {
 const SLICE_MS = 4;
 
 /**
- * Builds a state machine from the records of a checkpoint or a snapshot, in slices. Rejects with `imageDamaged` if the
- * result doesn't match the expected state hash.
+ * Builds a state machine from the records of a checkpoint or a snapshot, yielding to the event loop every few
+ * milliseconds. Rejects with `imageDamaged` if the result doesn't match the expected state hash.
  */
 export async function restoreState<Record>(
   of: { readonly slot: number; readonly stateHash: string | undefined },

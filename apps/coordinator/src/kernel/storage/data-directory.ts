@@ -52,8 +52,8 @@ export interface Durable {
 export const GROUP_ID = 0;
 const LOG_FORMAT_VERSION = 1;
 /**
- * How long a snapshot may be served again. The log must still reach back to it, and isn't trimmed that far in this
- * time.
+ * How long an existing snapshot may be reused for further requests. The receiver also needs the log entries after the
+ * snapshot, and within this time they are not trimmed.
  */
 const SNAPSHOT_REUSE_MS = 5_000;
 

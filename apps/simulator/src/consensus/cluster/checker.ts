@@ -249,9 +249,9 @@ export class Checker {
   }
 
   /**
-   * True if a majority of the slot's voters has flushed this proposal. A leader that missed the last membership change
-   * is an exception: it proposed a different value in the slot of that change, so none of its later proposals can be
-   * chosen.
+   * True if a majority of the slot's voters has flushed this proposal. There is one exception. If the proposal's leader
+   * proposed a different value in the slot of the last membership change, it missed that change. None of its proposals
+   * for later slots can then be chosen.
    */
   private hasQuorum(slot: Slot, { ballot, flushedBy }: Proposed): boolean {
     const set = this.members.at(slot);

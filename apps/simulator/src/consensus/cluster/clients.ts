@@ -109,8 +109,9 @@ export class Clients {
   }
 
   /**
-   * Switches to a recovered or restored group. Anything missing from its initial state is lost, even if it was
-   * acknowledged. The history therefore restarts from that state's values, and pending commands count as new calls.
+   * Switches to a recovered or restored group. Any write that is missing from the group's initial state is lost, even
+   * if it was acknowledged. So the operation history for the linearizability check restarts from that state's values,
+   * and pending commands count as new calls.
    */
   switchToGroup({ checker, startsAfter: appliedSlot, origin }: Group): void {
     const truth = origin.truth ?? new KeyValueMachine();

@@ -20,8 +20,8 @@ export interface DurableView {
 }
 
 /**
- * Checks that a good copy of every chosen slot remains: I7, checkpoints never ahead of the applied state, and the fault
- * budget.
+ * Checks that a good copy of every chosen slot remains. The log may be trimmed only up to the checkpoint (I7), a
+ * checkpoint may never be ahead of the applied state, and faults must stay within the fault budget.
  *
  * The fault budget says that at most a minority of the members is impaired at any time. Every chosen slot was flushed
  * by a quorum, and each member keeps what it flushed in its log or, after a trim, in a checkpoint. So while only a
@@ -45,13 +45,13 @@ export class DurabilityChecker {
     });
   }
 
-  /** True if only a minority of these voters is impaired, so that they can safely become the group's members. */
+  /** True if only a minority of these voters has lost or damaged data, so that they can safely become the members. */
   mayGovern(voters: readonly NodeId[]): boolean {
     const impaired = this.views().filter((view) => view.impaired && voters.includes(view.nodeId));
     return impaired.length * 2 < voters.length;
   }
 
-  /** True if every quorum that could have chosen one of these slots includes a survivor that is not impaired. */
+  /** True if every quorum that could have chosen one of these slots includes a survivor whose data is intact. */
   meetEachQuorum(survivors: readonly DurableView[], fromSlot: Slot, throughSlot: Slot): boolean {
     return this.checker.members.spans(fromSlot, throughSlot).every(({ set: { voters, quorum } }) => {
       const sound = survivors.filter(({ nodeId, impaired }) => !impaired && voters.has(nodeId));
@@ -82,8 +82,8 @@ export class DurabilityChecker {
   }
 
   /**
-   * Called when the core requests a trim. The durable checkpoint must cover the trimmed slots (I7), and a quorum, minus
-   * the impaired members, must still hold each of them.
+   * Called when the core requests a trim. The durable checkpoint must cover the trimmed slots (I7). Each of them must
+   * also still have enough copies: the quorum size, less the number of members with lost or damaged data.
    */
   onTrim(node: NodeId, from: Slot, throughSlot: Slot, checkpointSlot: Slot): void {
     expectThat(
@@ -95,7 +95,8 @@ export class DurabilityChecker {
   }
 
   /**
-   * Checks after a fault that a quorum, minus the impaired members, still holds each chosen slot. At least one must.
+   * Checks after a fault that each chosen slot still has enough copies. That is the quorum size less the number of
+   * members with lost or damaged data, and at least one.
    */
   expectGoodCopies(why: string): void {
     this.expectHolders(1, this.checker.chosenThroughSlot, why);

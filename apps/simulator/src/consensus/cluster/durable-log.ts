@@ -22,7 +22,10 @@ export class DurableLog {
     this.trimmedThroughSlot = base;
   }
 
-  /** Stores a write. Returns a function that undoes it, which simulates a power cut on a disk that lied. */
+  /**
+   * Stores a write. Returns a function that undoes it, to simulate a power cut on a disk that acknowledged the write
+   * before it was durable.
+   */
   store(write: LogWrite): () => void {
     switch (write.kind) {
       case 'promised': {

@@ -40,7 +40,7 @@ describe('sets of members', () => {
     const checker = new Checker(FIRST, 10);
     const durability = new DurabilityChecker(checker, () => ['a', 'b', 'c'].map(view));
     expect(durability.mayImpair('a')).toBe(true);
-    // With only two voters, the fault budget allows neither to be impaired.
+    // Only a minority of the voters may have a damaged disk, so with two voters neither may.
     checker.members.await(memberSet(['a', 'b'], [], 1));
     expect([durability.mayImpair('a'), durability.mayImpair('c')]).toEqual([false, true]);
     sets.await(memberSet(['a', 'b'], [], 1));

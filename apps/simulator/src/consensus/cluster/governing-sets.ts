@@ -26,7 +26,10 @@ export interface Span {
  * a quorum of its voters has durably recorded that it is chosen. Until then the earlier members are still needed.
  */
 export class GoverningSets {
-  /** The latest set that has taken over, followed by any newer sets. */
+  /**
+   * The member sets that are still needed: the latest one that a quorum of its voters durably knows to be chosen,
+   * followed by any newer ones.
+   */
   private needed: GoverningSet[] = [];
   /** Every chosen set, in version order. */
   readonly all: GoverningSet[] = [];
@@ -91,7 +94,8 @@ export class GoverningSets {
   }
 
   /**
-   * Splits a slot range by the set that must hold each slot: the set that voted on it, or a later set that took over.
+   * Splits a slot range into spans, according to which member set must keep copies of each slot. That is the set that
+   * voted on the slot, unless a later set has taken over.
    */
   spans(fromSlot: Slot, throughSlot: Slot): Span[] {
     return this.needed

@@ -211,8 +211,8 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Cuts the power, and returns true if acknowledged writes were lost because the disk had lied. In that case the whole
-   * disk counts as lost, unless `forgets` is set.
+   * Cuts the power. Returns true if the disk lost writes that it had already reported as flushed. The disk is then
+   * replaced by an empty one, unless `forgets` is set, in which case the node keeps it and doesn't notice the loss.
    */
   cutPower(forgets: boolean): boolean {
     if (this.alive) this.stop();
@@ -461,8 +461,9 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Returns the checkpoint to send as a snapshot. If the plan has no periodic checkpoints, a peer's request triggers
-   * one: the last copy of the state may be in memory, and a real coordinator would write a checkpoint soon.
+   * Returns the checkpoint to send as a snapshot. If the plan has no periodic checkpoints, a peer's request starts a
+   * checkpoint write. Otherwise the last copy of the state might stay in memory forever, whereas a real coordinator
+   * would soon write it to disk.
    */
   private checkpointToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;

@@ -41,8 +41,8 @@ interface FormerGroup {
 }
 
 /**
- * The wall-clock gap between two recoveries. A new group's base slot derives from the clock, and no group uses up
- * enough slots in an hour to reach its successor's base.
+ * The wall-clock time between two recoveries. A new group derives its first slot number from the clock. With an hour
+ * between them, the old group's slot numbers never reach those of the new group.
  */
 const HOUR_MS = 3_600_000;
 /** The wall-clock time on a machine whose clock battery has died: one minute after the epoch. */
@@ -50,8 +50,8 @@ const DEAD_CLOCK_MS = 60_000;
 const POLL_INTERVAL_MS = 20;
 
 /**
- * Tracks the current group and the groups that it replaced by recovery or restore. Members of former groups come back,
- * and neither the current members nor clients that have seen the current group may follow them.
+ * Tracks the current group and the groups that it replaced by recovery or restore. Members of the former groups are
+ * restarted later. They must be ignored by the current members, and by clients that have seen the current group.
  */
 export class Lineage {
   private readonly former: FormerGroup[] = [];
@@ -175,7 +175,10 @@ export class Lineage {
     this.modules.events.add(times === 1 ? 'restored' : 'restoredTwice');
   }
 
-  /** True once all former groups are back, and each of their hosts that can learn of its successor has shut down. */
+  /**
+   * True once all former groups have been restarted, and every host in them that can find out that its group was
+   * replaced has shut down.
+   */
   get areSettled(): boolean {
     return this.former.every(
       (former) => former.isBack && former.remainingHosts.every((host) => !this.shouldShutDown(former, host)),
@@ -242,8 +245,8 @@ export class Lineage {
   }
 
   /**
-   * Restarts a former group once clients have seen the current one. Before that, they would rightly follow the old
-   * group.
+   * Restarts a former group once clients have seen the current group. Until then, clients would be right to accept
+   * replies from the former group.
    */
   private comeBack(former: FormerGroup): void {
     const { serving } = this.latest.fleet;
@@ -256,7 +259,8 @@ export class Lineage {
   }
 
   /**
-   * Shuts down `from`, a member of a replaced group, if node `by` of the successor group can reach it with the news.
+   * Shuts down `from`, a member of a replaced group, as if node `by` of the new group had told it about the
+   * replacement. Does nothing if the link between them is cut.
    */
   private shutDownOutdated(clusterId: string, from: NodeId, by: NodeId): void {
     const outdated = this.former.find(({ group }) => group.origin.clusterId === clusterId)?.group.fleet.get(from);
@@ -272,8 +276,9 @@ export class Lineage {
   }
 
   /**
-   * True if a former member is bound to learn of the current group: it is running, its group is an ancestor of the
-   * current one, and one of its peers' names now belongs to a reachable current member.
+   * True if a member of a former group is certain to find out that its group was replaced. It must be running, and the
+   * current group must descend from its group. Also, a reachable current member must have the name of one of its peers,
+   * so that its messages arrive there.
    */
   private shouldShutDown({ group, isApart }: FormerGroup, host: SimulatedHost): boolean {
     const { origin, fleet } = this.latest;
