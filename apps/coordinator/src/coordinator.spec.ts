@@ -235,7 +235,8 @@ describe('a coordinator with a real data directory', () => {
       const moved = members.map(({ id }) => ({ id, address: `${id}.new:1` }));
       const { roster } = await open({ initialMembers: moved });
       expect(roster.others).toMatchObject([{ id: 'c2', address: 'c2.new:1' }]);
-      // A new address is proposed to the log only after the moved member has reported the address itself.
+      // The options alone don't put a new address into the replicated log: the moved member must first report that
+      // address itself.
       expect(roster.relocated.size).toBe(0);
       roster.foundAt('c2', 'c2.new:1');
       expect([...roster.relocated]).toEqual([['c2', 'c2.new:1']]);

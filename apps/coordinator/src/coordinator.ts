@@ -28,11 +28,11 @@ import { ROUTE_ORDER } from './route-order.js';
 export interface CoordinatorOptions extends FeatureOptions {
   /** The open data directory. The coordinator closes it when it stops. */
   readonly durable: Durable;
-  /** Undefined: HTTP is not served. */
+  /** The address of the HTTP server. If undefined, HTTP is not served. */
   readonly httpAddress?: string | undefined;
   /** The highest feature level that this member supports. */
   readonly featureLevel: number;
-  /** How much of the log is kept for members that lag. */
+  /** How much of the replicated log is kept so that lagging members can catch up. */
   readonly trim?: TrimOptions | undefined;
   /** Ends the process at once. */
   readonly die: (reason: string, cause: DeathCause) => void;
@@ -44,7 +44,10 @@ export interface CoordinatorOptions extends FeatureOptions {
 /** How long calls in progress get to finish on shutdown. */
 const STOP_GRACE_MS = 500;
 
-/** A coordinator process: the kernel and its features, with a real disk, connections to the other members, and the two servers. */
+/**
+ * A coordinator process. It connects the replicated core (the kernel) and the features built on it to a real disk, to
+ * the other members, and to the gRPC and HTTP servers.
+ */
 export class Coordinator {
   /** The declarations of all RPCs that this coordinator serves. */
   readonly rpcs: Rpcs;
@@ -147,8 +150,9 @@ export class Coordinator {
   }
 
   /**
-   * Hands over the leadership, stops taking work, closes the servers, and then stops the replica and the features. The files are closed last,
-   * when nothing writes any more. It may be called twice, and after a failed start.
+   * Shuts down gracefully. Leadership is handed over first, then the servers close, and then the replica and the
+   * features stop. Files are closed last, when nothing writes to them any more. Safe to call twice, and after a failed
+   * start.
    */
   stop(): Promise<void> {
     this.stopping ??= this.stopOnce();

@@ -33,7 +33,7 @@ import { workflowsFeature } from './features/workflows/index.js';
 import type { Kernel, KernelInternals } from './kernel/kernel.js';
 import type { Transport } from './kernel/transport/transport.js';
 
-/** The settings of the features. Each feature gets only its own. */
+/** The settings of all coordinator features. `createFeatures` passes each feature only the settings that it needs. */
 export interface FeatureOptions {
   /** The address at which others reach this coordinator. */
   readonly address: string;
@@ -41,19 +41,19 @@ export interface FeatureOptions {
   readonly version: string;
   readonly security: RpcSecurity;
   readonly discovery: DiscoverySettings;
-  /** Undefined: finished jobs are kept in the history only. */
+  /** The external database for finished jobs. If undefined, they are kept only in the coordinator's own history. */
   readonly taskStore?: TaskStoreOptions | undefined;
-  /** Undefined: logs don't outlive their workers. */
+  /** Where job output is archived. If undefined, the output is kept only on the worker that ran the job. */
   readonly logArchive?: LogArchive | undefined;
-  /** Undefined: no scheduled backups. */
+  /** When and where to create scheduled backups. If undefined, none are scheduled. */
   readonly backupPlan?: BackupPlan | undefined;
-  /** Undefined: this coordinator signs no certificates. */
+  /** The certificate authority's files. If undefined, this coordinator signs no certificates. */
   readonly signingPlan?: SigningPlan | undefined;
-  /** Undefined: no mail and no traces. */
+  /** The settings for sending email and exporting traces. If undefined, neither is sent. */
   readonly notify?: NotifySettings | undefined;
 }
 
-/** What the process offers to features besides the kernel. */
+/** Services of the coordinator process that features can use, such as its connections to the other members. */
 export interface FeatureHost {
   readonly propose: ProposeFor;
   readonly accessCheck: AccessCheck;
@@ -153,7 +153,7 @@ export function createFeatures(
     cluster,
     join,
   ] as const;
-  // This doesn't compile while an RPC of the protos has no entry in any feature.
+  // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.
   const rpcs: Rpcs = mergeRpcs(features);
   const permissions: Permissions = permissionsOf(rpcs);
   return { features, rpcs };

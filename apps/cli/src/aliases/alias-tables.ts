@@ -3,8 +3,8 @@ export interface Resource {
   /** Other names of the resource, separated by spaces. */
   readonly names: string;
   /**
-   * Maps each synod command to other tools' verbs for it. A verb that ends in `?` would change something, so its
-   * command is only suggested.
+   * Maps each synod command to the verbs that other tools use for it. A trailing `?` marks a verb whose command would
+   * change something: the CLI only suggests that command and doesn't run it.
    */
   readonly commands: Readonly<Record<string, string>>;
 }

@@ -102,7 +102,7 @@ describe('aliases from other tools', () => {
     ['job shwo ID', 'job shwo ID'],
     ['frobnicate', 'frobnicate'],
     ['jobs help', 'jobs help'],
-    // Words in the user's own command are never treated as aliases.
+    // The program to run (`ls` here) is never treated as an alias.
     ['run ls', 'run ls'],
     ['run -- synod ps', 'run -- synod ps'],
     ['--timeout 3s run -- kill 1', 'run --timeout 3s -- kill 1'],

@@ -58,8 +58,9 @@ function resourceOf(word: string): string | undefined {
 }
 
 /**
- * Finds a resource's commands for a verb: its real subcommand, and the aliases in the table. A real subcommand typed
- * without its resource is ambiguous, so it is only suggested.
+ * Finds the commands that the verb `word` may mean for a resource: the subcommand of that name, and any command that
+ * has the verb as an alias. If the user left out the resource (`used` is 1), the subcommand is only suggested, because
+ * several resources may have it.
  */
 function commandsOf(root: Command, resource: string, word: string, used: 1 | 2): readonly CommandMatch[] {
   const group = childOf(root, resource);
@@ -74,8 +75,8 @@ function commandsOf(root: Command, resource: string, word: string, used: 1 | 2):
 }
 
 /**
- * Matches a resource without a verb. `nodes` means list, and `queue mail` suggests show, unless `mail` looks like a
- * mistyped subcommand.
+ * Matches a resource name typed without a verb. `nodes` alone runs the list command. `queue mail` suggests `queue show
+ * mail`, unless `mail` looks like a mistyped subcommand.
  */
 function matchBareResource(root: Command, resource: string, words: readonly string[]): readonly CommandMatch[] {
   const [first = '', second] = words;

@@ -6,8 +6,8 @@ import { commandOf, commandPath } from './command-path.js';
 import { positionalWords } from './positional-words.js';
 
 /**
- * Adds short forms such as `-o` to a command's flags. Commands that take a user's command are skipped, because a short
- * flag there is likely meant for the user's command.
+ * Adds short forms such as `-o` to a command's flags. Skips commands such as `synod run`, whose arguments are a program
+ * to run, because a short flag there is probably meant for that program.
  */
 export function addShortFlags(command: Command): void {
   if (takesCommand(command)) return;
@@ -26,8 +26,8 @@ const placeOfCommand = ({ registeredArguments }: Command): number =>
   registeredArguments.findIndex((argument) => argument.name() === 'command');
 
 /**
- * Returns the flags that follow a user's command given without `--`. They are probably meant for that command, not for
- * synod.
+ * Returns the flags after the program to run if the user left out `--`, such as `-l` in `synod run ls -l`. They are
+ * probably meant for that program, not for synod.
  */
 function foreignFlags(root: Command, argv: readonly string[]): readonly string[] {
   const command = commandOf(root, argv);

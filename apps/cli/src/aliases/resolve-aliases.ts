@@ -22,8 +22,9 @@ export function resolveAliases(root: Command, argv: readonly string[]): readonly
 }
 
 /**
- * Matches a command by its real name. Returns undefined if the command takes no arguments but some follow, because
- * `jobs show ID` means a different command.
+ * Matches the words to a command by its real name, not by an alias. Returns undefined if they name only a command
+ * group. Also returns undefined if extra words follow a command that takes no arguments: `jobs show ID` doesn't mean
+ * `jobs`.
  */
 function ownCommand(root: Command, words: readonly string[]): CommandMatch | undefined {
   const { commands, registeredArguments } = commandOf(root, words);

@@ -8,8 +8,9 @@ const DOWN: Change = { role: 'unreachable' };
 const BEHIND: Change = { role: 'follower', incarnation: 2, appliedSlot: 3 };
 
 /**
- * Runs a rolling restart with c1 as the leader. A restarted member goes through the states in `course`, one per pause.
- * Returns which members were restarted, and after how many pauses.
+ * Runs a rolling restart of three fake members, led by c1. `course` lists the states that a restarted member goes
+ * through, one per status poll. Returns each restart as "ID at N", where N is the number of pauses between polls so
+ * far.
  */
 async function roll(course: readonly Change[], c3: Change = {}) {
   let members = [{ id: 'c1' }, { id: 'c2' }, { id: 'c3', ...c3 }].map((it) => Object.assign({}, WELL, it));

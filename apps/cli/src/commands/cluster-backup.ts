@@ -114,8 +114,8 @@ function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: 
 }
 
 /**
- * Returns the raw arguments after the subcommand `name`. Flags that both the CLI and the coordinator know are thereby
- * passed to the coordinator.
+ * Returns the unparsed arguments after the subcommand `name`, to pass to the coordinator. They include flags that the
+ * CLI also knows, which its parser would have consumed.
  */
 function argumentsAfter({ argv }: CliSession, name: string): readonly string[] {
   return argv.slice(argv.indexOf(name) + 1);
@@ -166,7 +166,10 @@ function planText({ wasHeld, backupMs, readyJobs, failedJobs, schedules }: Clust
   ].join('\n');
 }
 
-/** Formats the result of a release. `wasHeld` is false if another caller released the cluster first. */
+/**
+ * Formats the result of `cluster release`, which lets a restored cluster start jobs. `wasHeld` is false if someone else
+ * released the cluster first.
+ */
 function releaseText({ wasHeld, failedJobs }: ClusterRelease): string {
   return wasHeld ? `released: the cluster goes on, and ${failedJobs} failed\n` : 'the cluster was released meanwhile\n';
 }

@@ -87,8 +87,8 @@ function backupText({ madeAtMs, sizeBytes, nextAtMs, problem }: BackupStatus, pa
 
 function statusText(session: CliSession, status: ClusterStatus): string {
   const { paint } = session;
-  // A cluster's slots start at `base` instead of zero, so that it can't be confused with a predecessor. Show slots
-  // relative to that base.
+  // A restored or recovered cluster numbers its log slots from `base`, so that they can't be confused with the slots of
+  // the cluster that it replaced. Subtract `base` for display.
   const since = (slot: number) => String(Math.max(0, slot - status.base));
   const columns = [
     { title: 'member', value: (member: ClusterMember) => member.id },

@@ -251,8 +251,8 @@ function userOf({ system, user }: ImportFlags): string | undefined {
 const MAX_PREFIX = 60;
 
 /**
- * Derives the id prefix and labels that identify this crontab. They include the pinned host, because two hosts can have
- * files with the same name.
+ * Derives the id prefix and the labels that mark schedules as imported from this crontab. Both include the host that
+ * the jobs are pinned to, because crontabs on two hosts can have the same file name.
  */
 function sourceOf(
   file: string,

@@ -95,8 +95,8 @@ async function printChunk(
 }
 
 /**
- * Describes the output that is missing before a truncated chunk. Position 0 means that only the tail in the job's
- * record is left, so the missing amount is unknown.
+ * Tells the user that the output before this chunk is no longer stored. Position 0 means that only the short tail saved
+ * with the job is left, so the amount that is missing is unknown.
  */
 export function goneText({ position, stream }: LogChunk): string {
   return position === 0

@@ -173,7 +173,7 @@ class JobRun {
   }
 
   /**
-   * Exits without confirmation of the cancellation. No coordinator has answered, and a user who interrupts doesn't want
+   * Exits although no coordinator has confirmed the job's cancellation, because a user who pressed Ctrl-C doesn't want
    * to keep waiting.
    */
   private leaveWithoutAnswer(): void {

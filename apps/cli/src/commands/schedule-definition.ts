@@ -29,8 +29,8 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
 }
 
 /**
- * Prints the result of setting a schedule, and warns about settings that the update dropped implicitly. `advice` is
- * appended to that warning.
+ * Prints the result of creating or updating a schedule. Warns if the update removed settings that the user didn't
+ * mention, and appends `advice` to that warning.
  */
 export async function reportScheduleChange(
   session: CliSession,

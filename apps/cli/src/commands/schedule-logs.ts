@@ -31,7 +31,7 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
   ]);
   command.action(async (scheduleId: string, flags: ScheduleLogsFlags) => {
     const runs = await newestRuns(session, scheduleId, flags.limit);
-    // Jobs outlive their schedule, so check that the schedule exists only if there are no runs.
+    // A deleted schedule's jobs still have logs, so report an unknown schedule only if no jobs were found.
     if (runs.length === 0) {
       await session.client.schedules.get(scheduleId);
       session.note(`${scheduleId} has not run yet; when it is due: synod schedule show ${scheduleId}`);

@@ -52,7 +52,8 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
     ['synod token create --role reader --output json', 'print an object with token and id'],
   ]);
   create.action(async ({ role, name, queue, ttl }: CreateFlags) => {
-    // Send an empty --queue as an invalid name: an unset shell variable must not create a token for all queues.
+    // An empty --queue, as from an unset shell variable, must not create a token for all queues. Send an empty name
+    // instead, which the cluster rejects.
     const queues = queue?.length === 0 ? [''] : queue;
     await showOnce(session, await session.client.access.createToken({ role, name, queues, ttlMs: ttl }));
   });

@@ -33,8 +33,8 @@ export function addWorkerCommand(root: UsageCommand, session: CliSession): void 
 }
 
 /**
- * Whether `worker list` shows a worker without `--all`: it is online or was lost recently. JSON and YAML output doesn't
- * fetch lost workers without `--all`.
+ * Whether `worker list` shows this worker in its table by default: the worker is online or was lost recently. (With
+ * JSON or YAML output, lost workers appear only with `--all`.)
  */
 function isShown({ state, lostAtMs = 0 }: Worker): boolean {
   return state === 'online' || (state === 'lost' && Date.now() - lostAtMs < RECENT_LOSS_MS);

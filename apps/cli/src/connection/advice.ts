@@ -2,8 +2,8 @@ import type { SynodClientError } from '@synod/client';
 import { probe, type Finding, type ProbeSecurity } from './probe.js';
 
 /**
- * The description and advice for each finding, most informative first. Only the advice for the first matching finding
- * is printed.
+ * The description and advice for each result of probing an address, most informative first. If the addresses give
+ * different results, only the advice that comes first here is printed.
  */
 const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => string; readonly advice: string }>> = {
   webServer: {

@@ -76,8 +76,7 @@ async function errorLineOf(argv: readonly string[], env: Record<string, string>)
   const io = new FakeIo(env);
   const status = await runCli(argv, io);
   expect({ argv, status, stdout: io.stdout.text }).toEqual({ argv, status: 4, stdout: '' });
-  // On a very busy machine, the last attempt is slow enough for the outage notice to be printed first. Strip the
-  // notice.
+  // On a very busy machine, the CLI may print a "still trying" notice before the error. Remove that notice.
   const text = io.stderr.text.replace(/^synod: the cluster does not answer at [^\n]*; still trying, [^\n]*\n/, '');
   expect(text).toMatch(/^synod: [^\n]*\n$/);
   expect(text).not.toMatch(/Error:|ECONN|UNAVAILABLE|\bat .*:\d+:\d+/);
@@ -180,9 +179,9 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
     Object.entries(faults).filter(([, { needsTls }]) => needsTls !== true || hasOpenssl);
 
   /**
-   * Returns the commands whose error message wasn't the expected one. The commands run concurrently, because each
-   * retries for a few seconds. Each server handles eight of them: a single server in this busy process would accept
-   * connections too late.
+   * Runs the commands against a faulty server, and returns those that printed an unexpected error message. They run
+   * concurrently, because each retries for a few seconds. Every eight commands get their own server, because a single
+   * server would be too slow to accept all the connections.
    */
   const unexpectedMessages = async ({ at, says, env }: Fault, commands: readonly string[]) => {
     const servers: (Promise<string> | string)[] = [];
@@ -244,8 +243,8 @@ describe('a coordinator that dies during a wait', () => {
   };
 
   /**
-   * Stops the coordinator under a `job wait` with this time-out. Returns undefined when the time was over before the outage could be
-   * reported, as it may be on a slow machine.
+   * Starts `job wait` with this timeout, stops the coordinator, and returns the command's exit status. Returns
+   * undefined if the command timed out before it reported the outage, which can happen on a slow machine.
    */
   async function waitThroughOutage(timeoutSeconds: number): Promise<number | undefined> {
     await runsOn();

@@ -137,8 +137,8 @@ function files({ tlsCertFile, tlsKeyFile, tlsCaFile }: ProbeSecurity): Connectio
 }
 
 /**
- * Resolves with the first finding that `watch` reports. On timeout, resolves with the result of the function that
- * `watch` returned. Destroys the socket either way.
+ * Resolves with the first diagnosis that `watch` passes to its `found` callback. `watch` returns a fallback function,
+ * which supplies the diagnosis if the timeout comes first. Destroys the socket either way.
  */
 function settled(socket: Socket, watch: (found: (finding: Finding) => void) => () => Finding): Promise<Finding> {
   return new Promise((resolve) => {

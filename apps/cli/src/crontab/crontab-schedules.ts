@@ -14,13 +14,15 @@ export interface ImportedSchedule {
   readonly spec: ScheduleSpec;
   /** The command as written in the crontab, for display. */
   readonly command: string;
-  /** The schedule's next firing time. */
+  /** When the schedule will run next. */
   readonly nextMs: number | undefined;
   /** The notification that sends email when the job fails. */
   readonly mailTo?: MailTo | undefined;
   /** The on-failure job that an earlier import created to send email. */
   readonly oldMail?: JobSpec | undefined;
-  /** Descriptions of the settings that were changed since the last import and are preserved. */
+  /**
+   * Describes each setting that a user changed on the schedule since the last import. This import keeps those changes.
+   */
   readonly kept: readonly string[];
   /** True if a user has recreated the schedule by hand with the same command. The import then leaves it unchanged. */
   readonly isForeign: boolean;
@@ -38,8 +40,8 @@ const DEFAULT_SHELL = '/bin/sh';
 const DEFAULT_PATH = '/usr/bin:/bin';
 
 /**
- * Converts a crontab to schedules that behave like cron: runs may overlap, and missed runs are not caught up. Each line
- * is matched to the schedule from an earlier import, whose later changes are preserved.
+ * Converts a crontab to schedules that behave like cron: runs may overlap, and missed runs are not caught up. If a line
+ * was imported before, its schedule is reused, and changes that users have made to that schedule are kept.
  */
 export function crontabSchedules(crontab: Crontab, options: ImportOptions): CrontabImport {
   const schedules: ImportedSchedule[] = [];
@@ -97,8 +99,8 @@ function scheduleOf(
 }
 
 /**
- * Returns the line's default id if a hand-made schedule with a different command already uses it. Importing the line
- * would then overwrite that schedule or run beside it.
+ * Detects an id conflict. Returns the id that this line would get by default, if a manually created schedule with a
+ * different command already has that id. Importing the line would then overwrite that schedule or run beside it.
  */
 function takenId({ command }: CrontabEntry, { known, prefix }: ImportOptions): string | undefined {
   const id = freeId(prefix, nameOf(command), () => false);

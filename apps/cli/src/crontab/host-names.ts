@@ -46,8 +46,8 @@ const SYSTEM_FILES = /^\/etc\/(?:crontab$|cron\.d\/)/;
 const TITLES = /^#.*\suser(?:-name)?\s+command/im;
 
 /**
- * Looks for evidence that a crontab, parsed without a user column, does have one. Returns the evidence as text for the
- * user.
+ * Checks whether a crontab that was parsed as having no user column seems to have one after all. Returns the evidence
+ * as text for the user.
  */
 export function signOfUsers(
   file: string,

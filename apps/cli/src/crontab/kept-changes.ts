@@ -77,8 +77,8 @@ function limitsOf(job: JobSpec): object {
 }
 
 /**
- * Preserves the job's secrets. A crontab variable supplies the value of a variable marked as secret, but doesn't
- * override one that comes from a secret file.
+ * Carries the job's secret settings over to the freshly imported job. If the crontab sets a variable that is marked as
+ * secret, the crontab's value is used. A variable that is read from a secret file keeps coming from that file.
  */
 function secretsOf({ exec }: JobSpec, fresh: JobSpec): object {
   const { env = {}, secrets, secretEnv, secretStdin } = exec ?? {};

@@ -4,8 +4,8 @@ import type { ImportedSchedule } from './crontab-schedules.js';
 import type { MailTo } from './mail-to.js';
 
 /**
- * Creates the MAILTO notifications for the imported schedules. If a notification can't send email, its schedules keep
- * the mail job from an earlier import.
+ * Creates the notifications that implement MAILTO for the imported schedules. Earlier versions used an on-failure job
+ * that ran sendmail instead. A schedule keeps that job if its notification can't send email.
  */
 export async function setMails(
   client: SynodClient,
@@ -34,7 +34,8 @@ export async function setMails(
 async function setMail({ notifications }: SynodClient, { name, spec: fresh }: MailTo): Promise<string> {
   try {
     const { spec = fresh } = (await notifications.list()).find((known) => known.name === name) ?? {};
-    // A user has added a URL receiver. The list redacts URLs, so writing the spec back would corrupt it.
+    // Leave the notification alone if a user has added a URL as a receiver. `list` redacts URLs, so writing the spec
+    // back would corrupt it.
     if (!spec.to.every((to) => to.startsWith('mailto:'))) return '';
     return (await notifications.set(name, spec)).warnings.join('; ');
   } catch (error) {

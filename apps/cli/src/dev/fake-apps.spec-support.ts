@@ -2,8 +2,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * A stand-in for the real apps. It prints the ready line, and appends its id to the file `stopped` when it is stopped.
- * A file `<id>.does` next to it can make it `fail` or `ignore` SIGTERM.
+ * A stand-in for the real apps. It prints the ready line, and appends its id to the file `stopped` on SIGTERM. If the
+ * file `<id>.does` contains `fail`, it exits with an error at startup. If that file contains `ignore`, it ignores
+ * SIGTERM.
  */
 const PROGRAM = `
 const fs = require('node:fs'), path = require('node:path');

@@ -52,8 +52,8 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const outside = nodeStore === 'embedded' ? [] : [`--${nodeStore}`, options[nodeStore]];
-  // The cluster key keeps the processes working if tokens are required later. Until then, processes without the key
-  // may join too.
+  // The processes authenticate with a cluster key, so they keep working if the user later makes the cluster require
+  // tokens. Until then, processes without the key may join too.
   const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];

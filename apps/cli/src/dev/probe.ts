@@ -19,7 +19,10 @@ export interface ProbedCluster {
 const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
-/** Resolves once there is a leader at its highest feature level and all agents are online, or when `signal` aborts. */
+/**
+ * Resolves once the cluster has a leader, has enabled all features that the leader supports, and all agents are online.
+ * Also resolves when `signal` aborts.
+ */
 export const awaitServing: ClusterProbe = async (cluster, signal) => {
   const connect = (token = '') =>
     new SynodClient({ addresses: cluster.coordinators, deadlineMs: CALL_DEADLINE_MS, token });

@@ -105,8 +105,8 @@ function stepFields({ job, items, ...step }: StepSpec): Fields {
 type Writer = (value: unknown) => unknown;
 
 /**
- * The inverse of `messageOf`: serializes the fields of a message that are set, under their job-file keys. `own`
- * overrides the writer for individual fields.
+ * Converts an API message to job-file form: each field that is set is written under its job-file key. `own` supplies
+ * custom writers for individual fields.
  */
 function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
   const given = value as Fields;

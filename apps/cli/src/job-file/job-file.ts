@@ -57,7 +57,7 @@ const WORKFLOW_KEYS: readonly string[] = [
   'waitForWorker',
 ];
 
-/** A document with any of these keys is a mapping of sections, not a single job. */
+/** A YAML document with any of these top-level keys is read as a file with sections, not as a single job. */
 const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
 
 /** The parsed contents of a job file. */

@@ -11,7 +11,8 @@ export function isShownSchedule(value: unknown): value is Fields {
 }
 
 /**
- * Parses the definition and paused state of such a schedule. Runtime status, such as counts and the ledger, is ignored.
+ * Parses a schedule in the form that `schedule show` prints. Only its definition and paused state are read. Runtime
+ * status, such as counts and past runs, is ignored.
  */
 export function parseShownSchedule(
   { scheduleId, spec, paused, pauseReason }: Fields,

@@ -51,8 +51,8 @@ export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[
 }
 
 /**
- * Tells a mapping of jobs by name from a single job. Keys alone are ambiguous: a step may be named `http`, and a job
- * may have `labels: {http: …}`.
+ * Whether the value of `jobs` is a mapping from names to jobs, rather than a single job. The keys alone don't decide
+ * this: a step may be named `http`, and a single job may have `labels: {http: …}`.
  */
 function isByName(jobs: Fields): boolean {
   const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);

@@ -67,8 +67,8 @@ const EXEC_FLAGS = {
 } as const;
 
 /**
- * Refuses flags that only apply to commands, which would otherwise be silently ignored. `what` is the flag that selects
- * the other kind of task.
+ * Refuses flags that apply only to jobs that run a command, so that they aren't silently ignored on an HTTP or handler
+ * job. `what` is the flag that chose that kind of job, such as `--http`.
  */
 export function refuseExecFlags(flags: JobFlags & { readonly stdin?: boolean }, what: string): void {
   for (const [key, flag] of Object.entries(EXEC_FLAGS)) {

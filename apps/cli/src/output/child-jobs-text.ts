@@ -3,7 +3,7 @@ import { resourcesText } from './resources-text.js';
 
 const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
 
-/** Returns a job's display name: `PARENT.load` for a step or array task, otherwise its id. */
+/** Returns a job's display name: `PARENT.NAME` for a workflow step or array task, and otherwise the job's id. */
 export function jobName({ jobId, parent, part }: Job): string {
   return parent === undefined ? jobId : `${parent}.${part}`;
 }

@@ -64,7 +64,7 @@ function catchUpText({ spec }: Schedule): string {
   return catchUpWindowMs === undefined ? catchUp : `${catchUp} of ${exactly(catchUpWindowMs)}`;
 }
 
-/** Returns the table columns for `schedule ledger`. */
+/** Returns the table columns for `synod schedule ledger`, which lists what happened at each scheduled time. */
 export function ledgerColumns() {
   return [
     { title: 'time', value: from(localTime), narrow: from(shortLocalTime) },

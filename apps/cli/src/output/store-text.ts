@@ -9,8 +9,8 @@ const USES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Formats one line per external store and state, with the members that report it. Empty if there are no external
- * stores.
+ * Formats the health of external stores, such as Consul, for `cluster status`. Members that report the same health for
+ * a store share one line. Empty if there are no external stores.
  */
 export function storesText({ members }: ClusterStatus, paint: Paint): string {
   const lines = new Map<string, string[]>();

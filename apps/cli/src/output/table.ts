@@ -26,7 +26,10 @@ interface Layout<Row> {
 }
 
 const GAP = 2;
-/** Columns shrink to READABLE characters before any column is dropped, and to NARROWEST once no more can be dropped. */
+/**
+ * Minimum column widths, in characters. To fit a table, columns first shrink to READABLE. They shrink further, to
+ * NARROWEST, only if dropping the optional columns wasn't enough.
+ */
 const READABLE = 14;
 const NARROWEST = 8;
 

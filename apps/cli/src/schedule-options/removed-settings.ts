@@ -10,7 +10,10 @@ type Fields = Readonly<Record<string, unknown>>;
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
 /** Fields that every definition of a schedule replaces, so a change to them is never reported as a removed setting. */
 const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
-/** The flags that unset a field, for fields whose flag has a different name or that several flags affect. */
+/**
+ * Maps a schedule field to the flags that remove it when they are named in `--unset`. A field is listed only if it has
+ * several flags, or if its flag has a different name.
+ */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   catchUp: ['--catch-up', '--window'],
   catchUpWindowMs: ['--catch-up', '--window'],
@@ -61,8 +64,8 @@ function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fiel
 }
 
 /**
- * Lists the settings that an update dropped without mentioning them, such as `timeout 5m` or `labels.team`. Values of
- * maps are omitted, because they may be secrets.
+ * Lists the settings that a schedule lost because the update left them out, such as `timeout 5m` or `labels.team`. Map
+ * entries are listed without their values, which may be secrets.
  */
 export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
   const lost = (had: Fields, given: unknown, has: unknown, path: string, isMap = false): string[] =>

@@ -89,7 +89,8 @@ export class CliSession {
     if (name === undefined) return plain;
     const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
     const merged = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map([...saved, ...ofConfig]) });
-    // Use the context only if it covers all addresses, so that its token is never sent to another cluster.
+    // Use the saved login (the context) only if every address to be called belongs to it, so that its token is never
+    // sent to another cluster.
     const known = [saved.get('address')?.value].flat();
     if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
     if (plain.context === undefined) return plain;

@@ -8,7 +8,7 @@ export function tlsOptions({ cert, key, ca }: CertificateFiles): object {
   return { 'tls-cert': cert, 'tls-key': key, 'tls-ca': ca };
 }
 
-/** Returns the address to advertise for a port: the subject's first host name with that port. */
+/** Returns the address that the service advertises: the first host name in its certificate, with this port. */
 export function addressOf({ hosts: [host = ''] }: Subject, port: number): string {
   return formatAddress({ host, port });
 }

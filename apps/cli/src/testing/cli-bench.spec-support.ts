@@ -26,7 +26,7 @@ export class CliBench {
   }
 }
 
-/** Sets up a fresh bench for each test in the file. */
+/** Gives each test in the file a fresh fake coordinator and fresh captured output. */
 export function useCli(): CliBench {
   const bench = new CliBench();
   beforeEach(() => bench.start());

@@ -12,7 +12,7 @@ const PAUSED = {
   action: 'paused',
 } as const;
 
-/** The access service of an open cluster whose only token is `synod_secret`. */
+/** A fake access service for a cluster that doesn't require tokens. Its only token is `synod_secret`. */
 export const FAKE_ACCESS: Handlers<(typeof services)['AccessService']> = {
   createToken: unary(() => MADE),
   bootstrapToken: unary(() => MADE),

@@ -92,7 +92,7 @@ export class FakeCluster {
   fate: Fate = {};
   /** Returns the chunks of a backup for the given passphrase. */
   backup: (key: string) => Iterable<string> = (key) => ['a backup', key === '' ? '' : ` under ${key}`];
-  /** How many times the cluster was released. */
+  /** Counts the `cluster release` requests that released the cluster. */
   releases = 0;
   /** Resolves when a client starts watching events. */
   readonly watched: Promise<void>;

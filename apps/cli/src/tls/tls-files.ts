@@ -27,9 +27,7 @@ export async function refuseToReplace(path: string): Promise<void> {
   throw new CliError('fileExists', `${path} is there already, and would be lost: give another --out, or move it away`);
 }
 
-/**
- * Throws if the file holds anything but a certificate for the same role and name, so that only renewals overwrite it.
- */
+/** Throws if the file exists and is not a certificate for this role and name. Only a renewal may overwrite a file. */
 export async function refuseOther(path: string, { role, name }: Identity): Promise<void> {
   const text = await readIfThere(path);
   if (text === undefined) return;
@@ -39,7 +37,7 @@ export async function refuseOther(path: string, { role, name }: Identity): Promi
   throw new CliError('fileExists', `${path} is the certificate of ${owner}: give another --out`);
 }
 
-/** Returns the subjects of the certificates in a directory. */
+/** Returns the role, name and hosts of each certificate in a directory. */
 export async function subjectsIn(directory: string): Promise<Subject[]> {
   const names = (await readdir(directory)).filter((name) => name.endsWith('.pem'));
   const texts = await Promise.all(names.map((name) => readFile(join(directory, name), 'utf8').catch(() => '')));

@@ -11,7 +11,8 @@ export interface Subject extends Identity {
 /** Added to every server certificate, so that local clients can connect by these names. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
 /**
- * Prefixes for default names. Discovery identifies processes by id alone, and one host may run a process of each role.
+ * Prefixes that turn the host's name into a default process id. One host may run a process of each role, and their ids
+ * must differ, because discovery identifies processes by id alone.
  */
 const NAME_PREFIXES = { coordinator: 'c-', registry: 'r-', agent: '', client: '' } as const;
 export const NAME_HELP =

@@ -9,7 +9,10 @@ describe('status messages during a wait', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  /** Starts a wait that polls the fake `standing` text until `end` is called. */
+  /**
+   * Starts `reportWhileWaiting` with a fake session. On the returned object, a test sets `standing` to the status that
+   * polls see, and calls `end` to finish the wait.
+   */
   function wait(structured = false) {
     const told: string[] = [];
     const session = { structured, io: { quietMs: 2_000 }, note: (line: string) => void told.push(line) };

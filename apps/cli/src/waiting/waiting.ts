@@ -9,8 +9,8 @@ const LONGEST_PAUSE_MS = 10_000;
 const QUIET_BYTES = 4 * 1_024 * 1_024;
 
 /**
- * Resolves with `ended`. If that takes a while, calls `poll` periodically and prints its text on stderr whenever the
- * text changes. Prints nothing with JSON or YAML output.
+ * Waits for `ended` and resolves with its result. During a long wait, calls `poll` periodically for a status text, and
+ * prints that text on stderr whenever it changes. Prints nothing with JSON or YAML output.
  */
 export function reportWhileWaiting<Result>(
   session: CliSession,

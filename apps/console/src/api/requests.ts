@@ -11,8 +11,8 @@ const SUSPECT_AFTER_MS = 3_000;
 const TIMEOUT_MS = 45_000;
 
 /**
- * Limits concurrent reads, which block while there is no leader. Some of the browser's six connections must stay free
- * for the event stream, probes and the cluster status.
+ * Limits concurrent reads, because they block while the cluster has no leader. A browser opens only six connections per
+ * host, and some must stay free for the event stream, health probes and the cluster status.
  */
 const limited = limitConcurrency(3);
 
@@ -41,8 +41,8 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   } catch (error) {
     if (stop?.aborted || !isTransient(error)) throw error;
     const search = findCoordinator();
-    // Wait for the search only if there was no response. An error response is reported at once, since the search may
-    // stall on a hung member.
+    // Wait for another coordinator to be found only if this one didn't respond at all. If it returned an error, report
+    // that at once, because the search may stall on a hung coordinator.
     if ((error as Problem).status === 0) await search;
     if (current.peek() === origin) throw error;
     return await ask(current.peek(), stops);

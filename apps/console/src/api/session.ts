@@ -23,8 +23,8 @@ export function may(method: string, queue?: string): boolean {
 }
 
 /**
- * Exchanges the token for a session cookie from every coordinator. All are contacted now, because the token is not
- * stored.
+ * Exchanges the token for a session cookie from every coordinator. The token is not stored, so the page couldn't sign
+ * in later when it fails over to another coordinator.
  */
 export async function signIn(token: string): Promise<void> {
   if (!/^[!-~]+$/.test(token)) throw new Error('That is no token: copy it again, without anything around it.');

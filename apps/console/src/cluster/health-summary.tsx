@@ -6,8 +6,8 @@ const HEALTHY_PREFIX = 'all well: ';
 const TITLES = { good: 'The cluster is healthy', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
 
 /**
- * The cluster's health as a colour tone. An error overrides the last response, because a cluster that requires tokens
- * refuses even status requests while it has no leader.
+ * Returns the status colour for the cluster's health. A failed status request counts as bad even if the previous
+ * response was healthy, because a cluster that requires tokens refuses status requests while it has no leader.
  */
 export function toneOfCluster({ data, error }: Live<Cluster>): keyof typeof TITLES | undefined {
   if (error !== undefined || data?.leaderId === '') return 'bad';

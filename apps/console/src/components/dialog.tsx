@@ -18,8 +18,8 @@ export function closeDialog(): void {
 }
 
 /**
- * A button that opens a dialog. The dialog keeps the props that it had at the click, including any revision, even if
- * the page refreshes.
+ * A button that opens a dialog. The dialog keeps the props from the moment of the click, even if the page refreshes its
+ * data. An edit is therefore sent with the revision that the user saw.
  */
 export function DialogButton({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
   return <button {...others} type="button" aria-haspopup="dialog" onClick={() => (open.value = dialog)} />;

@@ -8,8 +8,8 @@ export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => Children;
   /**
-   * The column's style. On a phone each row becomes a block: `lead` is its first line, `bare` has no title, and `extra`
-   * is hidden.
+   * The column's style. On a phone, each table row becomes a block of lines. There, a `lead` column is the first line,
+   * a `bare` column is shown without its title, and an `extra` column is hidden.
    */
   readonly variant?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
 }

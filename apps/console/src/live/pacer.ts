@@ -1,7 +1,7 @@
 const MIN_GAP_MS = 400;
 /**
- * A slow response was expensive for the coordinator, so the next refresh waits this many times its duration, up to
- * `MAX_REST_MS`.
+ * The next refresh waits this many times as long as the last request took, up to `MAX_REST_MS`. This spares the
+ * coordinator when requests are expensive.
  */
 const REST_FACTOR = 10;
 const MAX_REST_MS = 15_000;
@@ -40,7 +40,7 @@ export class Pacer {
     this.plan();
   }
 
-  /** Schedules a refresh at the slow, busy pace. Used when changes are flooding in. */
+  /** Schedules a refresh after the longer interval `busyMs`. Used when very many changes are arriving. */
   later(): void {
     if (this.wanted === 'now') return;
     this.gapMs = this.pace.busyMs;

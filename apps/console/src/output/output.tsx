@@ -79,8 +79,8 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
 }
 
 function PositionSlider({ share, sizes, go }: { share: number; sizes: OutputPosition; go: (at: View['at']) => void }) {
-  // While focused, the slider shows the chosen value. Otherwise it would snap back in short output, where adjacent
-  // steps reach the same line.
+  // While the slider has the focus, it shows the value that the user chose instead of the actual position. In short
+  // output, several slider steps lead to the same line, so the slider would otherwise snap back.
   const [chosen, setChosen] = useState<number | undefined>(undefined);
   const value = chosen ?? Math.round(share * STEPS);
   const jump = (step: number) => {

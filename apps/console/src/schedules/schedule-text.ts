@@ -52,7 +52,10 @@ export function statusOf({ lateSinceMs, paused, nextNominalMs }: Schedule): stri
   return paused ? 'paused' : nextNominalMs === undefined ? 'ended' : 'active';
 }
 
-/** One scheduled time, or a run of consecutive ones, with its outcome (a job state, a firing outcome or `coming`). */
+/**
+ * One scheduled time in a calendar, or several consecutive ones. `word` is the outcome: the state of the job that was
+ * started, what happened instead if no job was started, or `coming` for a future time.
+ */
 export interface CalendarTime {
   readonly fromMs: number;
   readonly throughMs: number;

@@ -15,7 +15,7 @@ import { timesOf, type CalendarTime } from './schedule-text.js';
 const CELLS = 96;
 const REACHES = new Map(Object.entries({ hour: HOUR_MS, week: 7 * DAY_MS }));
 
-/** Shows the firings of all schedules on one time axis, centred on the current time. */
+/** Shows the past and upcoming runs of all schedules on one time axis, centred on the current time. */
 export function Timelines() {
   const reachMs = REACHES.get(parameter('range')) ?? DAY_MS;
   const pageToken = parameter('pageToken');
@@ -73,7 +73,8 @@ export function Timelines() {
 function Timeline({ row, startMs, spanMs }: { row: CalendarRow; startMs: number; spanMs: number }) {
   const cellOf = (timeMs: number) => Math.max(1, Math.min(CELLS, Math.ceil((CELLS * (timeMs - startMs)) / spanMs)));
   const urgency = ({ word }: CalendarTime) => -TONES.indexOf(toneOf(word));
-  // When several firings fall into one cell, show the one with the worst outcome.
+  // The time axis is divided into `CELLS` equal intervals. If several runs fall into one interval, show the run with
+  // the worst outcome.
   const cells = new Map<number, CalendarTime>();
   const counts = new Map<string, number>();
   for (const time of timesOf(row).sort((left, right) => urgency(left) - urgency(right))) {

@@ -6,8 +6,8 @@ import { ownZone } from '../text/times.js';
 import { clockChanges } from './clock-changes.js';
 
 /**
- * How far before a clock change to start the preview, tried in order. Frequent schedules need a shorter lead for
- * `ASKED` firings to reach past the change.
+ * How long before a daylight saving change the preview starts. A request returns only `ASKED` scheduled times, which
+ * for a frequent schedule may all lie before the change. The next, shorter value is then tried.
  */
 const LEADS_MS = [48 * HOUR_MS, HOUR_MS, 90_000];
 const ASKED = 100;
@@ -18,7 +18,8 @@ interface Timing {
 }
 
 /**
- * Previews a schedule's next firings, as computed by the coordinator, and its firings around upcoming clock changes.
+ * Shows a schedule's next run times, and its run times around upcoming daylight saving changes. The coordinator
+ * computes the times.
  */
 export function TimesPreview({ timing }: { timing: Timing }) {
   const live = useLive(JSON.stringify(timing), [], { idleMs: 60_000, load: (stop) => loadGroups(timing, stop) });

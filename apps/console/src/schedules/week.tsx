@@ -8,7 +8,10 @@ import { dayOf, shortClockOf } from '../text/times.js';
 import { number, spaced } from '../text/format.js';
 import { timesOf, type CalendarTime } from './schedule-text.js';
 
-/** How many past and how many upcoming firings each day shows. Those further from now are collapsed. */
+/**
+ * Each day of the calendar shows at most this many past runs and this many upcoming runs. Runs further from the current
+ * time are collapsed.
+ */
 const MOST_SHOWN = 3;
 
 /** A seven-day calendar of one schedule, initially centred on today. */

@@ -79,8 +79,8 @@ function Connection() {
 }
 
 /**
- * The banner shown when no coordinator responds. The page may only call the members that existed when it loaded, so it
- * offers links, which reach newer members too.
+ * The banner shown when no coordinator responds. It links to the console on each coordinator. The page may only send
+ * requests to coordinators that were members when it loaded, but a link can open a newer member too.
  */
 export function CutOff() {
   if (!isCutOff.value) return null;

@@ -35,7 +35,7 @@ const COLUMNS: readonly Column<Job>[] = [
     ),
   },
   { title: 'Worker', cell: ({ attempts }) => attempts.at(-1)?.workerId },
-  // A job summary contains only the last attempt, so that is the first element of `attempts`.
+  // In a job summary, `attempts` has only one element: the last attempt.
   {
     title: 'Took',
     variant: 'number',
@@ -79,8 +79,8 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
 }
 
 /**
- * Shows the output of a failed child job. A parent has no output of its own, and this is what a user needs to see when
- * it fails.
+ * Shows the output of a failed workflow step or array task. The parent job has no output of its own, so this is what
+ * explains its failure.
  */
 export function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const live = useLive<JobList>(withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 }), [

@@ -4,7 +4,10 @@ import type { AtLeaderModules, LeaderRequest } from './at-leader.js';
 
 const CALL = { relayed: false, remainingMs: 1_000 };
 
-/** Coordinator c1, which follows the given leaders in turn. Each wait for a leadership change takes 200 ms. */
+/**
+ * A fake coordinator c1 that sees each of `leaders` as the leader in turn. Waiting for a leadership change moves on to
+ * the next leader and advances the clock by 200 ms.
+ */
 function follower(...leaders: readonly (string | undefined)[]): AtLeaderModules {
   let place = 0;
   return {

@@ -63,8 +63,8 @@ function isUnimplemented(error: unknown): boolean {
 }
 
 /**
- * The error for a leader that lacks the RPC during a rolling upgrade. Passing on UNIMPLEMENTED would suggest that the
- * caller used the wrong address.
+ * Creates the error for a leader that runs an older version without this RPC, as during a rolling upgrade. The leader's
+ * own UNIMPLEMENTED status would wrongly suggest that the caller used the wrong address.
  */
 function leaderIsOlder(leader: NodeId | undefined): Error {
   const message = `${leader ?? 'The leader'} leads, and runs an earlier version that can't do this: upgrade all coordinators first.`;

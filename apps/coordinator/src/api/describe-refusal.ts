@@ -11,8 +11,9 @@ export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | '
 }
 
 /**
- * Turns an error into the status that the caller receives. If the cluster has no leader, the status says so and
- * explains why. Full request queues are then only a symptom, and a longer timeout or less load would not help.
+ * Turns an error into the status that the caller receives. If the cluster has no leader, errors such as "overloaded"
+ * are only a symptom, and a longer timeout or less load would not help. The status then explains why there is no leader
+ * instead.
  */
 export function describeRefusal(error: unknown, leadershipView: () => LeadershipView): StatusDescription | undefined {
   const described = describeError(error);

@@ -9,7 +9,7 @@ import type { FindJob } from '../kernel/state/job-lookup.js';
 /** Proposes a command on behalf of the caller. */
 export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
 
-/** What most handlers need. Each table of RPCs picks the members that it uses. */
+/** The dependencies that most RPC handlers need. Each group of handlers picks the fields that it uses. */
 export interface RpcContext {
   readonly view: JobsView;
   readonly reads: Pick<ReadGate, 'pass'>;
@@ -41,7 +41,9 @@ export function expectReply<Type extends CommandReply['type']>(
   return reply as Extract<CommandReply, { type: Type }>;
 }
 
-/** Removes the command's `source` field while the cluster's feature level is too low for all members to decode it. */
+/**
+ * Removes the command's `source` field if the cluster may still have members on an older version that can't decode it.
+ */
 export function readableBy<Given extends SubmitJobs | SetSchedule>(
   { featureLevel }: Pick<JobsView, 'featureLevel'>,
   command: Given,

@@ -22,18 +22,18 @@ export type RpcName = keyof RpcHandlers;
 /** Helpers for an RPC that builds a custom HTTP route. */
 export interface RouteTools {
   readonly schemas: MessageSchemas;
-  /** The standard route of this RPC, for a caller that wants to adjust it. */
+  /** Builds the standard HTTP route for this RPC, which a custom route can then adjust. */
   readonly unaryRoute: (spec: UnaryRoute) => Route;
   /** Calls the handler of a unary RPC. */
   readonly call: (rpc: RpcName, request: object, input: RouteInput) => Promise<object>;
-  /** The JSON that a client receives when its stream fails halfway. */
+  /** Converts an error to the JSON that a client receives when its stream fails halfway. */
   readonly problem: (error: unknown) => unknown;
 }
 
 /** Everything about one RPC: who may call it, where HTTP serves it, and what it does. */
 export interface Rpc<Handler> {
   readonly permission: Permission;
-  /** Absent: the RPC is served over gRPC only. */
+  /** The RPC's HTTP route, or a function that builds it. If absent, the RPC is served over gRPC only. */
   readonly http?: UnaryRoute | ((tools: RouteTools) => Route);
   readonly handler: Handler;
 }
@@ -41,7 +41,7 @@ export interface Rpc<Handler> {
 /** An entry for every RPC in the protos. */
 export type Rpcs = { readonly [Name in RpcName]: Rpc<RpcHandlers[Name]> };
 
-/** Declares some RPCs. It only gives the handlers their request and response types. */
+/** Returns its argument unchanged. It exists so that TypeScript infers each handler's request and response types. */
 export function defineRpcs<Name extends RpcName>(rpcs: Pick<Rpcs, Name>): Pick<Rpcs, Name> {
   return rpcs;
 }

@@ -1,9 +1,12 @@
 import type { Rpcs } from '../api/rpc.js';
 import type { FeatureHooks } from '../kernel/feature-hooks.js';
 
-/** What a feature's `index.ts` builds from the kernel and its options. */
+/**
+ * One area of the coordinator's functionality, such as jobs or backups. Each is created by the `index.ts` in its
+ * folder.
+ */
 export interface Feature extends FeatureHooks {
   readonly rpcs: Partial<Rpcs>;
-  /** What the feature offers to features later in the list. */
+  /** Functions and objects for use by the features that `createFeatures` creates after this one. */
   readonly exports?: object;
 }

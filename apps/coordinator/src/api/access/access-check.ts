@@ -9,7 +9,7 @@ export interface AccessCheckOptions {
   readonly security: RpcSecurity;
 }
 
-/** The check that every gRPC and HTTP call passes, and the record of the calls that it refused. */
+/** The authorization check for all gRPC and HTTP calls, together with a record of the calls that it refused. */
 export interface AccessCheck {
   readonly gate: Gate;
   readonly refusals: Refusals;

@@ -29,8 +29,8 @@ export interface FoundingAccess {
 }
 
 /**
- * Whether a new group with these options and this number of members requires tokens. Throws UsageError if it should
- * require them but can't.
+ * Decides whether a newly created cluster requires tokens. Throws UsageError if tokens are wanted but can't work with
+ * these options, for example because the coordinators couldn't authenticate each other.
  */
 export function foundedWithTokens(
   { access, featureLevel, listen, security }: FoundingAccess,

@@ -4,7 +4,7 @@ import type { CommandCaller, JobSpec, TokenRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
-/** The caller that the access gate identified for a call. */
+/** Who made a call, as identified by the authorization check. */
 export interface Caller extends CommandCaller {
   readonly method: string;
   /** The caller's name in job records and the audit log. Empty if the caller is unknown. */
@@ -13,9 +13,15 @@ export interface Caller extends CommandCaller {
   readonly token: TokenRecord | undefined;
   /** The queues that the caller may see. Empty means all queues. */
   readonly queues: readonly string[];
-  /** Whether the caller may relay calls: it is a coordinator, or can't be distinguished from a coordinator. */
+  /**
+   * Whether the caller may forward calls on behalf of clients. True for a coordinator, and for any caller that this
+   * cluster can't tell apart from a coordinator.
+   */
   readonly mayRelay: boolean;
-  /** Set if the gate ended the call while it was running, for example because the token was revoked. */
+  /**
+   * The error with which the call was cut off after losing its authorization, for example because its token was
+   * revoked.
+   */
   readonly endedBy?: Error;
 }
 
@@ -25,7 +31,7 @@ export function setCaller(call: CallContext, caller: Caller): void {
   callers.set(call, caller);
 }
 
-/** Returns undefined for a call that didn't pass through the access gate. */
+/** Returns who made the call, or undefined if the call didn't go through the authorization check. */
 export function callerOf(call: CallContext): Caller | undefined {
   return callers.get(call);
 }

@@ -45,7 +45,8 @@ function aGate() {
     refusals: { count: () => undefined, record: () => undefined },
   });
   /**
-   * Starts a call through the gate. The returned `outcome` is 'open' until the call fails, and then the error's code.
+   * Starts a call and runs the authorization check on it. The returned `outcome` is 'open' while the call runs, and the
+   * error's code once it has failed.
    */
   const call = async (method: string, secret = 'secret') => {
     const metadata = new Metadata();

@@ -18,7 +18,7 @@ import type { TokenDigest } from './token-secrets.js';
 
 export interface GateModules {
   readonly access: Pick<AccessView, 'mode' | 'token'>;
-  /** The access mode to use until the replicated state contains a mode. */
+  /** Whether tokens are required, for as long as the replicated state has no access mode yet. */
   readonly firstMode: AccessMode;
   readonly security: RpcSecurity;
   readonly reads: Pick<ReadGate, 'pass'>;
@@ -27,11 +27,14 @@ export interface GateModules {
   readonly timers: Timers;
 }
 
-/** How often open calls are checked for expired tokens. */
+/** How often calls in progress are checked for expired tokens. */
 const SWEEP_MS = 500;
 /** How often this coordinator confirms with the leader that it has applied all token revocations. */
 const CONFIRM_EVERY_MS = 2_000;
-/** How long tokens are still accepted after the last confirmation from the leader. */
+/**
+ * How long this coordinator keeps accepting tokens after it last confirmed with the leader that it knows of all
+ * revocations.
+ */
 const MAX_UNCONFIRMED_MS = 10_000;
 
 /** A call, and the credentials that it presented. */
@@ -55,8 +58,8 @@ export class Gate {
   private readonly open = new Set<GatedCall>();
   private confirmedAtMs = -Infinity;
   /**
-   * When the access mode was last `open`. That mode needs no confirmation from the leader, so after a switch to tokens,
-   * running streams get `MAX_UNCONFIRMED_MS` counted from this time.
+   * The last time at which the cluster didn't require tokens. Revocations aren't checked with the leader in that mode.
+   * After a switch to tokens, running streams therefore get a grace period of `MAX_UNCONFIRMED_MS` from this time.
    */
   private lastOpenAtMs = -Infinity;
   private readonly allowsUnidentified: boolean;
@@ -66,7 +69,7 @@ export class Gate {
     this.allowsUnidentified =
       modules.security.allowUnidentified === true || !canAuthenticateProcesses(modules.security);
     const confirm = (): void => {
-      // A failure needs no handling: `confirmedAtMs` gets older until `isUnconfirmed` is true.
+      // Ignore a failure to reach the leader. If failures persist for `MAX_UNCONFIRMED_MS`, tokens stop being accepted.
       if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
     };
     this.cancelTimers = [
@@ -87,7 +90,8 @@ export class Gate {
       };
     }
     const key = clusterKeyIn(this.modules.security);
-    // Internal RPCs share the clients' port and can forward any command, so even an open cluster guards them.
+    // Internal RPCs share the clients' port and can forward any command, so they are restricted even if the cluster
+    // doesn't require tokens.
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
@@ -108,8 +112,8 @@ export class Gate {
   }
 
   /**
-   * Called for every failed call, to record denials. Handlers deny calls too, for example for a forbidden queue or for
-   * using another node's name.
+   * Records a failed call if it was denied access. Called for every failure, because handlers also deny calls, for
+   * example when the caller uses a forbidden queue or another node's name.
    */
   failed(call: CallContext, { status, reason }: Pick<StatusDescription, 'status' | 'reason'>): void {
     const caller = callerOf(call);
@@ -118,8 +122,8 @@ export class Gate {
   }
 
   /**
-   * Ends the open calls that would be denied now. Runs periodically, and whenever a token is revoked or the access mode
-   * changes.
+   * Ends the calls in progress that are no longer authorized. Runs periodically, and whenever a token is revoked or the
+   * access mode changes.
    */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
@@ -154,8 +158,8 @@ export class Gate {
   }
 
   /**
-   * Whether to confirm with the leader before deciding on a call. An unknown token may have been created a moment ago,
-   * and a known token may have been revoked while this coordinator was partitioned.
+   * Whether this coordinator must catch up with the leader before it authorizes the call. An unknown token may have
+   * been created a moment ago, and a known token may have been revoked while this coordinator was partitioned.
    */
   private needsConfirmation(gated: GatedCall): boolean {
     const { digest, permission } = gated;

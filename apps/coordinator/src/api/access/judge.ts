@@ -13,8 +13,8 @@ export interface Credentials {
 }
 
 /**
- * Why a call is denied. This is not an Error, because an open cluster computes a denial for most calls and never throws
- * it.
+ * Why a call is denied. This is a plain object because an Error would be wasteful: a cluster that doesn't require
+ * tokens still computes a denial for most calls, but never throws it.
  */
 export interface Denial {
   readonly status: 'UNAUTHENTICATED' | 'PERMISSION_DENIED';

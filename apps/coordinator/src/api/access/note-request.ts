@@ -3,7 +3,9 @@ import { isRelayed } from '../relayed.js';
 import { expectReply, leaderWaitMs } from '../rpc-context.js';
 import type { RpcContext } from '../rpc-context.js';
 
-/** Longer targets are truncated. Any valid member id fits. */
+/**
+ * The longest `target` (what a request acts on) in an audit event. Longer ones are truncated. Any valid member id fits.
+ */
 const MAX_TARGET_CHARACTERS = 64;
 
 /**
@@ -21,9 +23,10 @@ export async function noteRequest(
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
   const reply = propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   if (view.access.mode() === 'tokens') expectReply(await reply, 'requestNoted');
-  // Don't wait in an open cluster: backups and leadership transfers must work even if the log can't be written.
+  // If tokens aren't required, don't wait for the audit event: backups and leadership transfers must work even if the
+  // log can't be written.
   else reply.catch(() => undefined);
 }
 
-/** {@link noteRequest}, bound to a coordinator. */
+/** Adds an audit event for a request. This is {@link noteRequest} with its first argument already supplied. */
 export type NoteRequest = (call: CallContext, request: string, target?: string) => Promise<void>;

@@ -8,8 +8,8 @@ export interface Permission {
   /** The cluster processes that may call the method. They authenticate with their certificate or the cluster key. */
   readonly processes?: readonly ProcessRole[];
   /**
-   * The method is internal: even an open cluster denies it to other callers, if the cluster can authenticate its own
-   * processes.
+   * The method is meant for the cluster's own processes. Other callers are denied even if tokens aren't required,
+   * provided that the cluster can authenticate its processes.
    */
   readonly inner?: true;
   /** The method needs no token. */
@@ -20,8 +20,8 @@ export interface Permission {
    */
   readonly byQueue?: true;
   /**
-   * The call makes a single change, which is authorized again when it is applied. Any other call is ended when its
-   * token expires or is revoked.
+   * The call makes a single change to the state, and its token is checked again when that change is applied. Calls
+   * without this flag, such as reads and streams, are instead cut off when their token expires or is revoked.
    */
   readonly isChange?: true;
 }

@@ -11,7 +11,7 @@ import { callerOf } from './caller.js';
 export function proposeForCallers(propose: Propose, view: Pick<JobsView, 'access' | 'featureLevel'>): ProposeFor {
   return (command, options, call) => {
     const caller = callerOf(call);
-    // Below this feature level, an older member couldn't decode the caller.
+    // Leave out the caller until the cluster has enabled access control: members on older versions couldn't decode it.
     if (caller === undefined || view.featureLevel < ACCESS_LEVEL) return propose(command, options);
     const refusal = view.access.refusalOf(command, caller);
     if (refusal !== undefined) return Promise.resolve({ type: 'refused', refusal });

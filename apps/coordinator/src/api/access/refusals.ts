@@ -41,7 +41,10 @@ export class Refusals {
     this.file = join(directory, REFUSALS_FILE);
   }
 
-  /** Adds a refusal to the report but not to the file. Used for calls that an open cluster allows anyway. */
+  /**
+   * Counts a refusal for the access report, without writing it to the log file. Used for calls that were allowed only
+   * because the cluster doesn't require tokens.
+   */
   count({ principal, address, method }: Omit<Refusal, 'reason'>, reason: string, calls = 1): void {
     const key = `${principal}\n${address}\n${reason}`;
     const before = this.callers.get(key)?.calls ?? 0;
@@ -57,7 +60,7 @@ export class Refusals {
     if (this.callers.size > MAX_CALLERS) this.callers.delete(this.callers.keys().next().value ?? '');
   }
 
-  /** Adds a refusal to the report, and appends it to the file as a line of JSON. */
+  /** Counts a refusal for the access report, and appends it to the log file as a line of JSON. */
   record(caller: Omit<Refusal, 'reason'>, reason: string): void {
     this.count(caller, reason);
     const { principal, address, method } = caller;

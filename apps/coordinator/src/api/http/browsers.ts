@@ -36,8 +36,8 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
 }
 
 /**
- * Requires client certificates while the cluster is open, for a server that has a certificate authority. While tokens
- * are required, the server asks for no certificate, because browsers have none.
+ * Makes a TLS server with a certificate authority require client certificates whenever the cluster doesn't require
+ * tokens. While tokens are required, the server asks for no certificate, because browsers have none.
  */
 export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
   const server = app.server as unknown as Server & { requestCert: boolean };
@@ -48,7 +48,8 @@ export function askForCertificates(app: FastifyInstance, needsTokens: () => bool
     // authorized.
     server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
-  // Check each request too, because its connection may date from before the cluster became open.
+  // Check each request too: its connection may have been opened without a certificate, while tokens were still
+  // required.
   app.addHook('onRequest', async ({ socket }, reply) => {
     const peer = socket as TLSSocket;
     if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;

@@ -9,9 +9,10 @@ export interface Origin {
 }
 
 /**
- * Stops web sites from reaching a coordinator through a user's browser, since loopback needs no password. Refuses
- * changes from pages of another origin. If the server listens on loopback without TLS (`loopbackOnly`), also refuses
- * other host names, which prevents DNS rebinding. Throws an HttpError with status 403.
+ * Stops web sites from calling a coordinator through a user's browser, which can reach loopback addresses without
+ * credentials. Requests that change something are refused if they come from a page of another origin. With
+ * `loopbackOnly` (the server listens on loopback without TLS), the `Host` header must also name loopback, which
+ * prevents DNS rebinding. Throws an HttpError with status 403.
  */
 export function checkOrigin({ method, host, origin }: Origin, loopbackOnly: boolean): void {
   if (loopbackOnly && !isLocalName(host)) {

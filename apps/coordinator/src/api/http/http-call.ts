@@ -19,8 +19,8 @@ export function timeoutMsOf(prefer: string | string[] | undefined): number {
 }
 
 /**
- * Presents an HTTP request as a `CallContext`, so that the gate and the handlers treat HTTP and gRPC alike. `gone`
- * aborts when the request ends.
+ * Presents an HTTP request as a `CallContext`, so that authorization and the RPC handlers treat HTTP and gRPC alike.
+ * `gone` aborts when the request ends.
  */
 export function httpCall(
   { headers, socket }: FastifyRequest,

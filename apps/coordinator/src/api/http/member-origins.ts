@@ -10,7 +10,10 @@ export interface MemberOriginsModules {
 }
 
 const ROUND_MS = 1_000;
-/** A member with a known address is asked again after this many rounds, because it may have moved. */
+/**
+ * Members are polled for their HTTP addresses once per `ROUND_MS`. An address that is already known is refreshed only
+ * once in this many polls, in case the member has moved.
+ */
 const REFRESH_EVERY_ROUNDS = 30;
 /** How long loading a console page waits for an unresponsive member. */
 const PAGE_TIMEOUT_MS = 250;
@@ -46,7 +49,7 @@ export class MemberOrigins {
     return [...new Set(all.filter((url) => URL.canParse(url)).map((url) => new URL(url).origin))];
   }
 
-  /** Like `known`, but first asks the members whose addresses are still unknown. */
+  /** Returns the console origins of all members, after asking any member whose address is still unknown. */
   async all(): Promise<readonly string[]> {
     await this.learn(PAGE_TIMEOUT_MS, false);
     return this.known();

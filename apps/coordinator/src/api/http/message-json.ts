@@ -33,7 +33,8 @@ const SLICE_ITEMS = 100;
 
 /**
  * Converts validated JSON to a serialized message, for a handler that takes bytes. The list in `field` may be long, so
- * it is encoded in slices. Protobuf decodes the concatenated slices as one message.
+ * it is encoded in batches, yielding to the event loop between them. Protobuf decodes the concatenated batches as one
+ * message.
  */
 export async function bytesFromJson(message: string, json: Values, field: string): Promise<Buffer> {
   const codec = codecOf(message);

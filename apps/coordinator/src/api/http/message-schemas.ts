@@ -10,12 +10,12 @@ const UNSIGNED_64 = '^(?:0|[1-9][0-9]{0,15})$';
 const SIGNED_64 = '^-?(?:0|[1-9][0-9]{0,15})$';
 const BASE64 = '^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$';
 /**
- * Larger than any field allows. The limit exists because matching `BASE64` against millions of characters overflows the
- * stack.
+ * The longest base64 text in a request, which is more than any field allows. Without a limit, matching the `BASE64`
+ * pattern against millions of characters would overflow the stack.
  */
 const BASE64_MAX_CHARACTERS = 2 ** 20;
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
-/** Fencing tokens use all 64 bits. */
+/** The pattern of a fencing token: a decimal number of up to 20 digits, because fencing tokens use all 64 bits. */
 const TOKEN_64 = '^(?:0|[1-9][0-9]{0,19})$';
 const TOKEN: JsonSchema = { type: 'string', pattern: TOKEN_64, examples: ['281474976710657'] };
 
@@ -113,7 +113,10 @@ function isAlwaysPresent({ optional, kind, repeated, isMap }: FieldShape): boole
   return repeated || isMap || (!optional && kind === 'scalar');
 }
 
-/** A schema that allows at most one property from each group. Protobuf would silently keep only the last. */
+/**
+ * A schema that allows at most one property from each group of mutually exclusive fields. If a request set several,
+ * protobuf would silently keep only the last.
+ */
 function oneAtMost(groups: readonly (readonly string[])[]): JsonSchema {
   const pairs = groups.flatMap((group) =>
     group.flatMap((one, index) => group.slice(index + 1).map((other) => ({ required: [one, other] }))),

@@ -174,11 +174,14 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
 }
 
 /**
- * Matches the action in a POST path, as in `/v1/jobs/ID:cancel`. The last colon counts, because ids may contain colons.
+ * Matches the action suffix of a POST path, such as `cancel` in `/v1/jobs/ID:cancel`. The action follows the last
+ * colon, because ids may contain colons.
  */
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
-/** Matches the action in the path of any other method, where it can only follow a collection name: `/v1/jobs:count`. */
+/**
+ * Matches the action suffix for methods other than POST. It may only follow a collection name, as in `/v1/jobs:count`.
+ */
 const COLLECTION_ACTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 function innerUrl(method: string, url: string): string {

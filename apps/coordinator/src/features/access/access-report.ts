@@ -14,7 +14,7 @@ export interface AccessReportModules {
 
 type Report = { [Key in keyof WireGetAccessReportResponseInput]-?: NonNullable<WireGetAccessReportResponseInput[Key]> };
 
-/** The access report of this coordinator alone. */
+/** Reports the callers that this coordinator refused, or would refuse if tokens were required. */
 export function ownReport({
   coordinatorId,
   gate,

@@ -26,8 +26,8 @@ export interface AccessRpcModules extends RpcContext, AccessReportModules {
 
 const FIRST_ADMIN: TokenRequest = { name: 'bootstrap', role: 'admin', queues: [], expiresAtMs: undefined };
 /**
- * How long the proof file of `synod token bootstrap` is valid. A killed command leaves its file behind, so the file
- * must expire.
+ * `synod token bootstrap` proves its access to the data directory by writing a file there. This is how long that file
+ * is valid. It must expire, because a killed command leaves it behind.
  */
 const PROOF_LIFETIME_MS = 120_000;
 
@@ -51,7 +51,7 @@ export function accessRpcs(modules: AccessRpcModules) {
     },
 
     bootstrapToken: {
-      // The handler requires its own proof: a file that the caller wrote to the data directory.
+      // No token is needed. Instead, the handler requires a file that the caller has written to the data directory.
       permission: PUBLIC,
       handler: unary(({ proof }, call) => bootstrapToken(modules, proof, call)),
     },

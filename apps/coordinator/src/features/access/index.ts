@@ -25,10 +25,13 @@ export interface AccessOptions {
 
 /** How long another coordinator may take to report the callers that it refused. */
 const REPORT_DEADLINE_MS = 1_000;
-/** The delay before `setAccess` is retried. A new group refuses that command until its feature level has risen. */
+/**
+ * The delay before the `setAccess` command is retried. A new cluster refuses that command until it has enabled the
+ * feature level that supports tokens.
+ */
 const RETRY_MS = 100;
 
-/** Tokens, the access mode and the audit log. The check of each call is in `api/access`. */
+/** Implements token management, the access mode and the audit log. Individual calls are authorized in `api/access`. */
 export function accessFeature(kernel: Kernel, options: AccessOptions) {
   const { propose, findJob, accessCheck, permissions, transport, directory, security } = options;
   const { view, reads, members, clock } = kernel;
@@ -55,7 +58,10 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
   } satisfies Feature;
 }
 
-/** Records that the group was founded with tokens in the replicated state, so that backups keep the access mode. */
+/**
+ * If the cluster was created with tokens required, writes that access mode to the replicated state, so that backups
+ * include it. Returns the milliseconds until it should run again.
+ */
 function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
   if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;
   const later = (): number => RETRY_MS;

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { TypedError } from '@synod/base';
 
-// The backup file format, with sizes in bytes: `magic 8 · salt 16 · frames`. A frame is `length 4 · bytes` and holds
+// A backup file consists of an 8-byte magic number, a 16-byte salt, and frames. A frame is a 4-byte length followed by
 // one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
 // authenticated. The last frame holds the number of chunks before it and their digest.
 

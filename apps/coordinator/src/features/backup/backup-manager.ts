@@ -24,7 +24,7 @@ export interface BackupManagerModules {
   readonly queryPeers: () => Promise<readonly PeerBackups[]>;
   /** Streams an existing backup from another member until `signal` aborts. */
   readonly fetch: (from: string, name: string, signal: AbortSignal) => AsyncIterable<Uint8Array>;
-  /** True while a restored cluster waits to be released. No backups are created or copied meanwhile. */
+  /** True while a restored cluster waits for `synod cluster release`. No backups are created or copied meanwhile. */
   readonly isHeld: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;

@@ -36,7 +36,10 @@ export interface BackupOptions {
 /** How long another member may take to report on its backups. */
 const STATUS_DEADLINE_MS = 1_000;
 
-/** Backups on request and on a schedule, and the release of a restored cluster. Restoring and recovering run before the kernel exists. */
+/**
+ * Implements on-demand and scheduled backups, and `synod cluster release`, which lets a restored cluster start jobs.
+ * Restore and recovery are not part of this feature, because they run before the coordinator starts.
+ */
 export function backupFeature(kernel: Kernel & KernelInternals, options: BackupOptions) {
   const { propose, plan, peers } = options;
   const { view, reads, clock } = kernel;

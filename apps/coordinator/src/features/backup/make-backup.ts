@@ -26,8 +26,9 @@ export interface BackupModules {
 const PAUSE_MS = 5;
 
 /**
- * Streams a backup of the running group, including every write acknowledged before the call. The backup holds the state
- * at one slot, and the finished jobs that had moved to the history by that slot.
+ * Streams a backup of the running cluster, including every write acknowledged before the call. The backup is consistent
+ * as of one log position: it holds the state at that position, and the finished jobs that had been moved to the history
+ * by then.
  */
 export async function* makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
   const { clusterId, formerClusterIds, groupId, version, clock } = modules;

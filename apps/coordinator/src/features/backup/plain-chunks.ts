@@ -14,7 +14,8 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (!hasMarks(data)) return chunk;
   if (chunk.kind === 'history')
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
-  // The audit log holds old versions of schedules that are marked as having secrets, but their values are masked.
+  // Audit log records can be ignored: the old schedule versions in them may be marked as having secrets, but the secret
+  // values are already masked.
   if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
     return chunk;
   throw failedPrecondition(

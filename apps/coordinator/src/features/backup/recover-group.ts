@@ -82,7 +82,8 @@ function durableOptions(
 }
 
 /**
- * Creates the identity of a single-member group that continues another group's state under a new, unique cluster id.
+ * Creates the identity for a restored or recovered cluster. It has a single member and a new, unique cluster id, and
+ * continues from the state of the `former` cluster.
  */
 export function loneIdentity(
   {

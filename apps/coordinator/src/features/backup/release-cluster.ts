@@ -30,7 +30,7 @@ export async function releaseCluster(
   }
   const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
   const { failedJobs, schedules } = expectReply(reply, 'released');
-  // The release has already failed the at-most-once jobs, so they no longer count as ready.
+  // Releasing the cluster has already marked the at-most-once jobs as failed, so the ready count excludes them.
   return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };
 }
 
@@ -42,8 +42,8 @@ export function wireHold(hold: Hold | undefined): WireHoldInput | null {
 }
 
 /**
- * Counts the at-most-once jobs that were waiting or ready in the backup. They may have run since, so a release fails
- * them.
+ * Counts the at-most-once jobs that were waiting or ready in the backup. They may have run after the backup was taken,
+ * so `synod cluster release` marks them as failed.
  */
 async function countMaybeStarted(
   view: ReleaseModules['view'],

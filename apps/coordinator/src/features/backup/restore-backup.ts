@@ -59,9 +59,9 @@ export class BackupReader {
   }
 
   /**
-   * Restores the state and the finished jobs into a newly formatted data directory. The new group continues after its
-   * `base` slot, and is held until it is released. The checkpoint is written only if the state's hash matches the
-   * backup's header. Returns the state as checkpointed.
+   * Restores the state and the finished jobs into a newly formatted data directory, and returns the restored state. The
+   * restored cluster starts no jobs until `synod cluster release`. Its log continues after the `base` slot in its
+   * identity. The state is written to disk only if its hash matches the backup's header.
    */
   async restoreInto(
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
@@ -95,9 +95,9 @@ function asUsageError(path: string, error: unknown): unknown {
 }
 
 /**
- * Makes a newly founded group start from this state instead of an empty state. The state is checkpointed at the slot
- * after the group's `base`, and the log is trimmed through that slot, so a member that joins or loses its checkpoint
- * gets a snapshot. Reopen the data directory afterwards.
+ * Makes a newly created cluster start from this state instead of an empty state. The state is saved as a checkpoint at
+ * the cluster's first log slot, `base + 1`. The log is marked as trimmed through that slot, so that a member without
+ * the state is sent a snapshot instead of log entries. Reopen the data directory afterwards.
  */
 export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
@@ -112,8 +112,8 @@ export async function seedGroup(
 }
 
 /**
- * Writes the whole state as the checkpoint. Pending changes are included, so they are cleared and the checkpoint writer
- * continues from here.
+ * Writes the whole state to disk as the checkpoint. This covers the state machine's list of unsaved changes, so the
+ * list is cleared, and later checkpoints write only newer changes.
  */
 async function writeCheckpoint(checkpoint: Durable['checkpoint'], machine: JobsStateMachine): Promise<void> {
   machine.takeChanges();

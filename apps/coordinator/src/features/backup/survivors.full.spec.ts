@@ -58,8 +58,8 @@ describe('recovery of a group of five with several survivors', () => {
   };
 
   /**
-   * Creates the data directory of a stopped member that accepted these entries, and knew them to be chosen through
-   * `chosenThrough`.
+   * Creates the data directory of a stopped member whose log holds the `accepted` entries. `chosenThrough` is the last
+   * slot that the member knew a quorum had agreed on.
    */
   const member = async (id: string, accepted: readonly Accepted[], chosenThrough = 0, clusterId?: string) => {
     const durable = await openDurable(optionsOf(id, clusterId), { ...time, logger: quiet });

@@ -92,9 +92,10 @@ function refuse(directory: string, reason: string, cause?: unknown): UsageError 
 }
 
 /**
- * Sorts the other survivors so that their logs can be replayed without a gap from `own.found.chosenThroughSlot`. Throws
- * UsageError if they aren't distinct members of one cluster, or if a survivor is too far ahead. Without `acceptLoss`,
- * it also throws if an accepted entry is unreadable: such a slot is unknown, and must never be treated as empty.
+ * Sorts the other surviving members so that their logs can be replayed after the log of `own` without a gap. Throws
+ * UsageError if they aren't distinct members of one cluster, or if no order avoids a gap. Unless `acceptLoss` is set,
+ * also throws if an accepted log entry is unreadable: it may have been acknowledged, so its slot must not be treated as
+ * empty.
  */
 export function orderSurvivors(
   own: Survivor,
@@ -144,8 +145,8 @@ function intactAfterSlot({ found }: Survivor): Slot {
 }
 
 /**
- * Applies everything that any survivor accepted to the state of `own`. `others` must be sorted by {@link
- * orderSurvivors}.
+ * Applies every log entry that any surviving member accepted to the state of `own`, the member being recovered.
+ * `others` must be sorted by {@link orderSurvivors}.
  */
 export async function applyAll(
   state: Pick<ReplicatedState, 'appliedSlot' | 'apply'>,

@@ -49,9 +49,9 @@ export function recoverAtomically<Result>(directory: string, work: () => Promise
  * Rolls back a restore or recovery whose process was killed, and returns which of the two it was, if any. Throws
  * `directoryLocked` if that process is still running.
  *
- * After an interrupted restore, only a start that `restores` again may continue. Any other start throws UsageError and
- * deletes nothing. The marker stays until a restore completes, because the empty directory could otherwise found an
- * empty group.
+ * After an interrupted restore, the coordinator must be started with `--restore` again (`restores` is true). Otherwise
+ * this throws UsageError and deletes nothing. The marker file stays until a restore completes, because a normal start
+ * in the emptied directory would create a new cluster without any jobs.
  */
 export async function undoUnfinished(directory: string, restores: boolean): Promise<Unfinished['what'] | undefined> {
   if (!existsSync(join(directory, MARKER_FILE))) return undefined;

@@ -153,8 +153,9 @@ function transferModules(modules: ClusterRpcModules, call: CallContext): Transfe
 }
 
 /**
- * The leader to report: the reachable member with the highest ballot that claims to lead, or else the reachable member
- * that this coordinator follows. Empty if there is neither.
+ * Picks the leader to show in the cluster status. Among the reachable members that claim to lead, the highest ballot
+ * wins. If none claims to lead, returns the leader that this coordinator follows, provided that it is reachable.
+ * Otherwise returns an empty string.
  */
 function leaderAmong(members: readonly WireMemberInput[], own: OwnStatus, ownId: NodeId): string {
   const able = members.filter(({ id, role }) => role !== undefined && (id !== ownId || reachesMajority(own)));

@@ -22,8 +22,8 @@ type SummaryWorker = Pick<
 const MAX_NAMED_WORKERS = 3;
 
 /**
- * Summarizes the cluster's health in one line: either "all well: …", a prefix that the console parses, or the problems,
- * worst first.
+ * Summarizes the cluster's health in one line, listing the problems worst first. If there are none, the line starts
+ * with "all well:", which the web console relies on.
  */
 export function healthSummary(condition: ClusterCondition): string {
   const { members, leaderId } = condition;
@@ -37,7 +37,10 @@ export function healthSummary(condition: ClusterCondition): string {
     : `all well: ${faultToleranceText(votes, members)}; ${workersText(condition)}`;
 }
 
-/** Messages for a cluster whose state is outdated. They replace the whole summary, however healthy the members are. */
+/**
+ * Messages for when a worker has seen a newer state of the cluster than the coordinators have. Such a message replaces
+ * the whole health summary, even if all members are healthy.
+ */
 const OUTDATED: Readonly<Record<string, string>> = {
   oldCopies:
     'these coordinators run on older copies of their disks: a worker has served a later state of this cluster. ' +

@@ -12,7 +12,10 @@ export interface DiscoveryOptions {
   readonly version: string;
 }
 
-/** The registry of nodes in the group's own log, and this coordinator's registration there and in Consul or ZooKeeper. */
+/**
+ * Implements service discovery. It serves a registry of nodes that is stored in the replicated log. It also registers
+ * this coordinator in that registry, and in Consul or ZooKeeper if they are configured.
+ */
 export function discoveryFeature(kernel: Kernel, { settings, address, version }: DiscoveryOptions) {
   const embedded = buildNodeStore(kernel);
   const external = externalNodeStores(settings, kernel);

@@ -47,7 +47,8 @@ export class EventLog {
   /** Call with every applied entry, in order. */
   append(applied: AppliedEntry): void {
     this.lastSlot = applied.slot;
-    // The assignment of a child job marked `quiet` is sent to its worker only, not to watchers.
+    // Tasks of very large arrays are marked `quiet`. Watchers don't get their assignment events, which would push all
+    // other events out of memory.
     const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
     if (events.length === 0) return;
     this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
@@ -142,8 +143,8 @@ export class EventLog {
 }
 
 /**
- * Replaces a dropped block until the array is compacted, so that the block's events can be garbage-collected right
- * away.
+ * A placeholder for a dropped block of events. It fills the block's place in the array until the array is compacted, so
+ * that the events can be garbage-collected right away.
  */
 const EMPTY: Block = { slot: 0, timeMs: 0, events: [] };
 

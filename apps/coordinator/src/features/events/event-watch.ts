@@ -7,7 +7,10 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { EventLog, PlacedEvent } from './event-log.js';
 import { lastOfEach, wantedEvents } from './wanted-events.js';
 
-/** The type of the marker event that a merging watch sends when it leaves out changes. */
+/**
+ * The type of the event that tells a client that some changes were left out. Only watches that ask for one summary per
+ * interval receive it.
+ */
 export const CHANGES_OMITTED = 'changesOmitted';
 const MAX_MERGED_EVENTS = 50;
 
@@ -15,7 +18,8 @@ const MAX_MERGED_EVENTS = 50;
 const MAX_EVENTS_PER_RESPONSE = 500;
 
 /**
- * After this many consecutive events that don't match, the watch yields to the event loop and sends just its cursor.
+ * After this many consecutive events that don't match its filter, a watch yields to the event loop. It also sends the
+ * client its current cursor, without any events.
  */
 const MAX_UNWANTED_EVENTS = 5_000;
 /** The most concurrent watches. */
@@ -86,8 +90,8 @@ export class EventWatch {
   }
 
   /**
-   * Yields merged changes once per interval. Only the newest events are read, so the cost is the same however busy the
-   * cluster is.
+   * Yields one summary per interval, with only the latest event of each job, worker, queue and schedule. Only a bounded
+   * number of the newest events is read, so the cost is the same however busy the cluster is.
    */
   private async *merge(
     position: EventPosition,

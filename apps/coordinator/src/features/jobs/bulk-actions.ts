@@ -64,7 +64,8 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'ready', 'assigned', 'running'],
           denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
-            // A caller who selected only jobs that aren't running doesn't want to cancel a job that has started since.
+            // If the filter excludes running jobs, cancel a job only if it is unchanged, because it may have started
+            // since it was selected.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
             const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
@@ -216,8 +217,8 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
 }
 
 /**
- * Makes an explicitly empty `jobIds` list, as returned by a dry run without matches, select no jobs. Protobuf can't
- * distinguish an empty list from a missing one, so the RPC would act on every job that matches the filter.
+ * Wraps a bulk route so that `jobIds: []`, which a dry run without matches returns, selects no jobs. Protobuf can't
+ * distinguish an empty list from a missing one, so the RPC would otherwise act on every job that matches the filter.
  */
 function withEmptyLists(route: Route): Route {
   const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };

@@ -15,11 +15,14 @@ import { TimeAdvancer } from './time-advancer.js';
 export interface JobsOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
-  /** Lists finished jobs, including those that only a task store has. */
+  /** Lists finished jobs, including those that are kept only in the external database (the task store). */
   readonly finishedJobs: Pick<History, 'list'>;
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
-  /** Records a submission that is refused while its stream stays open. */
+  /**
+   * Reports that one submission on a stream was refused. The stream stays open, so the server doesn't see a failed
+   * call.
+   */
   readonly failed: JobRpcModules['failed'];
 }
 
@@ -61,7 +64,10 @@ export function jobsFeature(
   } satisfies Feature;
 }
 
-/** Returns clients for the other members, leader first. Lists are relayed to them while the local history has a gap. */
+/**
+ * Returns clients for the other members, leader first. Requests to list jobs are forwarded to them while this
+ * coordinator's history lacks some finished jobs.
+ */
 function otherJobClients({ members, leadership }: Kernel, transport: JobsOptions['transport']) {
   const { leader } = leadership;
   const { otherIds } = members;

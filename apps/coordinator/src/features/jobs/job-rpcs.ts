@@ -55,13 +55,16 @@ export interface JobRpcModules extends RpcContext {
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
-  /** This coordinator's own history, without the jobs that only a task store has. */
+  /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
   readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
   /** Called when a submission fails while its stream stays open. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;
-  /** Returns clients for the other members while the local history has a gap, and otherwise undefined. */
+  /**
+   * Returns clients for the other members if this coordinator's history lacks some finished jobs, and otherwise
+   * undefined.
+   */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
 
@@ -77,7 +80,7 @@ export function jobRpcs(modules: JobRpcModules) {
     ...bulkRpcs(modules),
 
     submitJob: {
-      // The route of `submitJobs` serves this RPC too.
+      // This RPC has no `http` entry, because the HTTP route of `submitJobs` also accepts a single job.
       permission: SUBMIT,
       handler: unary(async (request, call) => {
         if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
@@ -248,8 +251,8 @@ async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallCo
 }
 
 /**
- * Relays a list request to other members because the local history has a gap. A request that was already relayed is
- * refused instead of being relayed again.
+ * Forwards a request to list jobs to other members, because this coordinator's history lacks some finished jobs. A
+ * request that was already forwarded once is refused instead.
  */
 async function listElsewhere(
   others: readonly InstanceType<(typeof services)['JobService']>[],

@@ -10,7 +10,10 @@ const same = (count: number) => Array.from({ length: count }, () => ({ exec: { c
 const different = (count: number) =>
   Array.from({ length: count }, (_, at) => ({ exec: { command: 'echo', args: [`${at}`] }, labels: { at: `${at}` } }));
 
-/** Reads the specs with both readers, encoded and decoded, and counts the event loop turns during each read. */
+/**
+ * Reads the specs once from an encoded request and once from a decoded request, and counts the event loop turns during
+ * each read.
+ */
 async function readBothWays(specs: readonly object[]) {
   const request = codec.serialize({ specs: [...specs], idempotencyKey: 'k', idempotencyKeyLifetimeMs: '60000' });
   const decoded = codec.deserialize(request);

@@ -10,15 +10,18 @@ import { MAX_UNSTAGED_JOBS } from './submissions.js';
 const SLICE_JOBS = 50;
 /** How many jobs that are identical to their predecessor are read before yielding to the event loop. */
 const SLICE_IDENTICAL_JOBS = 2_000;
-/** A job above this size may be a workflow with hundreds of steps, so it is decoded in slices. */
+/**
+ * A job above this size may be a workflow with hundreds of steps, so its steps are decoded in batches, yielding to the
+ * event loop between them.
+ */
 const LARGE_JOB_BYTES = 8_192;
 /** The protobuf field numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
 const SPECS_FIELD = 1;
 const WORKFLOW_FIELD = 15;
 
 /**
- * Decodes and validates a SubmitJobs request in slices, yielding to the event loop in between. A run of identical jobs,
- * which job files often contain by the thousand, is decoded only once. Rejects with `invalidRequest`.
+ * Decodes and validates a SubmitJobs request in batches, yielding to the event loop between them. Job files often
+ * contain thousands of identical jobs in a row, and these are decoded only once. Rejects with `invalidRequest`.
  */
 export async function readEncodedSubmission(
   request: Uint8Array,
@@ -50,7 +53,10 @@ export async function readEncodedSubmission(
   return reader.finish();
 }
 
-/** Validates an already decoded submission in slices. Rejects with `invalidRequest`. */
+/**
+ * Validates an already decoded submission in batches, yielding to the event loop between them. Rejects with
+ * `invalidRequest`.
+ */
 export async function readSubmission(
   submission: WireSubmissionChunk,
   defaults: SpecDefaults,
@@ -66,8 +72,8 @@ export async function readSubmission(
 }
 
 /**
- * Validates a workflow's steps in slices. Call this before reading the workflow, so that the read doesn't block the
- * event loop.
+ * Validates a workflow's steps in batches, yielding to the event loop between them. Call this before converting the
+ * whole workflow, which would otherwise validate all steps at once and block the event loop.
  */
 export async function checkStepsInSlices(spec: WireJobSpec, defaults: SpecDefaults): Promise<void> {
   const steps = readStepsAhead(spec, defaults);
@@ -90,8 +96,8 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
 }
 
 /**
- * Pauses between slices. A submission that fits one command only yields to the event loop; a larger one is paced, to
- * give other requests priority.
+ * Pauses between two batches of jobs. While the submission is small enough for one log command, this only yields to the
+ * event loop. Beyond that size, the pacer decides how long to wait, to give other requests priority.
  */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
   return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();

@@ -22,20 +22,27 @@ export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
 
 export type Submitted = Extract<CommandReply, { readonly type: 'jobsSubmitted' }>;
 
-/** Submissions with more jobs than this are staged in slices. Smaller ones are a single command, which is faster. */
+/**
+ * A submission with more jobs than this is staged: written to the log in several batches, and then submitted by a final
+ * command. A smaller submission is a single command, which is faster.
+ */
 export const MAX_UNSTAGED_JOBS = 1_000;
-/** The number of jobs in one slice. Applying a slice delays other commands by a few milliseconds. */
+/**
+ * How many jobs of a large submission go into one log command. Applying such a command delays other commands by a few
+ * milliseconds.
+ */
 const SLICE_JOBS = 250;
-/** How many submissions this coordinator stages concurrently. Further submissions wait. */
+/** How many large submissions this coordinator writes to the log in batches at the same time. Further ones wait. */
 const MAX_STAGING = 2;
 /**
- * The timeout for staging a submission. It is well below the time after which the state machine drops unclaimed slices.
+ * The timeout for writing all batches of a large submission to the log. It is well below the time after which the state
+ * machine discards the batches of an unfinished submission.
  */
 const STAGING_LIMIT_MS = 30_000;
 
 /**
- * Writes submissions to the log: a small one as a single command, a large one in slices so that other commands can run
- * in between (ADR 0023).
+ * Writes submissions to the log. A small submission is a single command. A large one is split into batches, so that
+ * other commands can run between them (ADR 0023).
  */
 export class Submissions {
   private readonly stagingLimiter = new ConcurrencyLimiter(MAX_STAGING);
@@ -56,15 +63,16 @@ export class Submissions {
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { timers } = this.modules;
-    // Check permissions for all jobs up front. Each slice is checked again, but the slices before a refused one would
-    // occupy staging space for a minute.
+    // Check permissions for all jobs before writing any batch. Each batch is checked again, but if one were refused,
+    // the earlier batches would take up space in the state for a minute.
     for (const spec of submission.specs) checkSpec(call, spec);
     const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
     if (release === undefined) throw overloaded();
     try {
       const reply = await this.stage(submission, call, endMs);
-      // `stage` skips the slices if this replica knows the idempotency key. The key can still turn out to be expired
-      // when the command is applied, because replicated time doesn't advance in an idle log. Then stage again.
+      // If this replica knows the idempotency key, the submission looks like a duplicate, so its batches of jobs are
+      // not written. But the key may turn out to have expired when the final command is applied, because replicated
+      // time doesn't advance while the log is idle. The jobs are then missing, so write the submission again.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
       return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
@@ -73,10 +81,11 @@ export class Submissions {
   }
 
   /**
-   * Proposes the slices, then the submission itself. With an idempotency key, staging continues after the first slice
-   * even if the caller stops waiting. Clients retry after a second with the same key, so a slow submission would never
-   * finish if each retry started over. Without a key, no retry could find the submission, so staging ends with the
-   * call.
+   * Writes a large submission to the log: first its jobs in batches, then the final command that submits them.
+   *
+   * With an idempotency key, writing continues once a batch is in the log, even if the caller stops waiting. Clients
+   * retry after a second with the same key, so a slow submission would never finish if each retry started over. Without
+   * a key, no retry could find the submission, so writing stops when the call ends.
    */
   private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
@@ -87,8 +96,8 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
-    // Propose slices one at a time: concurrent ones would be batched into a single log entry again. The first slice is
-    // sent with the submission itself.
+    // Propose the batches one at a time, because concurrent proposals would be merged into one large log entry. The
+    // first batch is skipped here: it is sent with the final command.
     for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
       const slice = specs.slice(from, from + SLICE_JOBS);
       expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
@@ -99,7 +108,10 @@ export class Submissions {
     return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
   }
 
-  /** Waits until a staged job has been created, so that the caller never receives an id that it can't read yet. */
+  /**
+   * Waits until a job of a large submission exists in the state. Such jobs are created gradually, and the caller must
+   * never receive an id that it can't look up yet.
+   */
   private async untilCreated(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
     const { view, clock, jobChanges } = this.modules;
     while (view.isStillStaged(jobId)) {

@@ -21,8 +21,9 @@ export interface TimeAdvancerModules {
  */
 const MAX_SLEEP_MS = 1_000;
 /**
- * The minimum time between two commands, unless the reply says that more is due. A queue limited to 1,000 starts per
- * second is due every millisecond; with this interval it is served 100 times per second and starts ten jobs each time.
+ * The minimum time between two `advanceTime` commands, unless the last reply says that more work is already due. For
+ * example, a queue limited to 1,000 starts per second may start a job every millisecond. With this interval, it starts
+ * ten jobs every 10 ms instead.
  */
 const MIN_INTERVAL_MS = 10;
 /** The retry delay after a proposal whose outcome is unknown. */

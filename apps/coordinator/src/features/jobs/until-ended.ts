@@ -11,8 +11,8 @@ interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
 const CHILD_POLL_MS = 250;
 
 /**
- * Waits up to `waitMs` for a job to end. A child job that hasn't been created yet, or is marked `quiet`, emits no
- * events, so it is polled, and checked again when its parent ends.
+ * Waits up to `waitMs` for a job to end. Some child jobs emit no events to wait for: those not created yet, and tasks
+ * of very large arrays (marked `quiet`). These are polled instead, and checked again when their parent ends.
  */
 export async function untilEnded(
   { jobChanges, view, findJob }: WaitModules,
