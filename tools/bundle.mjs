@@ -36,7 +36,7 @@ const { metafile } = await build({
   platform: 'node',
   format: 'cjs',
   target: 'node20',
-  // A script that runs from the V8 code cache can't use dynamic import().
+  // These programs run from V8's code cache, where dynamic import() doesn't work.
   supported: { 'dynamic-import': !PROGRAMS.includes(app) },
   sourcemap: 'linked',
   sourcesContent: false,

@@ -131,8 +131,8 @@ function bundleTypes() {
   writeFileSync(noWire, 'export {};\n');
   writeJson(rollConfig, {
     compilerOptions: {
-      // Leave out ambient types. The generator checks nothing but walks every declaration, and those of Node and gRPC
-      // would take it a minute.
+      // Leave out ambient types. The generator doesn't need them, and walking the declarations of Node and gRPC would
+      // take it a minute.
       types: [],
       lib: ['es2023'],
       skipLibCheck: true,

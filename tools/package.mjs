@@ -48,9 +48,9 @@ try {
 process.stdout.write(`${relative(ROOT, join(packages, `${name}.tgz`))}\n`);
 
 /**
- * Lays out the CLI's package: apps/cli next to the apps that it starts, as in dist/, with one shared copy of the native
- * packages in apps/node_modules. Node finds them there but npm doesn't look, so an install downloads nothing and runs
- * no script.
+ * Lays out the CLI's package as in dist/, with apps/cli next to the apps that it starts. The apps share one copy of the
+ * native packages in apps/node_modules. Node finds packages in that folder but npm ignores it, so an install downloads
+ * nothing and runs no script.
  */
 function layCommandLine() {
   const apps = join(target, 'apps');

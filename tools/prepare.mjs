@@ -10,7 +10,8 @@ if (fromGit !== undefined && isGlobal === 'true' && copies !== 'true')
   fail('npm installs globally from git only with one more flag: npm install -g --install-links git+…');
 
 if (isPacked(process.env)) {
-  // These settings are meant for the outer install, and must not affect the install of the build tools.
+  // These npm settings are meant for the install that invoked this script. They must not affect our install of the
+  // build tools.
   for (const name of ['global', 'location', 'prefix', 'omit', 'dry_run']) delete process.env[`npm_config_${name}`];
   process.env.npm_config_include = 'dev';
   requireNode();

@@ -24,7 +24,7 @@ const SCOPES = {
   cron: ['base'],
   observability: ['base'],
   config: ['base'],
-  // The published client must not depend on core projects. Neither may rpc, which creates the client's channels.
+  // The published client must not depend on core projects. The same goes for rpc, because the client imports it.
   rpc: ['base', 'wire'],
   client: ['base', 'wire', 'rpc'],
   certificates: ['base'],

@@ -23,8 +23,8 @@ export const NO_DEFAULT_EXPORT = [
 const PAIRED_ASSIGNMENT = 'Write one assignment for each variable.';
 
 /**
- * Bans constructs whose only purpose is to keep the formatter from laying code out. Conditional spreads and swaps are
- * allowed.
+ * Bans needless spreads of literals and paired assignments such as `[a, b] = [x, y]`, which only squeeze code onto
+ * fewer lines. Conditional spreads and swaps are allowed.
  */
 export const NO_SQUEEZED_CODE = [
   {

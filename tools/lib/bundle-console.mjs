@@ -7,8 +7,8 @@ import { ROOT } from './workspace.mjs';
 
 const PROJECT = join(ROOT, 'apps/console');
 /**
- * The entry points, keyed by their `{{placeholder}}` in index.html. There are no lazy chunks, because the coordinator
- * that served the page may be dead by then.
+ * The entry points, keyed by their `{{placeholder}}` in index.html. No code is loaded lazily, because the coordinator
+ * that served the page may be down by the time that code is needed.
  */
 const ENTRIES = { main: 'main.tsx', stream: 'live/shared-worker.ts', style: 'styles/index.css', icon: 'icon.svg' };
 

@@ -209,7 +209,10 @@ function property(owner, field, isOptional, type) {
   return `${comment}  readonly ${field.name}${isOptional ? '?' : ''}: ${type};\n`;
 }
 
-/** The type of a field that the client returns: its own type, plus what the converters return if it is unset or unknown. */
+/**
+ * The type of a field that the client returns. It includes the values that stand for an unset field or an unknown enum
+ * value.
+ */
 function resultType(field) {
   const type = fieldType(field);
   if (field.repeated || field.map) return type;

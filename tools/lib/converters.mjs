@@ -16,8 +16,8 @@ const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
 
 /**
- * Messages that users both write and read. When such a message is read, it has only the fields that are set, plus the
- * fields listed here. Every other message is read with all of its fields.
+ * Messages that users both write and read. Reading such a message omits its unset fields, except for the fields listed
+ * here. Reading any other message yields all of its fields.
  */
 const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
@@ -34,8 +34,8 @@ const ALWAYS_PRESENT = {
 };
 
 /**
- * The value that an unset field is read as, where it differs from the usual default (0, an empty string, or `unknown`
- * for an enum). In messages that omit unset fields, a field with this value is omitted too.
+ * The value to return for an unset field, if it isn't the usual default (0, an empty string, or `unknown` for an enum).
+ * The messages in `ALWAYS_PRESENT` omit unset fields, and also omit a field that has this value.
  */
 const UNSET = {
   'Event.jobState': undefined,

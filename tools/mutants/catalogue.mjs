@@ -1,5 +1,5 @@
-// All mutants, sorted by pitfall. The controls come first: if a harmless change gets killed, no other result can be
-// trusted.
+// All mutants (deliberate bugs), sorted by the pitfall that they test. Harmless edits (controls) come first: if a test
+// fails on one of those, no other result can be trusted.
 import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';

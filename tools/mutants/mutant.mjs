@@ -1,4 +1,4 @@
-// Constructors for mutants and controls, with their defaults.
+// Constructors for mutants (deliberate bugs) and controls (harmless edits), with their defaults.
 import { FAULT_FREE_SIMULATOR, SIMULATOR, tests } from './places.mjs';
 
 /** One change to the source. `find` must occur exactly once in `file`. Whitespace in `find` matches any whitespace. */
@@ -54,8 +54,8 @@ export function mutant({
 }
 
 /**
- * Defines a control: an edit that doesn't change behaviour. It must survive everywhere, or the harness reports false
- * kills.
+ * Defines a control: an edit that doesn't change behaviour. Every test and simulation must pass with it. A failure
+ * means that the harness also reports bugs where there are none.
  */
 export function control({
   id,

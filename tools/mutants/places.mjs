@@ -1,9 +1,10 @@
-// A "place" is a simulation or a set of tests that is run against a mutant, either to kill it or to show that it is
-// quiet.
+// A "place" is a simulation or a set of tests that is run against a mutant (a deliberate bug). Some places are expected
+// to catch the bug. Others inject no faults, and are expected to miss it.
 
 /**
- * Simulations, whose seeds run in order until one fails. `share` is a world's fraction of the seed budget. A seed of
- * the scheduler, with its agents and guards, takes ten times as long as one of the consensus core, so it gets a tenth.
+ * The simulations. Each runs seeds in order until one fails. `share` is the fraction of the configured number of seeds
+ * that the simulation runs. A scheduler seed takes ten times as long as a consensus seed, so the scheduler runs a
+ * tenth.
  */
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
 export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', share: 0.1 });
@@ -23,7 +24,10 @@ export function testsNamed(project, names, ...files) {
   return Object.freeze({ ...tests(project, ...files), names });
 }
 
-/** The label in reports for the place that killed a mutant. Text scenarios are listed separately from unit tests. */
+/**
+ * The label in reports for the simulation or tests that caught a mutant. Text scenarios are listed separately from unit
+ * tests.
+ */
 export function placeName(place, failure) {
   if (place.kind !== 'tests') return place.world === 'consensus' ? 'simulator' : `simulator (${place.world})`;
   return /scenarios\.spec\.ts$/.test(failure?.file ?? '') ? 'scenario' : 'unit';

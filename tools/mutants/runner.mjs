@@ -1,5 +1,5 @@
-// Tests one mutant. It must be quiet, which means passing the fault-free checks, and then a seed or a test must kill
-// it.
+// Tests one mutant (a deliberate bug). It must first pass the checks that inject no faults, which shows that the bug is
+// subtle. Then a simulation or a test must catch it.
 import { join } from 'node:path';
 import { ROOT } from '../lib/workspace.mjs';
 import { mutatedFiles } from './edits.mjs';
@@ -7,12 +7,12 @@ import { placeName } from './places.mjs';
 import { bundleSimulation, runSeeds } from './simulation.mjs';
 import { runTests, testsAt } from './unit.mjs';
 
-/** The number of fault-free seeds that a mutant must pass to count as quiet. */
+/** How many simulation seeds without faults a mutant must pass, to show that its bug appears only under faults. */
 const QUIET_SEEDS = 3;
 
 /**
- * One variant of the source, mutated or original. It caches its simulator bundles and test results. All spec files that
- * a mutant names in one project run together.
+ * One variant of the source, mutated or original. It caches its simulator bundles and test results. The spec files that
+ * a mutant needs from one project run in a single jest call.
  */
 class SourceVariant {
   #files;
@@ -58,9 +58,9 @@ export class MutantRunner {
   }
 
   /**
-   * Tests one mutant. Its `outcome` is `killed` (with the `killer`), `survived`, or `loud` if a fault-free check
-   * already caught it. A control must survive everywhere. Throws if there is no valid result: an anchor is missing, or
-   * the original source fails in the same way.
+   * Tests one mutant. Its `outcome` is `killed` (with the `killer`), `survived`, or `loud` if a check without faults
+   * already caught it. A control (a harmless edit) must pass every check. Throws if the text to mutate is not found, or
+   * if the original source fails in the same way.
    */
   async test(mutant) {
     const startedMs = performance.now();
@@ -91,7 +91,9 @@ export class MutantRunner {
     return { outcome: 'survived', seeds };
   }
 
-  /** Returns the failures that the original source doesn't share. A shared failure says nothing about the mutant. */
+  /**
+   * Returns the failures that occur only with the mutant. A failure that the original source has too proves nothing.
+   */
   async #confirmed(mutant, place, failures) {
     const { seed } = failures[0];
     const original = await run(place, { mutant, variant: this.#original, first: seed, last: seed });
@@ -104,7 +106,7 @@ export class MutantRunner {
   }
 }
 
-/** Runs the seeds or tests of one place (see places.mjs). Returns their `count` and their `failures`. */
+/** Runs one simulation or set of tests. Returns how many seeds or tests ran (`count`), and their `failures`. */
 async function run(place, { mutant, variant, first, last }) {
   if (place.kind !== 'tests') {
     const { world } = place;

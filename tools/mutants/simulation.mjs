@@ -11,8 +11,8 @@ import { ROOT } from '../lib/workspace.mjs';
 const SEED_TIMEOUT_MS = 120_000;
 
 /**
- * Bundles a world's driver, and returns the bundle's path. `files` maps absolute paths to text that replaces the file
- * on disk.
+ * Bundles the entry point of the simulation named `world`, and returns the bundle's path. `files` maps absolute paths
+ * to text that replaces the file on disk.
  */
 export async function bundleSimulation(world, files, folder) {
   mkdirSync(folder, { recursive: true });
@@ -96,7 +96,10 @@ export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs
   });
 }
 
-/** Extracts the invariant's name. The core's own assertions arrive as stack traces whose first line names it. */
+/**
+ * Extracts the name of the violated invariant. If an assertion in the core failed, the name is in the first line of the
+ * stack trace.
+ */
 function named({ invariant, detail }) {
   const [headline = ''] = detail.split('\n');
   const match = /^(?:InvariantViolation|Error|TypeError|RangeError): (.*)$/.exec(headline);
@@ -104,7 +107,10 @@ function named({ invariant, detail }) {
   return { invariant: invariant === 'InvariantViolation' ? match[1] : headline, detail: headline };
 }
 
-/** Extracts the error message from the stderr of a crashed Node process, which starts with the line of source. */
+/**
+ * Extracts the error message from the stderr of a crashed Node process, skipping the source line that Node prints
+ * first.
+ */
 function reasonOf(text) {
   const lines = text.split('\n').map((line) => line.trim());
   return lines.find((line) => /^\w*Error\b/.test(line)) ?? lines.find((line) => line !== '') ?? 'no message';

@@ -67,7 +67,7 @@ function testsOf({ testResults }) {
     .sort((left, right) => (left.file < right.file ? -1 : left.file > right.file ? 1 : 0));
 }
 
-/** Filters test results to those that a place selects (see places.mjs). */
+/** Filters test results by project, by spec file patterns and by a pattern for test names. */
 export function testsAt(tests, { project, files, names = '' }) {
   const spec = new RegExp(`^${project}/src/.*(?:${files.join('|')})`);
   const name = new RegExp(names);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 /**
- * A test run that leaves behind processes that are hard to find: an orphan in a session of its own that ignores SIGTERM,
- * and a stopped child with an empty environment. All of them hold the run's stdout open.
+ * A test run that leaves behind two processes that are hard to find. One is an orphan in its own session, and ignores
+ * SIGTERM. The other is a stopped child with an empty environment. Both hold the run's stdout open.
  */
 const RUN = `
   const { spawn } = require('node:child_process');

@@ -1,8 +1,9 @@
 // Kills every process that a test run has started, however the run ends.
 //
-// Process groups are not enough: guards, jobs and `synod dev` start sessions of their own. So the run puts a marker into
-// its environment, which all its descendants inherit. A separate process, the reaper, holds a pipe from the run. The pipe
-// closes when the run ends, even by SIGKILL, and the reaper then looks for the marker in /proc.
+// Killing the process group is not enough, because some processes, such as jobs and `synod dev`, start their own
+// sessions. So the run puts a marker into its environment, which all its descendants inherit. A separate process, the
+// reaper, holds a pipe from the run. The pipe closes when the run ends, even by SIGKILL, and the reaper then looks for
+// the marker in /proc.
 const { spawn } = require('node:child_process');
 const { randomBytes } = require('node:crypto');
 const { once } = require('node:events');
@@ -42,7 +43,10 @@ function readProcess(pid) {
   }
 }
 
-/** The marked processes and their descendants. A job has a clean environment, so only its ancestry identifies it. */
+/**
+ * Finds the processes with the marker in their environment, and their descendants. Descendants are included because a
+ * job's process starts with a clean environment.
+ */
 function findMarked(marker) {
   const processes = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

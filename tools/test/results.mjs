@@ -2,7 +2,10 @@ import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../lib/workspace.mjs';
 
-/** How many lines of a test's error the summary repeats. Of a long run, people and CI systems often keep only the end. */
+/**
+ * How many lines of a test's error the summary repeats. It repeats them because people and CI systems often keep only
+ * the end of a long run's output.
+ */
 const ERROR_LINES = 12;
 
 /** The summary of a run: jest's results for all projects, and the stages that failed. */

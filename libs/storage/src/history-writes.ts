@@ -5,18 +5,29 @@ import { termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
-/** Limits for one transaction of `index`: the number of writes examined and, roughly, the record bytes read. */
+/**
+ * When old writes are added to the search index, one transaction handles at most this many writes and about this many
+ * bytes.
+ */
 const INDEXED_AT_ONCE = 200;
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
 
-/** Describes one write to the history. Its blocks run from its own key up to the key of the next write. */
+/**
+ * A summary of one write to the job history. The write's blocks of job records are stored from the write's key up to
+ * the next write's key.
+ */
 export interface Written {
   readonly blocks: number;
   readonly jobs: number;
   readonly finishedAtMs: number;
-  /** The numbers of the rows that the write added to the job index. */
+  /**
+   * The rows that the write added to the job index. Each row covers the jobs submitted in a range of adjacent slots.
+   */
   readonly rows: readonly number[];
-  /** The terms that the write added to each span. Absent if an earlier version wrote it. */
+  /**
+   * The search terms that the write indexed, for each range of submission slots (a span). Absent if the write was made
+   * by a version without the search index.
+   */
   readonly terms?: readonly (readonly [span: number, terms: readonly number[]])[];
 }
 
@@ -31,8 +42,9 @@ export interface DescribedWrites {
 }
 
 /**
- * Finds a batch of writes, starting at key `from`, that have no terms yet, and computes their terms. Yields to the
- * event loop after each block. Returns undefined if the store was closed in the meantime.
+ * Finds a batch of writes, starting at key `from`, that are not yet in the search index, and computes their search
+ * terms. Yields to the event loop after each block of job records. Returns undefined if the store was closed in the
+ * meantime.
  */
 export async function writesWithoutTerms(
   trees: { readonly writes: Tree; readonly blocks: Tree },
@@ -77,7 +89,7 @@ export function toJson(value: object): Buffer {
   return sealed(Buffer.from(JSON.stringify(value)));
 }
 
-/** Parses a sealed JSON row. Returns undefined if the row is missing or damaged. */
+/** Parses a stored value that consists of a checksum and JSON. Returns undefined if it is missing or damaged. */
 export function fromJson<T>(row: Buffer | undefined): T | undefined {
   const json = unseal(row);
   return json === undefined ? undefined : (JSON.parse(json.toString()) as T);

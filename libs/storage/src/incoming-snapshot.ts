@@ -19,9 +19,9 @@ import { SnapshotReader } from './snapshot-reader.js';
 import { snapshotDamaged, snapshotFailed, StorageError } from './storage-error.js';
 
 /**
- * A snapshot being downloaded. The download can resume after either side restarts: every chunk in the file has a
- * checksum, so the file itself records the progress. Nothing is flushed before {@link complete}, so after a power
- * failure the last chunks may have to be fetched again.
+ * A snapshot being downloaded. The download can resume after the sender or the receiver restarts: every chunk in the
+ * file has a checksum, so the file itself records the progress. Nothing is flushed before {@link complete}, so after a
+ * power failure the last chunks may have to be fetched again.
  */
 export class IncomingSnapshot {
   #nextChunk = 0;
@@ -124,7 +124,8 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Counts the intact chunks in the file, and truncates the rest: half-written or damaged chunks, or another snapshot.
+   * Counts the intact chunks at the start of the file, and cuts off the rest. The rest may be half-written, be damaged,
+   * or belong to another snapshot.
    */
   async #resume(): Promise<void> {
     const found = await readAt(this.file, 0, this.header.length);

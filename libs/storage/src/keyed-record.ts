@@ -17,8 +17,9 @@ export function checkKey(key: Buffer | string): void {
 }
 
 /**
- * Encodes a spool or checkpoint record. The record contains its own key, so that a damaged LMDB key can't attach the
- * value to another name. `keyBytes` is UTF-8. The result shares no memory with `value`. Throws `keyTooLong`.
+ * Encodes a key and its value for the checkpoint or for an agent's local store (the spool). The record contains its own
+ * key, so that a damaged LMDB key can't attach the value to another name. `keyBytes` is UTF-8. The result shares no
+ * memory with `value`. Throws `keyTooLong`.
  */
 export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
   checkKey(keyBytes);

@@ -23,9 +23,9 @@ export interface OpenedCheckpoint {
 }
 
 /**
- * Opens the checkpoint's environment in `path`, which the caller has locked. Damage never prevents a start, because a
- * checkpoint can be rebuilt from peers or from an untrimmed log. A damaged file is renamed and kept in case neither
- * exists, and anything other than a complete checkpoint counts as none.
+ * Opens the checkpoint's LMDB environment in `path`, which the caller has locked. Damage never prevents a start,
+ * because a checkpoint can be rebuilt from peers or from an untrimmed log. A damaged file is renamed and kept, in case
+ * that rebuild is impossible. An incomplete checkpoint is treated as no checkpoint.
  *
  * After a bit flip in a meta page, LMDB may silently open the older of its two snapshots (see snapshot-check.ts). That
  * is harmless here: the result is an older checkpoint, and the rest is replayed from the log. If the log is already
@@ -67,7 +67,7 @@ function absenceOf(manifest: CheckpointManifest | undefined, isNew: boolean, own
   return manifest.owner === owner ? 'discarded' : 'foreign';
 }
 
-/** Returns the record tree for one side. */
+/** Returns one of the two record trees. One holds the current checkpoint, and a replacement is built in the other. */
 export function treeOf(environment: CheckpointEnvironment, side: CheckpointSide): Tree {
   return environment.trees[`records${side}`];
 }

@@ -35,7 +35,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
     this.#timer = setTimeout(() => this.#end(readingTooLong(limitMs)), limitMs).unref();
   }
 
-  /** Opens a reading. Returns undefined if there is no complete checkpoint on disk. */
+  /** Starts a read transaction over the checkpoint. Returns undefined if there is no complete checkpoint on disk. */
   static open(
     environment: CheckpointEnvironment,
     path: string,
@@ -64,7 +64,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
       const found = this.#read(after);
       if (found.length === 0) break;
       count += found.length;
-      // A damaged tree may contain a cycle.
+      // Stop at the expected record count, because a damaged tree may contain a cycle and never end.
       if (count > this.manifest.records) throw imageDamaged(this.path, 'more records than there should be');
       for (const { value } of found) sum = (sum + (value.length < 4 ? 0 : value.readUInt32BE(0))) >>> 0;
       after = found.at(-1)?.key;

@@ -50,7 +50,8 @@ const BYTES_PER_COMMIT = 4 * 2 ** 20;
 const NOTHING: Totals = { records: 0, recordSum: 0 };
 
 /**
- * The maximum number of batches waiting for a flush. A host normally has one in flight, and collects changes meanwhile.
+ * The maximum number of batches waiting for a flush. The caller normally writes one batch at a time, and collects
+ * further changes until that batch is durable.
  */
 const MAX_QUEUED_BATCHES = 64;
 
@@ -59,14 +60,14 @@ interface EncodedChange {
   readonly keyBytes: Buffer;
   /** Undefined deletes the record. */
   readonly record: Buffer | undefined;
-  /** True if the key is higher than all keys in the tree, including those added earlier in this step. */
+  /** True if the key is higher than all keys in the tree, including keys added by the preceding changes. */
   readonly isHighest: boolean;
 }
 
-/** The manifest fields that describe the checkpoint once a step is durable. */
+/** The manifest fields that describe the checkpoint once a change to it is durable. */
 type Outcome = Pick<CheckpointManifest, 'phase' | 'slot' | 'stateHash'>;
 
-/** One atomic change to the checkpoint. Several steps for the same side may share a transaction. */
+/** One atomic change to one of the checkpoint's two record trees. Changes to the same tree may share a transaction. */
 interface Step {
   readonly side: CheckpointSide;
   /** Delete all existing records first. */
@@ -76,7 +77,7 @@ interface Step {
   readonly outcome: Outcome | undefined;
 }
 
-/** The count and checksum sum of the durable records on one side. */
+/** The number of durable records in one record tree, and the sum of their checksums. */
 interface Totals {
   readonly records: number;
   readonly recordSum: number;
@@ -123,10 +124,13 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
   readonly #readings = new Set<LmdbCheckpointReading>();
-  /** The durable manifest; undefined unless its phase is `whole`. */
+  /** The manifest that is on disk. Undefined if there is no complete checkpoint. */
   #manifest: CheckpointManifest | undefined;
   #absence: CheckpointAbsence | undefined;
-  /** Totals for each side. Those of the inactive side are meaningless until a step clears it. */
+  /**
+   * The record count and checksum sum of each of the two record trees. The values for the tree that doesn't hold the
+   * current checkpoint are meaningless until that tree is cleared.
+   */
   readonly #totals: [Totals, Totals];
   /** Slot of the last batch, queued or durable. */
   #lastSlot: Slot;
@@ -304,7 +308,10 @@ function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readon
   return { records, recordSum };
 }
 
-/** Merges steps: keeps the last change of each key, and drops all changes before a step that clears. */
+/**
+ * Combines several lists of changes into one. Keeps only the last change of each key, and drops all changes that
+ * precede a clearing of the tree.
+ */
 function merge(steps: readonly Step[]): readonly EncodedChange[] {
   const latest = new Map<string, EncodedChange>();
   for (const step of steps) {
@@ -319,7 +326,7 @@ function encodeChange(key: string, bytes: Uint8Array | undefined, isHighest: boo
   return { key, keyBytes, record: bytes === undefined ? undefined : encodeKeyedRecord(keyBytes, bytes), isHighest };
 }
 
-/** Splits the records into steps of bounded size, and marks the keys that can be appended in order. */
+/** Splits the records into batches of bounded size, and marks each key that is higher than all keys before it. */
 async function* inSteps(source: AsyncIterable<readonly CheckpointRecord[]>): AsyncGenerator<readonly EncodedChange[]> {
   let step: EncodedChange[] = [];
   let bytes = 0;

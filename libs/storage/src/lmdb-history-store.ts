@@ -24,12 +24,12 @@ import { storeClosed, unsupportedFormat } from './storage-error.js';
 
 const FORMAT_VERSION = 1;
 const HEAD_KEY = Buffer.from('head');
-/** Roughly how many rows one transaction of `prune` removes, so that other writes can run in between. */
+/** Roughly how many LMDB keys one transaction of `prune` removes, so that other writes can run in between. */
 const PRUNED_AT_ONCE = 1_000;
 
 /**
- * `blocks` holds the records, `jobs` and `terms` the indexes, `writes` a summary of each write for pruning, and `head`
- * a single row of totals.
+ * The store's LMDB trees. `blocks` holds the job records. `jobs` is the index by job id, and `terms` is the search
+ * index. `writes` holds a summary of each write, for pruning. `head` holds a single record with the store's totals.
  */
 type TreeName = 'blocks' | 'jobs' | 'terms' | 'writes' | 'head';
 
@@ -38,11 +38,14 @@ interface Head {
   readonly jobCount: number;
   readonly throughSlot: number;
   readonly missing?: MissingBlocks | undefined;
-  /** All blocks up to this slot are in the term index. Older versions without that index leave the field unchanged. */
+  /**
+   * All jobs stored up to this slot are in the search index. Older versions, which have no search index, leave this
+   * field unchanged.
+   */
   readonly indexedThroughSlot?: number;
 }
 
-/** One transaction: its changes, and the head that results from them. */
+/** One transaction: its changes, and the store's totals (`head`) after those changes. */
 interface Step {
   readonly head: Head;
   readonly change: (sink: WriteSink) => void;
@@ -65,7 +68,10 @@ export function openHistoryStore(path: string): HistoryStore {
 }
 
 class LmdbHistoryStore implements HistoryStore {
-  /** Steps run one at a time, because each builds on the head that the previous step wrote. */
+  /**
+   * The last queued transaction. Transactions run one at a time, because each updates the totals that the previous one
+   * wrote.
+   */
   #lastStep: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   #isIndexed: boolean;
@@ -123,7 +129,7 @@ class LmdbHistoryStore implements HistoryStore {
     let jobs = new Map<number, BlockKey>();
     for (const found of this.#rows(below === undefined ? Infinity : rowOf(below.slot), 0)) {
       if (found.row !== row) {
-        // Push one by one: a row may have more jobs than a spread call can take as arguments.
+        // Push one by one: there may be more jobs than a spread call can take as arguments.
         for (const job of newestFirst(row, jobs)) if (isBelow(job)) listed.push(job);
         if (listed.length >= limit) return listed.slice(0, limit);
         row = found.row;
@@ -148,7 +154,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
-    // Resume from the slot that was fully indexed before an older version, which writes no terms, used the store.
+    // Start at the last fully indexed slot. Later jobs may have been written by an older version without a search
+    // index.
     let from = blockKey({ slot: Math.min(this.head.indexedThroughSlot ?? 0, this.head.throughSlot), part: 0 });
     const { trees } = this.environment;
     while (!this.#isIndexed && !this.#isClosed) {
@@ -212,8 +219,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /**
-   * Returns the oldest writes that exceed the bounds, up to one transaction's worth, and the key of the first write to
-   * keep.
+   * Selects the oldest writes to delete so that the history fits its retention limits, but no more than fit in one
+   * transaction. Also returns the key of the first write to keep.
    */
   #surplus({ maxJobs, finishedBeforeMs, keptFromSlot }: HistoryBounds): Surplus {
     const held = keptFromSlot === undefined ? undefined : this.#writeAt(keptFromSlot);
@@ -251,7 +258,10 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
-  /** Yields index rows in descending row number and, within one number, newest write first. */
+  /**
+   * Yields the rows of the job index from `highest` down to `lowest`. A row lists the jobs of one write that were
+   * submitted in a range of slots. Among rows for the same range, the newest write comes first.
+   */
   *#rows(highest: number, lowest: number): Generator<{ row: number; entries: Buffer }> {
     this.#assertOpen();
     const start = highest === Infinity ? {} : { start: uint64Key(highest + 1) };
@@ -262,7 +272,9 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
-  /** Runs a step after all earlier steps. `plan` returns undefined if there is nothing to do. */
+  /**
+   * Queues a transaction behind all earlier ones. `plan` returns its changes, or undefined if there is nothing to do.
+   */
   #step(plan: () => Step | undefined): Promise<void> {
     if (this.#isClosed) return Promise.reject(storeClosed());
     const done = this.#lastStep.then(async () => {

@@ -36,9 +36,10 @@ import { promiseDamaged, StorageError, storeDamaged, unsupportedFormat } from '.
 import type { Ballot, NodeId } from '@synod/consensus';
 
 /**
- * `head` holds the identity, promise and manifest; `peers` the peers' storage ids and flush counts; `digests` is keyed
- * by block and `entries` by slot. The peers record may be large, so it isn't in `head`, which must stay a single leaf
- * page (see snapshot-check.ts).
+ * The log's LMDB trees. `head` holds the node's identity, its Paxos promise and the manifest. `peers` holds the peers'
+ * storage ids and flush counts. `entries` holds the log entries by slot, and `digests` holds their checksums in blocks
+ * of 128 slots. The peers record may be large, so it isn't in `head`, which must fit in one page (see
+ * snapshot-check.ts).
  */
 export type LogTreeName = 'head' | 'peers' | 'digests' | 'entries';
 export const LOG_TREE_NAMES: readonly LogTreeName[] = ['head', 'peers', 'digests', 'entries'];
@@ -71,9 +72,9 @@ export function isFormatted(directory: string): boolean {
 }
 
 /**
- * Opens the log's environment in `directory`, which the caller has locked, and formats it if it is new. The file
- * `identity` is written last. If that file exists, a missing or blank log means data loss, and is not formatted again
- * (P3).
+ * Opens the log's LMDB environment in `directory`, which the caller has locked, and formats the directory if it is new.
+ * Formatting writes the file `identity` last. So if that file exists but the log is missing or blank, data was lost,
+ * and the directory is not formatted again (P3).
  */
 export async function openLogEnvironment(
   directory: string,
@@ -173,8 +174,8 @@ function readHead(environment: LogEnvironment, directory: string): LogHead {
 }
 
 /**
- * Reads the peers' storage ids. Damage is as fatal as in the promise: a forgotten peer could come back with another
- * storage id (I10).
+ * Reads the peers' storage ids. Throws if the record is damaged: a node that forgot a peer's storage id would not
+ * notice that peer returning with a different disk (I10).
  */
 function readPeers(environment: LogEnvironment, directory: string, manifest: Manifest): ReadonlyMap<NodeId, string> {
   const bytes = getBytes(environment.trees.peers, PEERS_KEY);

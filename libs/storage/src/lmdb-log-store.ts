@@ -45,8 +45,8 @@ export interface OpenLogStoreOptions {
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
   /**
-   * A lower bound for the incarnation. Passing the wall time in milliseconds keeps it above every incarnation that
-   * peers have seen, even after the disk was replaced or rolled back. Default 1.
+   * A lower bound for the node's restart number (its incarnation). Pass the wall time in milliseconds to keep the
+   * number above every value that peers have seen, even after the disk was replaced or rolled back. Default 1.
    */
   readonly leastIncarnation?: number;
 }
@@ -71,8 +71,8 @@ const NOTHING: PendingAppend = {
 };
 
 /**
- * Opens the log in `directory`, formatting it if it is new, and durably raises the incarnation. Rejects with
- * `directoryLocked`, `unsupportedFormat`, `promiseDamaged` or `storeDamaged`.
+ * Opens the log in `directory`, formatting it if it is new, and durably increases the node's restart number (its
+ * incarnation). Rejects with `directoryLocked`, `unsupportedFormat`, `promiseDamaged` or `storeDamaged`.
  */
 export async function openLogStore(options: OpenLogStoreOptions): Promise<LogStore> {
   const lock = lockDirectory(options.directory);
@@ -113,19 +113,20 @@ class LmdbLogStore implements LogStore {
   readonly #reader: LogReader;
   readonly #garbage: LogGarbage;
   /**
-   * False if the scan found damage. LMDB's highest key is then unreliable, so entries are written without MDB_APPEND.
+   * False if the startup scan found damage. LMDB's highest key is then unreliable, so entries are written without
+   * MDB_APPEND, which relies on that key.
    */
   readonly #mayAppend: boolean;
   /** The manifest that the next commit builds on. It equals the durable manifest while no flush is running. */
   #manifest: Manifest;
-  /** The latest promise, chosen-through hint, trim point and peers, including writes that are still queued. */
+  /** This field and the next three hold the latest values, including those of writes that are not yet flushed. */
   #promised: Ballot;
   #chosenThroughSlot: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** The flush counts found when the log was opened. */
+  /** The flush counts of this node and of its peers, as read from disk when the log was opened. */
   readonly #found: { readonly flushes: number; readonly heardFlushes: ReadonlyMap<string, number> };
-  /** The trim point that `recover` derived. It becomes durable with the next commit. */
+  /** The slot through which `recover` found that the log must count as trimmed. The next commit stores it. */
   #recoveredTrim: Slot = 0;
   #isClosed = false;
 
@@ -156,8 +157,8 @@ class LmdbLogStore implements LogStore {
   }
 
   /**
-   * Makes the commit that must precede the node's first message. It persists the new incarnation and the damage that
-   * the scan found.
+   * Commits the node's new restart number and the damage that the startup scan found. This must finish before the node
+   * sends its first message.
    */
   async start(): Promise<void> {
     await this.#commits.submit(NOTHING);
@@ -237,8 +238,8 @@ class LmdbLogStore implements LogStore {
       lastFlushDurationMs: this.#commits.lastFlushDurationMs,
       oldestOutstandingFlushMs: this.#commits.oldestOutstandingMs,
       queuedAppends: this.#commits.queued,
-      // A lazy getter: a coordinator polls the flush age a hundred times per second, and a hung disk must not block
-      // that.
+      // Read the file size only on demand. A coordinator polls the other fields a hundred times per second, and a hung
+      // disk must not block that.
       get bytesOnDisk() {
         return statSync(dataFileOf(directory)).size;
       },

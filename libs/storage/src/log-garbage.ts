@@ -22,11 +22,11 @@ export interface GarbageKeys {
 const NONE: GarbageKeys = { entries: [], digests: [], isMore: false };
 
 /**
- * Finds the entries and digests of fully trimmed blocks, for deletion. Keys are sorted, so the trees themselves show
- * what is left, and no progress has to be stored to resume after a restart.
+ * Finds the keys to delete after the log was trimmed. Slots are deleted in blocks of 128, once the whole block is
+ * trimmed. No progress has to be stored to resume after a restart, because the lowest remaining keys show what is left.
  */
 export class LogGarbage {
-  /** All blocks below this one are deleted. Starts at 0, because progress isn't stored. */
+  /** All blocks of slots below this block number are already deleted. Starts at 0, because progress isn't stored. */
   #cleanBelow = 0;
 
   constructor(private readonly environment: LogEnvironment) {}

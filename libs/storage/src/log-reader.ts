@@ -10,8 +10,8 @@ import { blockOf, SLOT_HELD, SLOT_HOLE, SlotDigest } from './slot-digest.js';
 import { slotUnknown } from './storage-error.js';
 
 /**
- * Reads durable slots. Each call passes the latest `commitSequence`, which invalidates the cached digest when it
- * changes.
+ * Reads durable log entries, and checks them against their digest (the stored checksums of a block of slots). The last
+ * digest is cached until the caller passes a new `commitSequence`.
  */
 export class LogReader {
   #last: { block: number; commitSequence: number; digest: SlotDigest | undefined } | undefined;
@@ -37,16 +37,22 @@ export class LogReader {
     return found;
   }
 
-  /** Returns the slot's entry, 'unknown' if its record or digest is damaged, or undefined if the slot is a hole. */
+  /**
+   * Returns the slot's entry, or undefined if the slot is empty. Returns 'unknown' if the entry or its checksum is
+   * damaged.
+   */
   slot(slot: Slot, commitSequence: number): AcceptedEntry | 'unknown' | undefined {
     const found = this.#trySlot(slot, commitSequence);
     if (found !== 'unknown') return found;
-    // A concurrent commit may have changed the entry since the digest was read. Read both again.
+    // A concurrent commit may have changed the entry since its checksum was cached. Read the checksum and the entry
+    // again.
     this.#last = undefined;
     return this.#trySlot(slot, commitSequence);
   }
 
-  /** Returns the slot's state according to its digest, without reading the entry. */
+  /**
+   * Returns whether the slot is filled, empty or damaged, from the summary of its block and without reading the entry.
+   */
   stateOf(slot: Slot, commitSequence: number): SlotState {
     const state = this.#digest(blockOf(slot), commitSequence)?.stateOf(slot);
     if (state === SLOT_HELD) return 'held';
@@ -62,7 +68,10 @@ export class LogReader {
     return decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown';
   }
 
-  /** Reads the durable digest. The ledger's copy can't be used, because it is ahead of the disk during a commit. */
+  /**
+   * Reads the digest of a block of slots from disk. The writer's in-memory copy can't be used, because it is ahead of
+   * the disk during a commit.
+   */
   #digest(block: number, commitSequence: number): SlotDigest | undefined {
     if (this.#last?.block !== block || this.#last.commitSequence !== commitSequence) {
       const key = uint64Key(block);

@@ -18,7 +18,7 @@ import {
 export interface LogScan {
   /** Digests that must be rewritten to record the damage that the scan found. */
   readonly repaired: ReadonlyMap<number, SlotDigest>;
-  /** Whether any slot of (trimmedThroughSlot, lastSlot] is unknown. */
+  /** Whether any untrimmed slot is damaged, so that its content is unknown. */
   readonly hasUnknown: boolean;
   /** The sum of all digest checksums, after the `repaired` digests are written. */
   readonly digestSum: number;
@@ -28,9 +28,10 @@ export interface LogScan {
 const BLOCKS_PER_TURN = 16;
 
 /**
- * Checks every record against its digest, and the digests against the manifest, and marks mismatches as unknown. A
- * missing or damaged digest makes its whole block unknown. If all digests are valid but their sum is wrong, an old page
- * has reappeared somewhere, so all slots become unknown.
+ * Scans the log for damage, and marks damaged slots as unknown. Each record is checked against its digest, which holds
+ * the checksums of a block of slots. If a digest is missing or damaged, its whole block becomes unknown. The manifest
+ * holds the sum of the digests' own checksums. If all digests are valid but that sum is wrong, an old page has
+ * reappeared somewhere, so all slots become unknown.
  */
 export async function scanLog(environment: LogEnvironment, manifest: Manifest): Promise<LogScan> {
   const digests: SlotDigest[] = [];
@@ -86,8 +87,8 @@ function allUnknown(block: number, manifest: Manifest): SlotDigest {
 }
 
 /**
- * Marks all slots of the block as unknown, and returns true. That includes holes, because a stale digest misses later
- * accepts.
+ * Marks all slots of the block as unknown, and returns true. Slots that the digest shows as empty are marked too,
+ * because an outdated digest would miss entries that were accepted later.
  */
 function forgetAll(digest: SlotDigest, manifest: Manifest): boolean {
   for (const slot of slotsOf(digest.block, manifest)) digest.markUnknown(slot);
@@ -108,7 +109,10 @@ function forgetDamaged(digest: SlotDigest, environment: LogEnvironment, manifest
   return changed;
 }
 
-/** Treats a read error as a missing record. The digest then shows that the record should exist. */
+/**
+ * Treats a read error as a missing record. The caller still detects the damage, because it knows which records should
+ * exist.
+ */
 function readSafely(read: () => Buffer | undefined): Buffer | undefined {
   try {
     return read();

@@ -15,15 +15,15 @@ export interface LogIdentity {
     /** Absent in a group that was founded before founding members exchanged their storage ids. */
     readonly storageId?: string | undefined;
   }[];
-  /** The slot from which the group counts; its first entry is in the next slot. Default 0. */
+  /** The slot number just before the group's first log entry. Default 0. */
   readonly base?: Slot | undefined;
   /** The clusters that this one replaced through a recovery or restore, newest first. Their old members must stop. */
   readonly formerClusterIds?: readonly string[] | undefined;
   /** The member set that this node received when it joined an existing group. Replaces `initialMembers`. */
   readonly joined?: MemberSet | undefined;
   /**
-   * Whether callers needed tokens when this node entered the group. Used only until the replicated state has the
-   * setting.
+   * Whether the cluster required access tokens when this node joined. Used only until the node has received that
+   * setting through replication.
    */
   readonly needsTokens?: boolean | undefined;
 }
@@ -36,23 +36,23 @@ export interface RecoveredLog extends DurableState {
   /** The checkpoint slot passed to `recover`; 0 if there is no checkpoint. */
   readonly imageSlot: Slot;
   /**
-   * At least `imageSlot`, even if records below it are damaged. It extends as far as the log knows slots to be chosen
-   * and can read them, and the host replays (imageSlot, chosenThroughSlot]. It is below `trimmedThroughSlot` only if
-   * the checkpoint is missing or too old, and then it equals `imageSlot`.
+   * The last slot that is known to be chosen and can be replayed. The caller replays (imageSlot, chosenThroughSlot] on
+   * top of the checkpoint. It is at least `imageSlot`, even if records below that are damaged. It is below
+   * `trimmedThroughSlot` only if the checkpoint is missing or too old, and then it equals `imageSlot`.
    */
   readonly chosenThroughSlot: Slot;
-  /** Highest slot that was ever accepted or trimmed here; 0 when none. Slots up to it are trimmed, held, holes, or unknown. */
+  /** The highest slot that this node ever accepted or trimmed, or 0. Lower slots may still be empty or damaged. */
   readonly lastSlot: Slot;
   /**
-   * Unreadable slots above `chosenThroughSlot`, in order. The acceptor isn't counted for them in phase 1. Appending to
-   * such a slot repairs it.
+   * Unreadable slots above `chosenThroughSlot`, in order. For these slots, this node doesn't count towards a Paxos
+   * phase 1 quorum. Writing an entry to such a slot repairs it.
    */
   readonly unknownSlots: readonly Slot[];
   /** Unreadable slots in (trimmedThroughSlot, chosenThroughSlot], in order. The checkpoint covers them. */
   readonly damagedSlots: readonly Slot[];
   /**
-   * The trim point. It is raised to the highest hole that the checkpoint covers, which is left by a crash between a
-   * snapshot install and its trim.
+   * The last trimmed slot. A crash after installing a snapshot but before trimming the log leaves empty slots that the
+   * checkpoint covers. This value is then raised to the highest of those slots.
    */
   readonly trimmedThroughSlot: Slot;
   readonly peers: ReadonlyMap<NodeId, string>;
@@ -78,31 +78,34 @@ export interface LogStoreStats {
  */
 export interface LogStore {
   readonly identity: LogIdentity;
-  /** Counts the openings of this directory, from 1. Raised and flushed before `open` resolves. */
+  /**
+   * A restart number that increases each time the directory is opened, from 1. It is flushed before `open` resolves.
+   */
   readonly incarnation: number;
   /**
-   * The log's lifetime flush count; the count on disk is at least this. It decreases only if an older copy of the disk
-   * is opened.
+   * How many times the log has been flushed since it was created. The count stored on disk is at least this value, so
+   * the value decreases only if an older copy of the disk is opened.
    */
   readonly flushesEver: number;
   /**
-   * Returns the state that was durable at opening, reconciled with the host's checkpoint at `imageSlot` (0 if there is
-   * none). Call it once, before the first append.
+   * Returns the state that was durable when the log was opened, reconciled with the caller's checkpoint. `imageSlot` is
+   * the checkpoint's slot, or 0 if there is no checkpoint. Call it once, before the first append.
    */
   recover(imageSlot?: Slot): RecoveredLog;
   /**
-   * Resolves after the flush. Calls made during a flush share the next one. A rejection means that the process is about
-   * to be killed, and must send nothing that depends on these writes. A call with only `chosenThrough` hints (without
-   * `isAwaited`) resolves at once, and the hints are written with the next flush.
+   * Appends the writes, and resolves after they are flushed. Calls made during a flush share the next flush. If the
+   * call rejects, the process is about to be killed, and must send nothing that depends on these writes. One exception
+   * to waiting: a call that contains only `chosenThrough` writes without `isAwaited` resolves at once. Those writes are
+   * just hints, and are stored with the next flush.
    *
    * After a `trimmed` write, the trimmed slots are never read or accepted again. They are deleted in the background in
    * bounded steps, which resume after a restart. A trim below an earlier one has no effect.
    */
   append(writes: readonly LogWrite[]): Promise<void>;
   /**
-   * Returns the durable, untrimmed entries in [fromSlot, throughSlot], in order and without holes. Stops at `maxBytes`
-   * of commands, but returns at least one entry. Stops before a damaged slot, and throws `slotUnknown` if no entry
-   * precedes that slot, so a caller that keeps reading finds the damage.
+   * Returns the durable, untrimmed entries in [fromSlot, throughSlot], in order, skipping empty slots. Stops at
+   * `maxBytes` of commands, but returns at least one entry. Also stops before a damaged slot. If there is no entry to
+   * return before that slot, throws `slotUnknown`, so a caller that keeps reading finds the damage.
    */
   read(fromSlot: Slot, throughSlot: Slot, maxBytes: number): readonly AcceptedEntry[];
   stats(): LogStoreStats;
@@ -110,7 +113,7 @@ export interface LogStore {
   close(): Promise<void>;
 }
 
-/** The promise of a log that has never promised. */
+/** The lowest ballot. A log reports it as its promised ballot until it makes its first Paxos promise. */
 export const ZERO_BALLOT: Ballot = { round: 0, priority: 0, nodeId: '' };
 
 /** Whether `a` comes before `b` in the total order of ballots. Node ids compare by code unit, as in the core. */

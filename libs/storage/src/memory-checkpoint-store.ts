@@ -42,7 +42,7 @@ export interface MemoryCheckpointStoreOptions {
 
 const RECORDS_PER_CHUNK = 1_000;
 
-/** The reference adapter of {@link CheckpointStore}: the same contract without files and timers. */
+/** Opens an in-memory {@link CheckpointStore}, which follows the same contract without files or timers. */
 export function openMemoryCheckpointStore(options: MemoryCheckpointStoreOptions): MemoryCheckpointStore {
   if (options.disk.holder !== undefined) throw directoryLocked('memory', undefined);
   const store = new MemoryCheckpointStore(options);
@@ -55,7 +55,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
   readonly #flush: () => Promise<void>;
   readonly #onFatal: (error: Error) => void;
   readonly #monotonicMs: () => number;
-  /** Resolves when all steps so far are done. Steps run one at a time. */
+  /** Resolves when all writes queued so far are done. Writes run one at a time. */
   #tail: Promise<void> = Promise.resolve();
   #queued = 0;
   #flushes = 0;
@@ -163,7 +163,10 @@ export class MemoryCheckpointStore implements CheckpointStore {
     if (this.#disk.holder === this) this.#disk.holder = undefined;
   }
 
-  /** Loses what was not flushed and frees the disk, as SIGKILL does. Outstanding calls never settle. */
+  /**
+   * Simulates SIGKILL: unflushed writes are lost, and the disk can be opened again. Pending calls never resolve or
+   * reject.
+   */
   crash(): void {
     this.#status = 'crashed';
     this.#disk.holder = undefined;

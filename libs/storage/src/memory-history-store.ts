@@ -12,8 +12,7 @@ import type {
 } from './history-store.js';
 
 /**
- * The in-memory reference adapter of {@link HistoryStore}. Closing it does nothing, so its contents survive like a
- * disk's.
+ * An in-memory {@link HistoryStore}. Closing it does nothing, so its contents survive as they would on a disk.
  */
 export class MemoryHistoryStore implements HistoryStore {
   extent: HistoryExtent = { throughSlot: 0, missing: undefined };

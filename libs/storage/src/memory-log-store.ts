@@ -67,7 +67,7 @@ export interface MemoryLogStoreOptions {
   readonly onFatal?: (error: Error) => void;
 }
 
-/** The reference adapter of {@link LogStore}: the same contract without files, timers or clocks. */
+/** Opens an in-memory {@link LogStore}, which follows the same contract without files, timers or clocks. */
 export async function openMemoryLogStore(options: MemoryLogStoreOptions): Promise<MemoryLogStore> {
   const { disk } = options;
   if (disk.holder !== undefined) throw directoryLocked('memory', undefined);
@@ -109,11 +109,11 @@ export class MemoryLogStore implements LogStore {
   #running: Pending[] = [];
   #isRunning = false;
   #promised: Ballot;
-  /** The latest chosen-through hint, trim point and peers, including writes that are still queued. */
+  /** The last slot reported as chosen. Like the next two fields, it includes writes that are not yet flushed. */
   #hint: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** The trim point that `recover` derived. It becomes durable with the next flush. */
+  /** The slot through which `recover` found that the log must count as trimmed. The next flush stores it. */
   #recoveredTrim: Slot = 0;
   #state: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
   #closed: Promise<void> | undefined;
@@ -187,7 +187,10 @@ export class MemoryLogStore implements LogStore {
     return this.#closed;
   }
 
-  /** Loses what was not flushed and frees the disk, as SIGKILL does. Outstanding appends never settle. */
+  /**
+   * Simulates SIGKILL: unflushed writes are lost, and the disk can be opened again. Pending appends never resolve or
+   * reject.
+   */
   crash(): void {
     this.#state = 'crashed';
     this.#queue = [];

@@ -5,10 +5,13 @@ import type { RecoveredLog } from './log-store.js';
 
 export type SlotState = 'held' | 'hole' | 'unknown';
 
-/** The view of a log that an adapter passes to {@link recoverLog}. */
+/** What {@link recoverLog} needs to read from a log store. */
 export interface LogView {
   readonly promised: Ballot;
-  /** The last chosen-through hint. Slots below it may have been damaged or lost since. */
+  /**
+   * The last slot that the log recorded as chosen. It is only a hint: slots below it may have been damaged or lost
+   * since.
+   */
   readonly chosenThroughHint: Slot;
   readonly lastSlot: Slot;
   readonly trimmedThroughSlot: Slot;
@@ -20,9 +23,10 @@ export interface LogView {
 /**
  * Reconciles the log with a checkpoint at `imageSlot`.
  *
- * Slots that the checkpoint covers are chosen, so a damaged record among them is harmless here. A hole among them is
- * not damage: a snapshot was installed, and the process died before the following trim was durable. Peers can't be
- * served across that hole, so all slots through it count as trimmed, which the checkpoint allows (I7).
+ * Slots that the checkpoint covers are chosen, so a damaged record among them is harmless here. An empty slot among
+ * them is not damage: a snapshot was installed, and the process died before it had durably trimmed the log. A peer
+ * can't catch up from a log with such a gap, so all slots through the gap count as trimmed. That is safe because the
+ * checkpoint covers them (I7).
  */
 export function recoverLog(view: LogView, imageSlot: Slot): Omit<RecoveredLog, 'flushes' | 'heardFlushes'> {
   const trimmedThroughSlot = trimBelowImage(view, imageSlot);
@@ -55,8 +59,8 @@ function trimBelowImage(view: LogView, imageSlot: Slot): Slot {
 }
 
 /**
- * Returns the last chosen slot that can be replayed on top of the checkpoint, stopping before the first unknown slot or
- * hole.
+ * Returns the last chosen slot that can be replayed on top of the checkpoint. Replay stops before the first damaged or
+ * empty slot.
  */
 function replayable(view: LogView, imageSlot: Slot): Slot {
   const bound = Math.min(view.chosenThroughHint, view.lastSlot);

@@ -35,9 +35,9 @@ export function lastBlockThrough(slot: Slot): number {
 }
 
 /**
- * The summary of 128 consecutive slots, stored in a different tree from the entries: whether each slot is held, a hole
- * or unknown, and the checksum of each held record. It exposes a record that has vanished or has reverted to an old
- * page, so that its slot becomes unknown.
+ * A summary of 128 consecutive log slots: whether each slot is filled, empty or damaged ("unknown"), and the checksum
+ * of each stored record. It is kept in a different LMDB tree from the records, so it reveals a record that has vanished
+ * or reverted to an older version.
  */
 export class SlotDigest {
   readonly #states = new Uint8Array(SLOTS_PER_BLOCK);
@@ -67,7 +67,9 @@ export class SlotDigest {
     return slot - firstSlotOf(this.block);
   }
 
-  /** The sealed record; its first 4 bytes are the checksum that goes into the manifest's sum. */
+  /**
+   * Encodes the digest. The first 4 bytes are its checksum, and the log's manifest stores the sum of these checksums.
+   */
   encode(): Buffer {
     const bytes = Buffer.alloc(RECORD_BYTES);
     bytes.writeUInt8(VERSION, 4);

@@ -16,8 +16,9 @@ export interface SnapshotDirectoryOptions {
   readonly groupId: number;
   readonly image: CheckpointStore;
   /**
-   * How long a snapshot may be served again. A longer time saves work when several peers lag, but the log must still
-   * reach back to the snapshot's slot, or the receiver needs another snapshot. Default 5 minutes.
+   * How long an existing snapshot is reused for further requests. A longer time saves work when several peers lag. But
+   * if the log is trimmed past the snapshot's slot in the meantime, the receiver needs a second snapshot. Default 5
+   * minutes.
    */
   readonly reuseForMs?: number;
   /** See {@link writeSnapshot}. */
@@ -81,8 +82,8 @@ export class SnapshotDirectory {
    * checkpoint is not above `aboveSlot`. Rejects like {@link writeSnapshot}.
    */
   async latest({ aboveSlot, resumeId }: WantedSnapshot): Promise<SnapshotReader | undefined> {
-    // A snapshot that another caller started may be too old for this one. The second attempt uses the latest
-    // checkpoint.
+    // Try twice. The first try may wait for a snapshot that another caller started, which can be too old for this
+    // request. The second try uses the latest checkpoint.
     for (let attempt = 0; attempt < 2; attempt++) {
       if (this.#isClosed) throw storeClosed();
       const found = this.#isReusable(aboveSlot, resumeId) ? await this.#openOutgoing() : undefined;
@@ -170,8 +171,8 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Turns a received snapshot with this id back into a download, so that completing it verifies it again. Deletes any
-   * other.
+   * If the fully received snapshot has this id, turns it back into a partial download, so that it is verified again on
+   * completion. If it has another id, deletes it.
    */
   async #reuseReceived(snapshotId: string, part: string): Promise<void> {
     const received = await this.#tryOpen(RECEIVED);

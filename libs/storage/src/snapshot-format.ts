@@ -16,8 +16,8 @@ export interface SnapshotState {
 /** What a receiver needs to know before it requests chunks. Chunk indexes start at 0. */
 export interface SnapshotOffer extends SnapshotState {
   /**
-   * The slot and digest. Snapshots with the same id are byte-identical, so a transfer can resume from any peer that has
-   * it.
+   * An id made of the snapshot's slot and SHA-256 digest. Snapshots with the same id are byte-identical, so a transfer
+   * can resume from any peer that has a snapshot with this id.
    */
   readonly snapshotId: string;
   readonly chunks: number;
@@ -30,11 +30,11 @@ export interface SnapshotInfo extends SnapshotOffer {
 
 export const SNAPSHOT_FORMAT_VERSION = 1;
 /**
- * The target chunk size; a chunk ends with the record that reaches it. Leaves room for a large record below gRPC's 4
- * MiB limit.
+ * The target chunk size. A chunk is closed once it reaches this size, so its last record may exceed it. The default
+ * leaves room for a large last record within gRPC's 4 MiB message limit.
  */
 export const DEFAULT_CHUNK_BYTES = 2 ** 20;
-/** A frame that claims to be longer is damaged. */
+/** A chunk whose stored length exceeds this is treated as damaged. */
 export const MAX_CHUNK_BYTES = 2 ** 30;
 
 const HEADER_MAGIC = Buffer.from('synodSH1');
@@ -66,7 +66,10 @@ export function digestOf({ snapshotId }: Pick<SnapshotOffer, 'snapshotId'>): str
   return snapshotId.slice(snapshotId.indexOf('-') + 1);
 }
 
-/** `magic 8 · length 4 · sealed JSON`. The order of the fields is fixed, so that equal states have equal headers. */
+/**
+ * Encodes the file header: magic (8 bytes), length (4 bytes), then JSON with a checksum. The order of the JSON fields
+ * is fixed, so that equal states have equal headers.
+ */
 export function encodeHeader(state: SnapshotState): Buffer {
   const { clusterId, groupId, slot, stateHash, records } = state;
   const fields = { formatVersion: SNAPSHOT_FORMAT_VERSION, clusterId, groupId, slot, stateHash, records };
@@ -90,7 +93,7 @@ export function decodeHeader(header: Buffer): (SnapshotState & { readonly format
   return JSON.parse(body.toString('utf8')) as SnapshotState & { formatVersion: number };
 }
 
-/** `index 4 · length 4 · crc 4` before each chunk. */
+/** Encodes the prefix of a chunk: its index, length and CRC, 4 bytes each. */
 export function encodeFrameHead(index: number, chunk: Uint8Array): Buffer {
   const head = Buffer.alloc(FRAME_HEAD_BYTES);
   head.writeUInt32BE(index, 0);
@@ -112,7 +115,7 @@ export function decodeFrameHead(head: Buffer): FrameHead | undefined {
   return { index: head.readUInt32BE(0), length, checksum: head.readUInt32BE(8) };
 }
 
-/** `crc 4 · version 1 · chunks 4 · bytes 8 · digest 32 · magic 8`, the last bytes of a file. */
+/** The end of a snapshot file. Field sizes in bytes: CRC 4, version 1, chunks 4, bytes 8, digest 32, magic 8. */
 export interface Trailer {
   readonly chunks: number;
   readonly bytes: number;
@@ -137,14 +140,17 @@ export function decodeTrailer(trailer: Buffer): Trailer | undefined {
 }
 
 /**
- * Starts a snapshot's digest with its header. The caller adds each frame head and chunk, so chunk sizes affect the
- * digest.
+ * Starts a snapshot's SHA-256 digest with its header. The caller then adds each chunk together with its prefix (index,
+ * length and CRC), so the chunk sizes affect the digest.
  */
 export function startDigest(header: Buffer): Hash {
   return createHash('sha256').update(header);
 }
 
-/** Gathers records until a chunk is full: `key length 2 · key · length 4 · bytes` for each. */
+/**
+ * Collects records until a chunk is full. Each record is encoded as key length (2 bytes), key, value length (4 bytes)
+ * and value.
+ */
 export class ChunkBuilder {
   #parts: Uint8Array[] = [];
   #bytes = 0;

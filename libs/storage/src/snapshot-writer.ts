@@ -19,7 +19,7 @@ export interface WriteSnapshotOptions {
   readonly clusterId: string;
   readonly groupId: number;
   /**
-   * The target chunk size; a chunk ends with the record that reaches it. Different sizes give different snapshot ids.
+   * The target chunk size. A chunk is closed once it reaches this size. Different sizes give different snapshot ids.
    * Default 1 MiB.
    */
   readonly chunkBytes?: number;
@@ -36,7 +36,10 @@ export interface WriteSnapshotOptions {
  * the receiver is already far behind and can wait.
  */
 const SHARE_OF_TIME = 0.25;
-/** Caps the time counted as work between two pauses, because other tasks run during that time too. */
+/**
+ * The writer pauses in proportion to the time it has just worked. That time is capped at this value, because the
+ * measurement also includes other tasks on the event loop.
+ */
 const LONGEST_TURN_MS = 5;
 
 /**

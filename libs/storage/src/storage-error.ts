@@ -5,17 +5,17 @@ export type StorageFacts =
   | { readonly code: 'directoryLocked'; readonly directory: string; readonly pid: number | undefined }
   /** The directory holds something that this version can't read, or a store of another kind. */
   | { readonly code: 'unsupportedFormat'; readonly directory: string; readonly found: string }
-  /** The promise record is damaged or missing. This node must never run again under its identity. */
+  /** The record of the node's Paxos promise is damaged or missing. The node must never run again under its identity. */
   | { readonly code: 'promiseDamaged'; readonly directory: string; readonly detail: string }
   /** The store's metadata is damaged, so its contents can't be determined. */
   | { readonly code: 'storeDamaged'; readonly directory: string; readonly detail: string }
-  /** A slot that the log holds, but whose record is damaged. It is unknown, never empty. */
+  /** The log has a record for this slot, but the record is damaged. The slot must never be treated as empty. */
   | { readonly code: 'slotUnknown'; readonly slot: number }
   /** The checkpoint is damaged or doesn't match its manifest. Rebuild it from the log or from a peer. */
   | { readonly code: 'imageDamaged'; readonly directory: string; readonly detail: string }
   /** A read of the checkpoint exceeded its time limit. An open read keeps LMDB from reusing pages. */
   | { readonly code: 'readingTooLong'; readonly limitMs: number }
-  /** A snapshot file is damaged, or doesn't match its offer. */
+  /** A snapshot file is damaged, or doesn't match what its sender announced. */
   | { readonly code: 'snapshotDamaged'; readonly path: string; readonly detail: string }
   /** A snapshot chunk was refused because it was damaged in transit or out of order. */
   | { readonly code: 'chunkRefused'; readonly index: number; readonly reason: 'checksum' | 'order' | 'content' }

@@ -49,7 +49,7 @@ export function textOf(accepted: AcceptedEntry): string {
     .join(',');
 }
 
-/** Returns the facts of the error that `call` throws, or its result if it doesn't throw. */
+/** Returns the code and fields (`facts`) of the error that `call` throws, or its result if it doesn't throw. */
 export function factsOf(call: () => unknown): unknown {
   try {
     return call();

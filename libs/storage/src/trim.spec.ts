@@ -57,7 +57,7 @@ test('a commit deletes at most 2,000 entries; the rest of a large trim follows i
   while (log.stats().queuedAppends > 0) await log.append([accept(9_001, 'again')]);
   expect(log.stats().flushes - before).toBeGreaterThan(1);
   await log.close();
-  // A block is deleted only once it is fully trimmed, so slots 8,705 to 8,800 are still on disk, though never read.
+  // Slots are deleted only in whole blocks of 128, so the trimmed slots 8,705 to 8,800 are still on disk.
   expect(await countOnDisk()).toEqual({ entries: 9_001 - 8_704, digests: 3 });
   await openLog();
   expect(log.recover(8_800)).toMatchObject({ unknownSlots: [], damagedSlots: [], lastSlot: 9_001 });

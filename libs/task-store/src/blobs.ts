@@ -10,8 +10,8 @@ export interface BlobTrees {
   /** Maps a blob's name to its size (8 bytes, with a checksum). */
   readonly blobs: Database<Buffer, Buffer>;
   /**
-   * Maps name, a zero byte and a 4-byte index to one checksummed chunk. Only the last chunk is shorter than
-   * CHUNK_BYTES.
+   * The blobs' contents, in checksummed chunks. A key is the blob's name, a zero byte and a 4-byte chunk index. Only a
+   * blob's last chunk is shorter than CHUNK_BYTES.
    */
   readonly chunks: Database<Buffer, Buffer>;
   /** Has one key, `blobBytes`: the total size of all blobs (8 bytes, with a checksum). */

@@ -1,4 +1,4 @@
-/** A child program that puts records and blobs and prunes until it is killed. It prints each acknowledged record. */
+/** A child process that writes and prunes records and blobs until it is killed. It prints each acknowledged record. */
 import { openEmbeddedTaskStore } from './embedded-task-store.js';
 
 export function jobIdOf(number: number): string {

@@ -54,10 +54,11 @@ const NOTHING = Buffer.alloc(0);
 const PRUNED_AT_ONCE = 500;
 
 /**
- * Opens a task store in a local directory. Each write is one durable commit. LMDB's overlapping sync could resolve a
- * write before its flush, but that gains nothing, because the next commit waits for the flush, and it has the pitfalls
- * listed in the README of `libs/storage`. Batch records into one call: each call is a flush on the disk that the log
- * uses too.
+ * Opens a task store in a local directory. Each write is one durable commit, and flushes the disk that the replicated
+ * log also uses, so pass many records in one call.
+ *
+ * LMDB's overlapping sync is off. It would let a write resolve before its flush, but the next commit would still wait
+ * for that flush. It also has the pitfalls listed in the README of `libs/storage`.
  */
 export function openEmbeddedTaskStore(options: EmbeddedTaskStoreOptions): Promise<TaskStore> {
   mkdirSync(options.directory, { recursive: true });
@@ -84,8 +85,8 @@ class EmbeddedTaskStore implements TaskStore {
   readonly #maxQueuedBytes: number;
   #queuedBytes = 0;
   /**
-   * The total blob size, including the running transaction's changes, which it can't read back. Undefined if it must be
-   * reloaded.
+   * The total size of all blobs. It is kept in memory because a running transaction can't read back its own writes.
+   * Undefined if it must be reloaded from disk.
    */
   #blobBytes: number | undefined;
   #isClosed = false;

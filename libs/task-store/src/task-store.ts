@@ -77,11 +77,12 @@ export interface TaskStore {
 }
 
 /**
- * An external store that the leader fills from the log. The feed position is stored with the records, so the next
- * leader resumes at the right point, even if the store itself was rolled back.
+ * An external store that the leader fills from the replicated log. Along with the records, the store keeps a position
+ * that says how far it has been filled. The next leader therefore resumes at the right point, even if the store was
+ * rolled back.
  */
 export interface FedTaskStore extends TaskStore {
-  /** Returns the position after the last records fed; empty if there were none. */
+  /** Returns how far the store has been filled: the `to` of the last successful `feed`, or an empty string. */
   position(): Promise<string>;
   /**
    * Atomically stores records and moves the position from `from` to `to`. If the store isn't at `from`, nothing is

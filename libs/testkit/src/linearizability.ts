@@ -169,7 +169,10 @@ class Search<S, I, O> {
     if (this.order.length > this.longest.length) this.longest = [...this.order];
   }
 
-  /** Collects the next candidates: operations called before the earliest unplaced return, sorted by their hints. */
+  /**
+   * Collects the operations that may come next in the order, sorted by their hints. These are the operations that were
+   * called before any remaining operation returned.
+   */
   private frame(state: S): Frame<S> {
     const candidates: number[] = [];
     for (let entry = this.head.next; entry?.isCall === true; entry = entry.next) candidates.push(entry.id);

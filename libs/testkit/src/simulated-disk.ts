@@ -43,7 +43,10 @@ interface VolatileBatch {
 export interface SimulatedDiskModules<W> {
   readonly timers: Timers;
   readonly random: SeededRandom;
-  /** Stores one batch atomically. If the disk can lie, this must return a function that undoes the batch. */
+  /**
+   * Stores one batch atomically. If the disk may acknowledge writes before they are durable (see `lie`), this must
+   * return a function that undoes the batch.
+   */
   readonly store: (writes: readonly W[]) => (() => void) | void;
 }
 
@@ -201,7 +204,7 @@ export class SimulatedDisk<W> {
   private keep(writes: readonly W[]): void {
     const takeBack = this.modules.store(writes);
     if (this.lieMs === undefined) {
-      // An honest flush also makes all earlier batches durable.
+      // A real flush, unlike an early acknowledgement, also makes all earlier batches durable.
       this.volatile.length = 0;
       return;
     }

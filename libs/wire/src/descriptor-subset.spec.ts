@@ -12,7 +12,7 @@ function summarize(definition: PackageDefinition[string] | undefined): unknown {
 }
 
 describe('a subset of the descriptor', () => {
-  // These are loaded first, before any test loads the whole package.
+  // Load these definitions now, before any test loads the whole package, so that they come from a subset.
   const early = { worker: services.WorkerService, status: statusMessages().Status };
 
   it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {

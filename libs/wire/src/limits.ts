@@ -26,13 +26,14 @@ export const STEPS_MAX = 10_000;
 export const NEEDS_MAX = 100_000;
 export const STEP_NAME_MAX_CHARACTERS = 64;
 export const ARRAY_MAX_SIZE = 1_000_000;
-/** The maximum number of resources that a job requests, and separately of its constraints. */
+/** A job may request at most this many resources, and may have at most this many constraints. */
 export const DEMANDS_MAX = 16;
 export const GPUS_MAX = 1_024;
 
 /**
- * Like {@link NEEDS_SECRETS_LABEL}, but for workflows, arrays, broadcasts, resources and constraints. An older
- * coordinator would ignore those fields and run the job once, on any worker.
+ * A required worker label that clients add to a job that uses workflows, arrays, broadcasts, resources or constraints.
+ * An older coordinator rejects the label's name as invalid. Without the label, it would ignore those fields and run the
+ * job once, on any worker.
  */
 export const NEEDS_PARTS_LABEL = '!parts';
 
@@ -76,13 +77,13 @@ export const UMASK_MAX = 0o777;
 /** The maximum length of an http task's URL. */
 export const URL_MAX_CHARACTERS = 8_192;
 export const HTTP_HEADERS_MAX = 100;
-/** The maximum length of a header's name, and separately of its value. */
+/** The maximum length of a header's name. The same limit applies to its value. */
 export const HTTP_HEADER_MAX_CHARACTERS = 8_192;
 export const STATUS_RANGES_MAX = 32;
 export const REQUEST_TIMEOUT_DEFAULT_MS = 30_000;
 export const REDIRECTS_MAX = 20;
 
-/** The maximum jitter by which a schedule's firing may be delayed. */
+/** The maximum jitter: the extra delay that a schedule may add to each scheduled run. */
 export const JITTER_MAX_MS = 86_400_000;
 
 /** The longest time for which attempts on a draining worker may run before they are evicted. */
@@ -132,7 +133,7 @@ export const MAX_RUNNING_MAX = 1_000_000;
 export const MAX_RUNNING_PER_KEY_MAX = 10_000;
 export const RATE_TOKENS_MAX = 1_000_000;
 export const RATE_PER_MAX_MS = 86_400_000;
-/** The maximum number of jobs that one redrive retries. */
+/** The maximum number of failed or expired jobs that one RedriveQueue call retries. */
 export const REDRIVE_MAX = 1_000;
 
 export const LOST_ATTEMPTS_MAX = 1_000;
@@ -140,7 +141,10 @@ export const LOST_ATTEMPTS_DEFAULT = 10;
 
 /** The maximum number of concurrent attempts on one worker. */
 export const CAPACITY_MAX = 10_000;
-/** The maximum number of held attempts in a worker's Hello: running attempts plus those with unacknowledged reports. */
+/**
+ * The maximum number of attempts that a worker lists when it connects. It lists those that are running or have
+ * unacknowledged reports.
+ */
 export const HELD_MAX = 20_000;
 /** The maximum number of attempt reports in one message. */
 export const REPORTS_MAX = 10_000;
@@ -156,7 +160,10 @@ export const PAGE_MAX_JOBS = 1_000;
 export const BULK_MAX_JOBS = 10_000;
 /** The maximum number of output lines in one response. */
 export const LINES_MAX = 10_000;
-/** How much of the end of each output stream is sent to a reader that needs only the sizes (`ends_only`). */
+/**
+ * How many bytes from the end of each output stream are sent to a reader that wants only the streams' sizes
+ * (`ends_only`).
+ */
 export const LOG_END_BYTES = 128 * 1024;
 /** The `error_type` of an attempt that succeeded, but whose worker could not keep all of its output. */
 export const OUTPUT_LOST = 'outputLost';
@@ -179,7 +186,7 @@ export const TOKEN_MAX_QUEUES = 100;
 /** The maximum lifetime of an access token: ten years. */
 export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
 
-/** The maximum number of secret files that a task uses, and separately of variables or headers marked as secret. */
+/** A task may use at most this many secret files, and may mark at most this many variables or headers as secret. */
 export const SECRETS_MAX = 64;
 
 /**

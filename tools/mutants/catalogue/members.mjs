@@ -3,12 +3,15 @@ import { consensus, edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } from '../places.mjs';
 
 const TESTS = tests('libs/consensus', 'members.spec', 'members.properties.spec');
-/** A fault-free simulation never changes members, so the test of growing and shrinking is the quiet check. */
+/**
+ * These mutants must go unnoticed without faults. A fault-free simulation never changes members, so they must also pass
+ * the unit test that grows and shrinks the group.
+ */
 const MEMBERS = {
   dies: [SIMULATOR, TESTS],
   quiet: [FAULT_FREE_SIMULATOR, testsNamed('libs/consensus', 'members grow from one to five', 'members.spec')],
 };
-/** For bugs that need several coincidences. The unit tests arrange those, so they run before the simulator. */
+/** For bugs that show only when several rare events coincide. The unit tests set those up, so they are tried first. */
 const COINCIDENCES = { ...MEMBERS, dies: [TESTS, SIMULATOR] };
 const MEMBERSHIP_SYNC = consensus('membership-sync.ts');
 const MEMBERSHIP = consensus('membership.ts');

@@ -1,4 +1,4 @@
-// P23: bugs that lose or duplicate a schedule's firing, or let its jobs overlap.
+// P23: bugs that lose or duplicate a scheduled run, or let a schedule's jobs overlap.
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 

@@ -46,7 +46,8 @@ export const SESSION_MUTANTS = [
     quietBecause: 'no node restarts from a checkpoint',
     edits: [edit(SESSIONS, 'lastUsedSlot, replies: [...this.replies.values()] };', 'lastUsedSlot, replies: [] };')],
     dies: IN_JOBS,
-    // submit-jobs.spec is left out, because it restores a checkpoint and would notice this mutant.
+    // These tests must pass despite the bug. submit-jobs.spec is left out, because it restores a checkpoint and would
+    // fail.
     quiet: [tests('libs/jobs', 'assign-jobs.spec', 'report-attempts.spec')],
   }),
   mutant({

@@ -3,11 +3,11 @@
 import { overridePlan } from '../../../apps/simulator/src/common/world.ts';
 
 /**
- * Reads the process's arguments: FIRST LAST [faultFree].
+ * Runs a simulation for the range of seeds in the process's arguments: FIRST LAST [faultFree].
  *
- * `disableInternalChecks` is called before a fault-free run. Such a run stands for an ordinary test, which sees
- * responses, reads, states and the core's own assertions, but neither disks nor values that are chosen and not yet
- * announced. A mutant that only those internal checks catch still counts as quiet.
+ * A fault-free run checks that an ordinary test would miss the mutant. An ordinary test sees responses, reads, states
+ * and the core's own assertions. It can't inspect disks, or values that are chosen but not yet announced.
+ * `disableInternalChecks` is therefore called before a fault-free run, to turn off the checks that inspect those.
  */
 export async function runSeeds(world, disableInternalChecks = () => undefined) {
   const [first, last, kind] = process.argv.slice(2);

@@ -1,5 +1,5 @@
-// Entry point that simulates coordinators, agents and guards, bundled with a mutant applied. Its checker tests what
-// users can observe: runs, responses and leases.
+// Entry point that simulates coordinators and workers. It is bundled with a mutant applied. The simulation checks what
+// users can observe: job runs, responses and leases.
 import { schedulerWorld } from '../../../apps/simulator/src/scheduler/world.ts';
 import { runSeeds } from './run-seeds.mjs';
 

@@ -36,17 +36,17 @@ export type AuditSubject = 'submission' | 'job' | 'queue' | 'schedule' | 'worker
 export type Backoff = 'fixed' | 'linear' | 'exponential';
 
 /**
- * What happens to nominal times that are handled more than 10 seconds late because the cluster had no leader.
- * - `none`: No late time fires.
- * - `latest`: Only the most recent time fires.
- * - `all`: Every late time fires.
- * - `window`: Times that are at most `catchUpWindowMs` late fire.
+ * What happens to scheduled times that are handled more than 10 seconds late because the cluster had no leader.
+ * - `none`: No job is submitted for any late time.
+ * - `latest`: A job is submitted only for the most recent time.
+ * - `all`: A job is submitted for every late time.
+ * - `window`: A job is submitted for each time that is at most `catchUpWindowMs` late.
  */
 export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 
 /**
  * The health of a coordinator's disk.
- * - `low`: Free space is below the watermark. The coordinator doesn't lead, and accepts no new work.
+ * - `low`: Free space is below the configured minimum. The coordinator doesn't lead, and accepts no new work.
  * - `full`: The disk has no room for another write. The coordinator behaves as if it had crashed until space is
  * freed.
  * - `slow`: A write has been pending for too long. The coordinator doesn't lead.
@@ -73,11 +73,12 @@ export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 export type ExecutionMode = 'oneLiveHolder' | 'atLeastOnce' | 'atMostOnce';
 
 /**
- * What happened at a schedule's nominal time.
+ * What happened at one scheduled time.
  * - `caughtUp`: The schedule fired late, as its catch-up policy allows.
- * - `skipped`: The overlap policy or a limit prevented the firing.
- * - `missed`: The time was too late for the catch-up policy.
- * - `notTaken`: No times were handled in this period, because the schedule was paused or redefined.
+ * - `skipped`: No job was submitted, because of the overlap policy or a limit.
+ * - `missed`: No job was submitted, because the scheduled time was handled later than the catch-up policy
+ * allows.
+ * - `notTaken`: The scheduled times in this period were ignored, because the schedule was paused or redefined.
  */
 export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTaken';
 
@@ -195,7 +196,8 @@ export type WorkerScheduling = 'active' | 'cordoned' | 'draining' | 'unknown';
 /**
  * Whether a worker is connected to the cluster.
  * - `online`: The worker is connected and can receive work.
- * - `lost`: The worker missed heartbeats for too long, or its guard reported that the agent died.
+ * - `lost`: The worker missed heartbeats for too long, or its supervising process (the guard) reported that the
+ * agent died.
  * - `left`: The worker shut down cleanly.
  * - `unknown`: A value that only a newer cluster knows.
  */
@@ -300,8 +302,8 @@ export interface HttpTaskSpec {
   readonly requestTimeoutMs?: number;
   /**
    * The maximum number of redirects to follow, up to 20. By default (0), a redirect is treated like any other
-   * response. A redirect into a private network is followed only from a service to itself, unless the worker
-   * allows more.
+   * response. A redirect to a private network address is followed only if it stays on the same origin and
+   * address, unless the worker is configured to allow such redirects.
    */
   readonly maxRedirects?: number;
   /**
@@ -422,8 +424,8 @@ export interface JobOptions {
    */
   readonly constraints?: readonly string[];
   /**
-   * Accepts the job even if no known worker matches its `resources`, `constraints` or `broadcast`. By default,
-   * such a job is rejected.
+   * Accepts the job even if no known worker could run it. By default, a job with `resources`, `constraints` or
+   * `broadcast` is rejected if no known worker matches it.
    */
   readonly waitForWorker?: boolean;
 }
@@ -537,7 +539,10 @@ export interface ShowPlacementQuery {
   readonly workerLabels?: Readonly<Record<string, string>>;
   /** The handler that the job requires. By default, the job requires a worker that runs commands. */
   readonly handler?: string;
-  /** How many workers of the key's preference list to return, at most 1,000. The default (0) is 5. */
+  /**
+   * How many workers to return, in the order in which they are tried for the key. At most 1,000. The default (0)
+   * is 5.
+   */
   readonly count?: number;
   /** For drawing the hash ring: the number of evenly spaced positions whose owners are returned, at most 4,096. */
   readonly ringPlaces?: number;
@@ -642,8 +647,8 @@ export interface WorkflowTaskSpec {
 export interface AccessReport {
   readonly access: AccessMode | 'unknown';
   /**
-   * The denied callers, most recent first. In an open cluster, the callers that would be denied if tokens were
-   * required.
+   * The denied callers, most recent first. If the cluster doesn't require tokens, these are the callers that it
+   * would deny if it did.
    */
   readonly refused: readonly RefusedCaller[];
   /** The reasons why the cluster can't require tokens yet. */
@@ -768,8 +773,8 @@ export interface BulkResult {
     readonly reason: string;
   }[];
   /**
-   * True if more jobs match the filter. A retried job that has finished again would match again, so continue with
-   * a narrower filter.
+   * True if more jobs match the filter. To continue a bulk retry, use a narrower filter: a job that was retried
+   * and has already finished would match the same filter again.
    */
   readonly more: boolean;
 }
@@ -819,7 +824,10 @@ export interface ClusterMember {
   readonly logBytes: number;
   /** True if the member can't catch up from any log, and is waiting for a snapshot or fetching one. */
   readonly needsSnapshot: boolean;
-  /** The feature level of the member's applied state. */
+  /**
+   * The feature level in effect on the member: a version number that determines which features the cluster may
+   * use.
+   */
   readonly featureLevel: number;
   /** The highest feature level that the member's version supports. */
   readonly maxFeatureLevel: number;
@@ -850,9 +858,12 @@ export interface ClusterMember {
 
 /** The effects of releasing a cluster that was restored from a backup. */
 export interface ClusterRelease {
-  /** False if the cluster was not on hold, in which case nothing changed. */
+  /** False if the cluster was not waiting to be released after a restore, in which case nothing changed. */
   readonly wasHeld: boolean;
-  /** The number of at-most-once jobs that fail because they may have started since the backup. */
+  /**
+   * The number of at-most-once jobs that the release marks as failed, because they may have started since the
+   * backup.
+   */
   readonly failedJobs: number;
   /** The number of schedules, which resume from the current time. */
   readonly schedules: number;
@@ -874,9 +885,9 @@ export interface ClusterStatus {
   readonly leaderId: string;
   readonly members: readonly ClusterMember[];
   readonly jobsByState: Readonly<Record<string, number>>;
-  /** The slot number from which the cluster's log slots are counted. */
+  /** The slot number at which the cluster's log starts. It increases when the cluster is recovered or restored. */
   readonly base: number;
-  /** Set while the cluster is on hold after a restore from a backup. */
+  /** Set while the cluster starts no jobs because it was restored from a backup and has not been released yet. */
   readonly hold: Hold | undefined;
   /** A one-line, human-readable health summary. Problems are listed with the most severe first. */
   readonly verdict: string;
@@ -922,10 +933,7 @@ export interface FenceCheck {
   readonly jobState: JobState;
 }
 
-/**
- * An entry in a schedule's ledger. It covers one nominal time, or several consecutive times with the same
- * outcome.
- */
+/** A record of what a schedule did at one scheduled time, or at several consecutive times with the same outcome. */
 export interface FiringDecision {
   readonly origin: 'timer' | 'trigger' | 'backfill';
   readonly outcome: FiringOutcome;
@@ -936,9 +944,9 @@ export interface FiringDecision {
   readonly reason: string;
   readonly fromMs: number;
   readonly throughMs: number;
-  /** The number of nominal times that the entry covers. 0 if the outcome is `notTaken`. */
+  /** The number of scheduled times that this record covers. 0 if the outcome is `notTaken`. */
   readonly count: number;
-  /** The job that the firing submitted. Unset if no job was submitted. */
+  /** The job that was submitted for the scheduled time. Unset if no job was submitted. */
   readonly jobId: string | undefined;
   readonly decidedAtMs: number;
 }
@@ -958,7 +966,7 @@ export interface Hindrance {
   readonly untilMs: number | undefined;
 }
 
-/** The hold on a cluster that was restored from a backup. The cluster starts no jobs until it is released. */
+/** The status of a cluster that was restored from a backup and starts no jobs until it is released. */
 export interface Hold {
   /** When the backup was created, in Unix milliseconds by the cluster's clock. */
   readonly backupMs: number;
@@ -1086,7 +1094,10 @@ export interface JobEvent {
    * submission and completion.
    */
   readonly scheduleId: string;
-  /** The job's `nominalMs`. Set only on jobSubmitted events. */
+  /**
+   * The scheduled time for which a schedule submitted the job, in Unix milliseconds. Set only on jobSubmitted
+   * events.
+   */
   readonly nominalMs: number | undefined;
   /** The job's `submitter`. Set only on jobSubmitted events. */
   readonly submitter: string;
@@ -1149,7 +1160,10 @@ export interface KeyPlacement {
   readonly preferred: readonly PreferredWorker[];
   /** The key's position on the hash ring, from 0 to 1. */
   readonly keyPlace: number;
-  /** The owner of each of the requested `ringPlaces`, starting at position 0. Empty if no worker is online. */
+  /**
+   * The worker that owns each of the requested positions on the hash ring, starting at position 0. Empty if no
+   * worker is online.
+   */
   readonly ringOwners: readonly string[];
 }
 
@@ -1271,13 +1285,13 @@ export interface PlacementSimulation {
   readonly moves: readonly KeyMove[];
   /** The fraction of all possible keys that would move. */
   readonly movedShare: number;
-  /** The smallest fraction of keys that any placement with the same worker shares would have to move. */
+  /** A lower bound for `movedShare`: the fraction of keys that must move for each worker to get its new share. */
   readonly leastShare: number;
   /** The number of ready jobs in the simulation, which covers the oldest 10,000. */
   readonly jobs: number;
-  /** How many of the simulated jobs the next plan would place without the change. */
+  /** How many of the simulated jobs would be assigned to a worker now, without the change. */
   readonly placedBefore: number;
-  /** How many of the simulated jobs the next plan would place with the change. */
+  /** How many of the simulated jobs would be assigned to a worker now, with the change. */
   readonly placedAfter: number;
   /** How many of the simulated jobs the change would send to a different worker. */
   readonly movedJobs: number;
@@ -1485,7 +1499,7 @@ export interface WorkerEffect {
   /** The fraction of all possible keys that the worker owns before the change. */
   readonly shareBefore: number;
   readonly shareAfter: number;
-  /** How many of the queue's ready jobs the next plan would give the worker without the change. */
+  /** How many of the queue's ready jobs would be assigned to the worker now, without the change. */
   readonly jobsBefore: number;
   readonly jobsAfter: number;
 }
@@ -1504,7 +1518,7 @@ export interface WorkerSearch {
   readonly online: number;
   /** The number of online workers that meet the job's requirements. */
   readonly fitting: number;
-  /** How many attempts of the job the fitting workers have room for now. */
+  /** How many attempts of the job could start now on the workers that meet its requirements. */
   readonly room: number;
   /** The requirements that some workers don't meet. A worker is counted once for each requirement that it fails. */
   readonly rejections: readonly {

@@ -3,9 +3,9 @@ import type { TaskRecord } from '../task-store.js';
 const LENGTH_BYTES = 4;
 
 /**
- * Packs records into one script argument, because four arguments per record cost the client library more than twice as
- * much. Each record is its id, finish time and expiry time as zero-terminated strings, then a 4-byte length and its
- * bytes.
+ * Packs all records into one argument for a Lua script. Passing four arguments per record would cost the client library
+ * more than twice as much. Each record starts with its id, finish time and expiry time as zero-terminated strings. A
+ * 4-byte length and the record's bytes follow.
  */
 export function packRecords(records: readonly TaskRecord[], keptForMs: number): Buffer {
   const parts = records.map(({ jobId, finishedAtMs, bytes }) => ({

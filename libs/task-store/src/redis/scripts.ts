@@ -23,14 +23,15 @@ local function put(prefix, packed)
 end
 `;
 
-/** KEYS: the job list. ARGV: prefix, then the records. */
+/** Stores records. KEYS: the sorted set of job ids. ARGV: the key prefix, then the packed records. */
 export const PUT_RECORDS = `${PUT}
 put(ARGV[1], ARGV[2])
 `;
 
 /**
- * KEYS: the position. ARGV: prefix, expected position, new position, packed records. Writes only if the stored position
- * is the expected one. Returns the stored position afterwards.
+ * Stores records and advances the marker of how far the store has been filled (its position). Writes only if the stored
+ * position is the expected one, and returns the stored position afterwards. KEYS: the position's key. ARGV: key prefix,
+ * expected position, new position, packed records.
  */
 export const FEED = `${PUT}
 local position = redis.call('GET', KEYS[1]) or ''
@@ -41,8 +42,8 @@ return ARGV[3]
 `;
 
 /**
- * KEYS: the job list. ARGV: prefix, upper end of the id range, limit. Returns id, finishedAtMs and bytes for each
- * record.
+ * Lists records, newest first, as id, finishedAtMs and bytes. KEYS: the sorted set of job ids. ARGV: key prefix, upper
+ * end of the id range, limit.
  */
 export const LIST_RECORDS = `
 local found = {}
@@ -69,14 +70,17 @@ local function putBlob(prefix, name, bytes)
 end
 `;
 
-/** KEYS: the blob list. ARGV: prefix, name, and the blob's bytes (omitted to delete it). */
+/**
+ * Writes or deletes a blob. KEYS: the sorted set of blob names. ARGV: key prefix, name, and the blob's bytes (omitted
+ * to delete it).
+ */
 export const PUT_BLOB = `${PUT_BLOB_FUNCTION}
 putBlob(ARGV[1], ARGV[2], ARGV[3])
 `;
 
 /**
- * KEYS: the list by finish time. ARGV: prefix, batch size, maxRecords, finishedBeforeMs, maxBlobBytes. Returns the
- * number of records deleted.
+ * Deletes a batch of the oldest records, and returns how many it deleted. KEYS: the sorted set of jobs by finish time.
+ * ARGV: key prefix, batch size, maxRecords, finishedBeforeMs, maxBlobBytes.
  */
 export const PRUNE = `${PUT_BLOB_FUNCTION}
 local prefix = ARGV[1]
