@@ -113,7 +113,8 @@ function observedGauge(
       if (labelNames.length === 0) this.remove();
       let shown = 0;
       for (const { value, labels } of read()) {
-        // The limit applies per scrape: the first values win, whichever series were shown last time.
+        // The limit applies to each scrape separately. It keeps the first values, regardless of what the last scrape
+        // showed.
         if (shown >= maxSeries) break;
         shown += 1;
         if (labels === undefined) this.set(value);

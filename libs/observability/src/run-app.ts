@@ -13,7 +13,10 @@ export interface RunningApp {
   readonly httpAddress?: string;
   /** Stops the app and resolves when everything is closed. Called only once. */
   stop(): Promise<void>;
-  /** Called just before the process kills itself because its parent died. Ends anything that would outlive it. */
+  /**
+   * Called just before the process kills itself because its parent died. Stops anything that would outlive this
+   * process.
+   */
   abandon?(): Promise<void>;
 }
 

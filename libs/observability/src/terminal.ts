@@ -9,7 +9,9 @@ export function outliveTerminal(onClosed: () => void = () => undefined): void {
   });
 }
 
-/** On exit, Node resets its terminal and aborts if the terminal is gone. It skips descriptors that are closed. */
+/**
+ * Closes the standard streams. On exit, Node resets the terminal of each open one, and aborts if the terminal is gone.
+ */
 function closeStreams(): void {
   for (const fd of [0, 1, 2]) {
     try {

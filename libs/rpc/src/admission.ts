@@ -11,13 +11,13 @@ import { tlsFilesOf } from './tls-files.js';
 export type CallGuard = (call: CallContext) => void | Promise<void>;
 
 /**
- * Creates a guard that admits only these roles. A server with a role in its certificate, or with a cluster key,
- * requires callers to identify themselves too. Any other server also admits unidentified callers. A certificate with
- * another role is always refused.
+ * Creates a guard that admits callers with one of these roles. A caller whose certificate states another role is always
+ * refused. Unidentified callers are refused too if the server has a cluster key or a role in its own certificate.
  */
 export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (call: CallContext) => void {
   const key = clusterKeyIn(security);
-  // Decided once, at startup: this server's renewed certificate may gain a role before its peers' certificates do.
+  // Checked only at startup. Otherwise, renewing this server's certificate with a role would lock out peers whose
+  // certificates have no role yet.
   const isNamed = usesTls(security) && tlsFilesOf(security).material.own?.identity !== undefined;
   const wanted = roles.join(' or ');
   return ({ identity, metadata }) => {

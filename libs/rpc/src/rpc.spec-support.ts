@@ -50,7 +50,10 @@ export async function failure(promise: Promise<unknown>): Promise<RpcError> {
   );
 }
 
-/** For `toThrow`: an error of this code. (Jest takes any asymmetric matcher there; its types say Error.) */
+/**
+ * A matcher for `toThrow` that accepts an error with this code. It is typed as `Error` only because Jest's types
+ * require that.
+ */
 export function withCode(code: string): Error {
   return expect.objectContaining({ code }) as Error;
 }

@@ -137,7 +137,8 @@ describe('TLS', () => {
     copyFileSync(successor.caFile, replaced.caFile);
     refreshTlsFiles();
     await expect(callUnary(running, 'getJob', {})).resolves.toEqual({ job: null });
-    // Both work: a client that trusts only the new authority, and a new connection from an old client.
+    // New connections work, both from a client that trusts only the new authority and from a client that existed
+    // before.
     await expect(call(address, await successor.issue('client', 'bob'))).resolves.toEqual({ job: null });
     await expect(callUnary(bench.client(address, client, { ownConnection: true }), 'getJob', {})).resolves.toEqual({
       job: null,

@@ -103,7 +103,8 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
     const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
-    // Clients are lenient, because they may get certificates with a role before the servers do.
+    // A process with the `client` role also accepts servers without a role, because during an upgrade clients may get
+    // certificates with roles before the servers do.
     const strict = credentials(own !== undefined && own.role !== 'client');
     channels.set(files, (cached = { strict, lenient: credentials(false) }));
   }

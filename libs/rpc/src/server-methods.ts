@@ -48,7 +48,10 @@ function describeFailure(error: unknown, method: string, settings: MethodSetting
   };
 }
 
-/** This server's own call to a peer got no answer. A distinct reason tells the caller that this server is still up. */
+/**
+ * The status for a handler whose own call to a peer got no answer. Its distinct reason tells the caller that this
+ * server is still up.
+ */
 function peerUnreachable({ facts }: RpcError): StatusDescription {
   const message = `Another server that was asked for this gave no answer, try again: ${facts.message}`;
   return { ...facts, status: 'UNAVAILABLE', reason: 'PEER_UNREACHABLE', message };

@@ -1,7 +1,7 @@
 import { Heap } from '@synod/base';
 import type { ReadyClass, ReadyJob } from '@synod/jobs';
 
-/** A position in one class of ready jobs. `head` is the next job to consider. */
+/** A position in a list of ready jobs with the same requirements. `head` is the next job to consider. */
 interface Cursor {
   readonly readyClass: ReadyClass;
   /** Iterates over the jobs after `head`. Created lazily. */
@@ -10,14 +10,14 @@ interface Cursor {
 }
 
 /**
- * Merges the classes of ready jobs into assignment order: higher priority first, then by job id. It keeps a heap of
- * each class's next job. Jobs and classes are read only when their turn comes, so the cost doesn't depend on the size
- * of the backlog.
+ * Merges classes of ready jobs into assignment order: higher priority first, then by job id. A class is a sorted list
+ * of jobs with the same requirements. A heap holds each class's next job. Jobs and classes are read only when their
+ * turn comes, so the cost doesn't depend on the size of the backlog.
  */
 export class ClassMerge {
   private readonly cursors = new Heap<Cursor>((left, right) => isFirst(left.head, right.head));
   private readonly unopened: Iterator<ReadyClass>;
-  /** The next class to add to the heap. */
+  /** The next class (jobs with the same requirements) to add to the heap. */
   private next: Cursor | undefined;
 
   /** `classes` must be sorted by their first jobs. */
@@ -27,7 +27,7 @@ export class ClassMerge {
     this.open();
   }
 
-  /** The class of the current job. */
+  /** The group of jobs with the same requirements that the current job belongs to. */
   get readyClass(): ReadyClass | undefined {
     return this.cursors.first?.readyClass;
   }
@@ -55,13 +55,13 @@ export class ClassMerge {
     }
   }
 
-  /** Skips the current job and all remaining jobs of its class. */
+  /** Skips the current job and all remaining jobs with the same requirements. */
   dropClass(): void {
     this.cursors.pop();
     this.open();
   }
 
-  /** Adds to the heap every class whose first job comes before the current job. */
+  /** Adds to the heap every class (jobs with the same requirements) whose first job comes before the current job. */
   private open(): void {
     while (this.next !== undefined) {
       const first = this.cursors.first;

@@ -129,8 +129,8 @@ describe('what is due', () => {
     due.changed(id);
     due.answered(id);
     due.settle(view, 20);
-    // Two more computations: one to check whether the following firing is also due, and one after the firing is
-    // applied.
+    // The next run time is computed twice more: once to check whether the following run is also due, and once after the
+    // due run is applied.
     expect([computed, read]).toEqual([10_002, 10_002]);
   });
 

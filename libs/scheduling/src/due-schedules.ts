@@ -5,7 +5,10 @@ import { Heap, type NominalTimes } from '@synod/base';
 /** The part of the replicated state that `DueSchedules` reads. */
 export type ScheduleView = Pick<JobsView, 'schedule'>;
 
-/** A schedule's next firing, with the revision and `decidedThroughMs` (`afterMs`) that it was computed from. */
+/**
+ * A schedule's next run. `revision` and `afterMs` record the schedule's state at the time, so that outdated entries can
+ * be detected.
+ */
 interface Upcoming {
   readonly scheduleId: string;
   readonly revision: number;
@@ -15,18 +18,18 @@ interface Upcoming {
 }
 
 /**
- * The most firings of one schedule in one command, so that a schedule that is far behind leaves room for the others.
+ * The most runs of one schedule in one command, so that a schedule that is far behind leaves room for other schedules.
  */
 const MAX_PER_SCHEDULE = 250;
 
 /**
- * Tracks on the leader which schedules are due. It keeps each schedule's next firing in time order, and recomputes it
- * only when the schedule changes or fires. Its output is only a proposal: the state machine rejects firings computed
- * from outdated state, so this cache can be discarded and rebuilt at any time.
+ * Tracks on the leader which schedules are due. It keeps each schedule's next run in time order, and recomputes it only
+ * when the schedule changes or runs. Its output is only a proposal: the state machine rejects runs computed from
+ * outdated state, so this cache can be discarded and rebuilt at any time.
  */
 export class DueSchedules {
   private readonly upcoming = new Map<string, Upcoming>();
-  /** Upcoming firings by time. Entries that are no longer in `upcoming` are stale and are skipped. */
+  /** Upcoming runs, earliest first. Entries that are no longer in `upcoming` are stale and are skipped. */
   private heap = new Heap<Upcoming>(isBefore);
   private readonly unsettled = new Set<string>();
 
@@ -40,7 +43,7 @@ export class DueSchedules {
     this.unsettled.clear();
   }
 
-  /** Call when a schedule is created, deleted or changed, or when its firings have been applied. */
+  /** Call when a schedule is created, deleted or changed, or when the state machine has handled its due runs. */
   changed(scheduleId: string): void {
     this.upcoming.delete(scheduleId);
     this.unsettled.add(scheduleId);
@@ -51,7 +54,7 @@ export class DueSchedules {
     if (!this.upcoming.has(scheduleId)) this.unsettled.add(scheduleId);
   }
 
-  /** Computes the next firing of up to `limit` changed schedules. Returns true if more remain to be computed. */
+  /** Computes the next run time of up to `limit` changed schedules. Returns true if more remain to be computed. */
   settle(view: ScheduleView, limit: number): boolean {
     let count = 0;
     for (const scheduleId of this.unsettled) {
@@ -64,7 +67,7 @@ export class DueSchedules {
     return false;
   }
 
-  /** The time of the earliest firing that has been computed so far. */
+  /** The earliest next run time among those computed so far. */
   get nextFireMs(): number | undefined {
     for (;;) {
       const { first } = this.heap;
@@ -74,8 +77,8 @@ export class DueSchedules {
   }
 
   /**
-   * Takes the firings that are due at `nowMs`, at most `limit` in total. Each returned schedule is untracked until
-   * {@link answered} is called for it, so the caller must do that whatever happens to the proposal.
+   * Removes and returns the runs that are due at `nowMs`, at most `limit` in total. A returned schedule is not tracked
+   * again until {@link answered} is called for it, so the caller must call that even if proposing the runs fails.
    */
   take(view: ScheduleView, nowMs: number, limit: number): DueSchedule[] {
     const due: DueSchedule[] = [];
@@ -86,7 +89,7 @@ export class DueSchedules {
       const upcoming = this.heap.pop() as Upcoming;
       this.upcoming.delete(upcoming.scheduleId);
       const record = view.schedule(upcoming.scheduleId);
-      // Skip a stale entry: the schedule was deleted, or it changed and is waiting in `unsettled`.
+      // Skip a stale entry: the schedule was deleted, or it changed and its next run has yet to be recomputed.
       if (record === undefined || record.paused || !isCurrent(record, upcoming)) continue;
       const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
       room -= one.nominalMs.length;
@@ -127,7 +130,7 @@ function isCurrent(record: ScheduleRecord, { revision, afterMs }: Upcoming): boo
   return record.revision === revision && record.decidedThroughMs === afterMs;
 }
 
-/** A total order: by firing time, then by schedule id. */
+/** A total order: by run time, then by schedule id. */
 function isBefore(left: Upcoming, right: Upcoming): boolean {
   if (left.fireMs !== right.fireMs) return left.fireMs < right.fireMs;
   return left.scheduleId < right.scheduleId;

@@ -2,17 +2,17 @@ import type { Ring } from '@synod/hashing';
 import type { Resources, WorkerRecord } from '@synod/jobs';
 
 /**
- * The loads and weights of all workers, in arrays that follow the sorted worker list. All pools of one plan share them.
+ * The loads and weights of all workers during one plan. Each array is indexed by position in the sorted worker list.
  */
 export interface WorkerLoads {
-  /** Each worker's active attempts plus its reservations. Loads only increase within a plan. */
+  /** Each worker's active attempts plus the assignments proposed for it. Loads only increase within a plan. */
   readonly loads: Int32Array;
   readonly capacities: Int32Array;
   /** Each worker's capacity multiplied by its measured speed. */
   readonly weights: Float64Array;
   /**
-   * 1 for a slow worker that has no recent measurement. While idle it counts as full speed, so that it gets a trial
-   * job.
+   * 1 if the worker is slow and has no recent speed measurement, otherwise 0. While idle, such a worker is treated as
+   * having full speed, so that it gets a job and is measured again.
    */
   readonly trials: Uint8Array;
   /**
@@ -31,13 +31,13 @@ export interface PlanRound extends WorkerLoads {
   /** Whether the planner's caller considers the worker eligible for new work. The answer is cached for the plan. */
   readonly accepts: (workerIndex: number) => boolean;
   /**
-   * Whether the worker has the `wanted` resources free, after held and reserved ones. Once false, it stays false for
-   * the plan.
+   * Whether the worker has the `wanted` resources left after its active attempts and proposed assignments. Once false,
+   * the answer stays false for the rest of the plan.
    */
   readonly hasFree: (workerIndex: number, wanted: Resources) => boolean;
   /** Returns the hash ring of all online workers. */
   readonly ring: () => Ring;
-  /** Returns one queue's active attempts plus reservations, by worker index. */
+  /** Returns one queue's active attempts plus proposed assignments, by worker index. */
   readonly queueLoads: (queue: string) => Int32Array;
 }
 

@@ -175,7 +175,7 @@ describe('planner', () => {
       const third = runOnce();
       expect([first, second, third].sort()).toEqual(['w1', 'w2', 'w3']);
       lose();
-      // No other worker is left to choose.
+      // Every worker has now lost this job once, so the planner has to reuse one of them.
       expect(['w1', 'w2', 'w3']).toContain(runOnce());
       lose();
       cluster.schedule(first, 'cordoned');

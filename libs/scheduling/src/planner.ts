@@ -36,9 +36,9 @@ const ASSIGNMENTS_PER_CHECK = 16;
  * Proposes which ready job runs on which worker: state in, plan out. The state machine may refuse any assignment.
  *
  * The planner runs on the leader and holds no durable state, only reservations for unanswered proposals and caches that
- * can be rebuilt. It reads each class of jobs from the front, and abandons a class at the first job for which the queue
- * or the workers have no room. The cost of a plan therefore depends on the number of assignments, outstanding
- * proposals, workers and classes, but not on the size of the backlog.
+ * can be rebuilt. Ready jobs are grouped by their requirements. The planner reads each group from the front, and leaves
+ * it at the first job for which the queue or the workers have no room. The cost of a plan therefore depends on the
+ * number of assignments, outstanding proposals, workers and groups, but not on the size of the backlog.
  */
 export class Planner {
   private readonly options: PlannerOptions;
@@ -61,15 +61,15 @@ export class Planner {
     this.ring = new WorkerRing(this.options.ring);
   }
 
-  /** The number of proposed assignments that have not been settled yet. */
+  /** The number of proposed assignments that the state machine has not yet accepted or refused. */
   get outstandingCount(): number {
     return this.reservations.size;
   }
 
   /**
    * Proposes at most `limit` assignments, in job order and within each queue's limits. A chosen worker is online, fits
-   * the job, has unreserved room, and is `eligible` (the caller tracks heartbeats). Each assignment stays reserved
-   * until it is settled.
+   * the job, has unreserved room, and is `eligible` (the caller tracks heartbeats). Each assignment reserves its room
+   * until the caller passes it to {@link settled}.
    *
    * `shouldContinue` is called every few assignments. If it returns false the plan ends early, and the next plan picks
    * up the remaining jobs.

@@ -125,7 +125,7 @@ describe('changes of policy and workers', () => {
         const { cluster, submitted } = changing;
         for (const it of steps) {
           changing.carryOut(it);
-          // J2: at most one active attempt of a job, on one worker; J3: no capacity exceeded.
+          // Checks that each job has at most one active attempt (J2), and that no worker exceeds its capacity (J3).
           cluster.machine.checkInvariants();
         }
         changing.drain();

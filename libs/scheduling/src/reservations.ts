@@ -35,8 +35,8 @@ export class Reservations {
   }
 
   /**
-   * Releases a reservation. Does nothing unless this exact proposal is outstanding, as it may date from an earlier
-   * leadership.
+   * Releases the reservation of a proposed assignment. Does nothing unless exactly this proposal is outstanding,
+   * because it may have been made under an earlier leader.
    */
   free(settled: ProposedAssignment): void {
     const reserved = this.byJob.get(settled.jobId);

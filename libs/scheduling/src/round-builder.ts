@@ -3,7 +3,9 @@ import type { PlanRound } from './plan-round.js';
 import type { Reservations } from './reservations.js';
 import type { SpeedView } from './worker-speeds.js';
 
-/** Builds the per-worker arrays for a plan. A worker's load is its active attempts plus its reservations. */
+/**
+ * Builds the per-worker arrays for a plan. A worker's load is its active attempts plus the assignments proposed for it.
+ */
 export function loadsOf(
   workers: readonly WorkerRecord[],
   indexById: ReadonlyMap<string, number>,

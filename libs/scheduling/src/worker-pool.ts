@@ -75,8 +75,8 @@ export class WorkerPool {
   }
 
   /**
-   * Returns a view of the round in which workers without enough free resources are ineligible, so policies can ignore
-   * resources.
+   * Returns a view of the planning state in which workers without enough free resources are ineligible. Placement
+   * policies therefore don't have to check resources themselves.
    */
   private narrowed(round: PlanRound): PlanRound {
     const { resources } = this.needs;

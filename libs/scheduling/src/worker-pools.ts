@@ -7,8 +7,8 @@ import { WorkerPool } from './worker-pool.js';
 const MAX_KEPT = 1_024;
 
 /**
- * Caches worker pools by job requirements. Classes that differ only by queue share a pool, unless a worker's token
- * names that queue.
+ * Caches, for each set of job requirements, the pool of workers that meet them. Jobs in different queues share a pool,
+ * except that a queue gets its own pools if some worker's access token lists it by name.
  */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
@@ -22,7 +22,7 @@ export class WorkerPools {
     this.namedQueues = named;
   }
 
-  /** Returns the pool for a class of jobs. `without` lists the ids of workers to exclude. */
+  /** Returns the pool of workers that meet these jobs' requirements. `without` lists the ids of workers to exclude. */
   of(round: PlanRound, readyClass: ReadyClass, without: readonly string[] = []): WorkerPool {
     const key = without.length === 0 ? readyClass.classKey : JSON.stringify([readyClass.classKey, without]);
     let pool = this.byClass.get(key);
@@ -47,14 +47,14 @@ export class WorkerPools {
   }
 
   /**
-   * Finds or creates the pool for a class. The requirements are copied, because the class is only valid until the next
-   * log entry.
+   * Finds or creates the pool for these requirements. They are copied, because the `ReadyClass` object is only valid
+   * until the next log entry is applied.
    */
   private withNeeds(
     { task, workerLabels, queue, resources, constraints }: ReadyClass,
     without: readonly string[],
   ): WorkerPool {
-    // The empty string, which is never a real queue name, stands for every queue that no worker token names.
+    // The queue matters only if some worker's access token lists it. All other queues use '', and so share a pool.
     const needs = { task, workerLabels, resources, constraints, queue: this.namedQueues.has(queue) ? queue : '' };
     const key = needsKey(needs, without);
     const known = this.byNeeds.get(key);

@@ -7,12 +7,16 @@ import type { DiskHealthOptions } from './disk-health.js';
 import { flushDirectory, renameDurably, writeAll } from './durable-file.js';
 
 export interface BallastOptions extends DiskHealthOptions {
-  /** Size of the ballast file. Default: 64 MiB or 3 % of the disk, whichever is less, like the `full` watermark. */
+  /**
+   * Size of the file that reserves disk space. Default: 64 MiB or 3 % of the disk, whichever is less, like the
+   * threshold for a `full` disk.
+   */
   readonly ballastBytes?: number;
 }
 
 /**
- * `held`: the ballast file exists. `released`: it was just deleted to allow a start. `absent`: there is no such file.
+ * The state of the ballast file, which reserves disk space for emergencies. `held`: the file exists. `released`: it was
+ * just deleted so that the node can start. `absent`: there is no such file.
  */
 export type BallastState = 'held' | 'released' | 'absent';
 
@@ -20,9 +24,9 @@ const BALLAST_FILE = 'ballast';
 const STEP_BYTES = 2 ** 20;
 
 /**
- * Deletes the ballast file if the disk is below the `full` watermark. The ballast reserves space so that a full disk
- * can't keep a node from starting: recovery has to write at least a few pages. With the freed space the node can start,
- * report the problem, and trim.
+ * Deletes the ballast file if the disk counts as `full`. That file only reserves space, so that a full disk can't keep
+ * a node from starting: recovery has to write at least a few pages. With the freed space the node can start, report the
+ * problem, and trim its log.
  *
  * Call this before opening the stores in `directory`, which must exist.
  */
@@ -38,8 +42,9 @@ export async function releaseBallastIfFull(directory: string, options: BallastOp
 }
 
 /**
- * Creates the ballast file if it is missing and wouldn't make the disk `low`. Call it after formatting a directory and
- * then periodically, never concurrently. Rejects with the file system's error, and then leaves no partial file.
+ * Creates the file that reserves disk space, unless it exists or would leave the disk `low` on space. Call it after
+ * formatting a directory and then periodically, never concurrently. Rejects with the file system's error, and then
+ * leaves no partial file.
  */
 export async function createBallastIfRoom(directory: string, options: BallastOptions = {}): Promise<BallastState> {
   const file = join(directory, BALLAST_FILE);

@@ -19,8 +19,8 @@ export async function writeSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit, copies the subject and flips the bit, then opens, reads, writes, reopens and rereads the copy. Reports
- * `start <bit>` and then `right`, `unknown`, `refused <code>` or `wrong <why>`.
+ * For each bit, copies the log and flips that bit in the copy. The copy is then opened, read, written to, reopened and
+ * read again. Reports `start <bit>` and then `right`, `unknown`, `refused <code>` or `wrong <why>`.
  */
 export async function flipAndCheck(
   subject: string,
@@ -74,7 +74,7 @@ async function visit(directory: string, batches: number, then: (log: LogStore) =
   return outcome;
 }
 
-/** Every slot that was accepted must read as it was accepted last, or be listed as unknown. */
+/** Checks that each written slot either has the value last written to it, or is reported as unknown by the log. */
 function compare(log: LogStore, batches: number): string {
   const model = modelAfter(FLIP_SEED, batches);
   const recovered = log.recover();

@@ -17,9 +17,9 @@ export async function writeCheckpointSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit, copies the subject, flips the bit, and reads the whole copy. Reports `start <bit>` and then `right`,
- * `older` (the intact checkpoint of an earlier batch), `damaged` (found while reading), `absent <why>` or `wrong
- * <why>`.
+ * For each bit, copies the checkpoint, flips that bit in the copy, and reads the whole copy. Reports `start <bit>` and
+ * then `right`, `older` (the intact checkpoint of an earlier batch), `damaged` (found while reading), `absent <why>` or
+ * `wrong <why>`.
  */
 export async function flipImageAndCheck(
   subject: string,

@@ -4,7 +4,7 @@ import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 /** `whole`: the records are a complete checkpoint. `discarded`: they must not be used. */
 export type CheckpointPhase = 'whole' | 'discarded';
 
-/** Which of the two record trees holds the checkpoint. A replacement is built in the other tree. */
+/** Which of two alternating LMDB trees holds the current checkpoint. A replacement is built in the other tree. */
 export type CheckpointSide = 0 | 1;
 
 /** The record that describes the checkpoint and allows its other records to be verified. */
@@ -24,7 +24,9 @@ export interface CheckpointManifest {
 
 const VERSION = 2;
 const PHASES: readonly CheckpointPhase[] = ['whole', 'discarded'];
-/** The side is stored in the upper four bits of the phase byte. */
+/**
+ * One byte stores both the phase (lower four bits) and which of the two trees holds the checkpoint (upper four bits).
+ */
 const SIDE_SHIFT = 4;
 /** Field sizes in bytes: checksum 4, version 1, phase and side 1, slot 8, record count 8, record sum 4. */
 const HEAD_BYTES = 26;

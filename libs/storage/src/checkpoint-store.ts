@@ -54,8 +54,8 @@ export interface CheckpointStoreStats {
 
 export interface ReadingOptions {
   /**
-   * How long the reading may stay open before it throws `readingTooLong`. While it is open, LMDB can't reuse the pages
-   * that it may need, so the file grows with every write. Default 180 s.
+   * How long the checkpoint may stay open for reading before `readingTooLong` is thrown. Default 180 s. While a reader
+   * is open, LMDB can't reuse old pages, so the file grows with every write.
    */
   readonly maxDurationMs?: number;
 }

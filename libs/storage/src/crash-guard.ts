@@ -31,8 +31,8 @@ const READ_LIMIT_MS = { least: 30_000, perMib: 3_000 };
 
 /**
  * Detects a file that crashes LMDB. Some bit flips kill the reading process with a signal, at every start and without
- * an error message. So a marker file exists from opening until the store's first commit or its close. A process that
- * finds a leftover marker first has a child process read the file.
+ * an error message. To notice that, a marker file is created on opening and removed at the store's first commit or
+ * close. If a process finds a leftover marker, it lets a child process try reading the file first.
  */
 export class CrashGuard {
   private readonly mark: string;

@@ -11,9 +11,10 @@ export function generator(seed: number): (below: number) => number {
 }
 
 /**
- * Generates the writes of append call `number` (from 1) for `seed`. Each batch promises its own number as the round, so
- * the recovered promise shows how many batches are durable. Some batches need overflow pages, rewrite earlier slots,
- * leave holes, or trim (far enough back that no later batch writes there). Every seventh batch adds a peer.
+ * Generates the writes of append call `number` (from 1) for `seed`. Each batch writes a Paxos promise whose round is
+ * the batch's number, so the promise found after a crash shows how many batches are durable. Some batches need overflow
+ * pages, rewrite earlier slots, leave holes, or trim (far enough back that no later batch writes there). Every seventh
+ * batch adds a peer.
  */
 export function batchOf(seed: number, number: number): readonly LogWrite[] {
   const random = generator(seed * 1_000_003 + number);

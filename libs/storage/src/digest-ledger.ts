@@ -8,8 +8,8 @@ import type { Tree } from './lmdb-environment.js';
 import { blockOf, firstBlockAbove, lastBlockThrough, SlotDigest } from './slot-digest.js';
 
 /**
- * How many digests are cached. Appends touch only the latest ones, and a new leader re-accepts a window of earlier
- * slots.
+ * How many digests (checksum lists for blocks of log slots) are cached. A few suffice: appends touch only the latest
+ * blocks, and a new leader rewrites only a limited range of earlier slots.
  */
 const MAX_CACHED = 64;
 
@@ -19,7 +19,7 @@ interface Known {
   checksum: number | undefined;
 }
 
-/** The slots that digests describe: (trimmedThroughSlot, lastSlot]. */
+/** The log slots that are still stored: those above `trimmedThroughSlot`, up to and including `lastSlot`. */
 export interface LogRange {
   readonly trimmedThroughSlot: Slot;
   readonly lastSlot: Slot;
@@ -32,11 +32,14 @@ export interface DigestUpdate {
   readonly sum: number;
 }
 
-/** Keeps the digests and their sum in step with the entries, at a constant cost for each append. */
+/**
+ * Keeps the log's digests, and the sum of their checksums, up to date at a constant cost per append. A digest lists the
+ * checksums of the entries in one block of slots, so that a missing entry can be detected.
+ */
 export class DigestLedger {
   readonly #known = new Map<number, Known>();
   readonly #tree: Tree;
-  /** Digests corrected by the scan at opening. The first commit writes them. */
+  /** The digests that were repaired when the log was opened. The first commit writes them to disk. */
   #repaired: ReadonlyMap<number, SlotDigest>;
   #sum: number;
 
@@ -50,9 +53,9 @@ export class DigestLedger {
   }
 
   /**
-   * Computes the digests for one commit. Call it once per commit, while no other commit runs; `entries` must lie in the
-   * range `after`. Blocks skipped by a jump to a higher slot get an all-holes digest. Blocks below the trim point get
-   * none.
+   * Computes the digests to write in one commit. Call it once per commit, while no other commit runs. `entries` must
+   * lie in the range `after`. If the log jumps over a whole block of slots, that block gets a digest with every slot
+   * empty. Trimmed blocks get no digest.
    */
   update(entries: ReadonlyMap<Slot, EncodedEntry>, before: LogRange, after: LogRange): DigestUpdate {
     const firstBlock = firstBlockAbove(after.trimmedThroughSlot);
@@ -73,8 +76,9 @@ export class DigestLedger {
   }
 
   /**
-   * Removes the blocks below `firstBlock` from the sum. It subtracts the removed blocks or re-adds the remaining ones,
-   * whichever are fewer, so both a small trim and an almost complete one are cheap.
+   * Removes the digests of blocks below `firstBlock` from the sum of checksums. It either subtracts those blocks or
+   * sums the remaining blocks again, whichever are fewer. Trimming is therefore cheap both for a small part of the log
+   * and for almost all of it.
    */
   #forgetBelow(firstBlock: number, before: LogRange): void {
     const oldest = firstBlockAbove(before.trimmedThroughSlot);

@@ -11,7 +11,9 @@ export const MANIFEST_KEY = Buffer.from('manifest');
 export const PROMISE_KEY = Buffer.from('promise');
 /** Key of the peers record, which is in the `peers` tree rather than in `head`; see `LogTreeName`. */
 export const PEERS_KEY = Buffer.from('peers');
-/** Key of the peers' flush counts, also in the `peers` tree. */
+/**
+ * Key of the record that stores how many commits each peer has reported for its disk. It is also in the `peers` tree.
+ */
 export const HEARD_KEY = Buffer.from('heard');
 
 const VERSION = 1;
@@ -23,15 +25,15 @@ export interface Manifest {
   readonly commitSequence: number;
   readonly incarnation: number;
   /**
-   * The digests describe the slots in (trimmedThroughSlot, lastSlot]. Any lower entries are garbage that awaits
+   * The log holds the slots above this one, up to and including `lastSlot`. Any lower entries are garbage that awaits
    * deletion.
    */
   readonly trimmedThroughSlot: Slot;
   readonly lastSlot: Slot;
   readonly chosenThroughSlot: Slot;
   /**
-   * The sum, modulo 2^32, of the checksums of the digests from the block of `trimmedThroughSlot + 1` to the block of
-   * `lastSlot`. It reveals a digest that comes from an older commit.
+   * The sum, modulo 2^32, of the checksums of all digests that cover untrimmed slots. (A digest lists the entry
+   * checksums of one block of slots.) The sum reveals a digest that is left over from an older commit.
    */
   readonly digestSum: number;
   /** The checksum of the promise record, so that a record from an older commit is detected. */
@@ -111,13 +113,14 @@ export function decodePeers(bytes: Buffer | undefined): Map<NodeId, string> | un
   return peers;
 }
 
-/** Encodes the flush counts that peers have reported, by storage id. */
+/** Encodes how many commits each peer has reported for its disk, by the disk's storage id. */
 export function encodeHeardFlushes(byStorageId: ReadonlyMap<string, number>): Buffer {
   return seal(Buffer.concat([Buffer.alloc(5, VERSION), Buffer.from(JSON.stringify([...byStorageId]))]));
 }
 
 /**
- * A damaged record decodes as empty. That is acceptable because it only serves to detect old copies of peers' disks.
+ * Decodes the commit counts that peers have reported. A damaged record decodes as empty. That is acceptable, because
+ * the counts only serve to detect a peer that runs on an old copy of its disk.
  */
 export function decodeHeardFlushes(bytes: Buffer | undefined): Map<string, number> {
   const body = unseal(bytes);

@@ -1,11 +1,12 @@
 import { readUint64, uint64Key, writeUint64 } from './bytes.js';
 import type { BlockKey, HistoryBlock } from './history-store.js';
 
-// The index from finished jobs to their blocks. One row holds the jobs of one write that were submitted in a range of
-// adjacent slots. A write therefore needs few rows however many jobs it has, and a lookup scans few entries.
+// The index that finds the storage block of a finished job. Jobs are grouped by the log slot in which they were
+// submitted. Each write to the history adds one index row per range of adjacent slots. A write therefore needs few rows
+// however many jobs it has, and a lookup scans few entries.
 
 const SLOTS_PER_ROW = 16;
-/** The index part of a job id is always below this. */
+/** A job id contains the job's index within its log slot. That index is always below this value. */
 const INDEXES_PER_SLOT = 2 ** 20;
 const BLOCK_KEY_BYTES = 12;
 /** Field sizes in bytes: the job's position in the row 4, the key of its block 12. */
@@ -36,7 +37,10 @@ export function rowOf(slot: number): number {
   return Math.floor(slot / SLOTS_PER_ROW);
 }
 
-/** The key of an index row. Keys sort by row number, then by write; `first` is the key of the write's first block. */
+/**
+ * The key of an index row. Keys sort by range of slots (`row`), then by the write that added the row. `first`
+ * identifies that write: it is the key of its first block.
+ */
 export function rowKey(row: number, first: Buffer): Buffer {
   return Buffer.concat([uint64Key(row), first]);
 }
@@ -69,7 +73,7 @@ function encode(entries: readonly number[]): Buffer {
   return row;
 }
 
-/** Yields the blocks in this row that contain the job, newest first. */
+/** Yields the blocks that this index row lists for the job, newest first. */
 export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
   const place = placeIn(job);
   for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {

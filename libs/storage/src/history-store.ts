@@ -27,7 +27,7 @@ export interface HistoryBlock extends BlockKey {
 /** A block as it is sent from one member to another. */
 export type BlockRecords = Pick<HistoryBlock, 'slot' | 'part' | 'records'>;
 
-/** A search query. A job must match every inner list, and matches a list if it has any term in it. */
+/** A search query as an AND of ORs: a job matches if it has at least one term from each inner list. */
 export type JobTerms = readonly (readonly number[])[];
 
 /** One page of search results, newest first. `next` is the cursor for the next page; undefined at the end. */
@@ -62,8 +62,8 @@ export interface HistoryBounds {
   /** Jobs that finished before this time (Unix milliseconds) are pruned. */
   readonly finishedBeforeMs: number;
   /**
-   * Blocks from this slot on are kept regardless of the other bounds. The blocks of the preceding write may be kept
-   * too.
+   * Blocks from this slot on are never pruned, whatever the limits on count and age. Slightly older blocks may be kept
+   * too, because blocks that were written together are deleted together.
    */
   readonly keptFromSlot?: number;
 }
@@ -86,12 +86,15 @@ export interface HistoryStore {
   blocksOf(job: JobPlace): Iterable<BlockKey>;
   /** Lists jobs older than `below`, newest first. Without `below`, starts at the newest job. */
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[];
-  /** False while a history written by an earlier version still needs `index`. Until then `jobsWith` would miss jobs. */
+  /**
+   * False until {@link index} has added search terms to a history written by an earlier version. Until then, searches
+   * would miss jobs.
+   */
   readonly isIndexed: boolean;
   /**
-   * Returns one page of the jobs that match `terms`, or matched them when they finished an earlier time. A page covers
-   * a range of submission slots and may be empty. `from` is the previous page's `next`; if undefined, the search starts
-   * with the newest job older than `below`.
+   * Returns one page of the jobs that match `terms`. A job that was retried also matches by the terms that it had when
+   * it finished before. A page covers a range of submission slots and may be empty. `from` is the previous page's
+   * `next`; if undefined, the search starts with the newest job older than `below`.
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
   /**
@@ -104,8 +107,8 @@ export interface HistoryStore {
   /** Returns blocks in key order up to `maxBytes`, but at least one if any exists. Damaged blocks are skipped. */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[];
   /**
-   * Deletes the oldest blocks, whole writes at a time, in bounded transactions. Resolves with the number of jobs
-   * deleted.
+   * Deletes the oldest blocks, in transactions of bounded size. Blocks that were written together are deleted together.
+   * Resolves with the number of jobs deleted.
    */
   prune(bounds: HistoryBounds): Promise<number>;
   /** Closes the store. Safe to call more than once. */

@@ -7,7 +7,7 @@ import { openEnvironment } from './lmdb-environment.js';
 import type { Tree } from './lmdb-environment.js';
 import { openHistoryStore } from './lmdb-history-store.js';
 
-/** Each job gets its own write, so this is more writes than one indexing transaction handles. */
+/** Each job is written separately. This many writes make indexing take more than one transaction. */
 const JOBS = 220;
 const describeBlock = (block: BlockRecords): HistoryBlock => {
   const number = Number(Buffer.from(block.records).toString());

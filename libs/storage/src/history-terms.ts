@@ -3,17 +3,20 @@ import type { JobPlace } from './history-index.js';
 import type { HistoryBlock, JobTerms } from './history-store.js';
 import type { Tree } from './lmdb-environment.js';
 
-// The index from search terms to finished jobs. A span is a range of adjacent submission slots. One row holds the jobs
-// of one write that have one term and lie in one span. A write therefore needs few rows per term, and a search for
-// several terms reads only the spans that contain all of them.
+// The index from search terms to finished jobs. Jobs are grouped by the log slot in which they were submitted, into
+// ranges of adjacent slots called spans. Each write to the history adds one index row per term and span. A write
+// therefore needs few rows per term, and a search for several terms reads only the spans that contain all of them.
 
 const SLOTS_PER_SPAN = 256;
-/** The index part of a job id is always below this. */
+/** A job id contains the job's index within its log slot. That index is always below this value. */
 const INDEXES_PER_SLOT = 2 ** 20;
 const PLACE_BYTES = 4;
 const TERM_BYTES = 2;
 
-/** For one span and one write: each term, with the encoded positions of the jobs that have it. */
+/**
+ * The search terms of the jobs that were written together and submitted in one range of slots (a span). Each term maps
+ * to the encoded positions of its jobs.
+ */
 export interface SpanTerms {
   readonly span: number;
   readonly places: ReadonlyMap<number, Buffer>;
@@ -48,7 +51,10 @@ function encode(places: readonly number[]): Buffer {
   return row;
 }
 
-/** The key of a term row. Keys sort by term, span and write; `first` is the key of the write's first block. */
+/**
+ * The key of an index row. Keys sort by term, then by range of slots (`span`), then by the write that added the row.
+ * `first` identifies that write: it is the key of its first block.
+ */
 export function termKey(term: number, span: number, first: Buffer): Buffer {
   const key = Buffer.allocUnsafe(TERM_BYTES);
   key.writeUInt16BE(term);
@@ -57,14 +63,15 @@ export function termKey(term: number, span: number, first: Buffer): Buffer {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Returns the span in which a search for jobs older than `below` starts. */
+/** Returns the number of the slot range (span) in which a search for jobs older than `below` starts. */
 export function spanOf(below: JobPlace | undefined): number {
   return below === undefined ? 2 ** 45 : Math.floor(below.slot / SLOTS_PER_SPAN);
 }
 
 /**
- * Finds the highest span, at or below `span`, that has a row for each list in `terms`, and returns the jobs there that
- * match all lists. Returns undefined if there is no such span. `unsealed` verifies a row and returns its body.
+ * Finds the newest range of slots, at or below `span`, that contains a term from each list in `terms`. Returns the jobs
+ * in that range that match all lists, or undefined if there is no such range. `unsealed` verifies an index row's
+ * checksum and returns its content.
  */
 export function jobsOfSpan(
   tree: Tree,
@@ -97,7 +104,7 @@ export function jobsOfSpan(
   return { span: common, jobs };
 }
 
-/** Returns the highest span, at or below `from`, that contains a term from every list. */
+/** Returns the newest range of slots (span), at or below `from`, that contains a term from every list. */
 function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefined {
   let span = from;
   for (let agreed = 0; agreed < terms.length;) {
@@ -112,7 +119,7 @@ function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefin
   return span;
 }
 
-/** Returns the highest span, at or below `from`, that contains `term`; -1 if there is none. */
+/** Returns the newest range of slots (span), at or below `from`, that contains `term`; -1 if there is none. */
 function highestSpan(tree: Tree, term: number, from: number): number {
   const range = { start: termKey(term, from + 1, NOTHING), end: termKey(term, 0, NOTHING), reverse: true, limit: 1 };
   for (const key of tree.getKeys(range)) return readUint64(key, TERM_BYTES) ?? -1;

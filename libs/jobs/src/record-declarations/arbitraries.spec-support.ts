@@ -4,8 +4,8 @@ import type * as Records from './records.js';
 import type { Shape } from './shape.js';
 
 /**
- * A generator of random values for each shape. Shapes are registered when tests replace `cells.js` and `records.js`
- * with the wrappers below.
+ * A generator of random values for each declared data type (`Shape`). The map is filled when a test replaces `cells.js`
+ * and `records.js` with the wrappers below.
  */
 const known = new WeakMap<object, fc.Arbitrary<unknown>>();
 

@@ -10,7 +10,10 @@ interface Kind<Value> {
   readonly equal?: (left: Value, right: Value) => boolean;
 }
 
-/** Creates a shape for values that JSON represents directly. A column is the list of the values. */
+/**
+ * Creates the `Shape` of a type that JSON represents directly. Values are encoded as a plain array, with only one
+ * element if they are all equal.
+ */
 function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Value> {
   return {
     write: (values) => (areEqual(values, equal) ? [values[0]] : values),
@@ -148,7 +151,10 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
 
 const NONE_GIVEN: readonly undefined[] = [undefined];
 
-/** Reads a column with gaps: rows with a 1 in `places` take the next value, and the others are undefined. */
+/**
+ * Decodes a field that only some records have. `places` has a 1 for each record that has it, and `column` holds those
+ * records' values.
+ */
 function readPlaces<Value>(
   shape: Shape<Value>,
   column: unknown,
@@ -184,13 +190,13 @@ export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
 }
 
 /**
- * This text appears in the JSON of columns exactly when one of them marks a value as secret, so stored records can be
- * checked without decoding. User data can't imitate it: quotes in strings are escaped, and the values of `labels` are
- * never lists.
+ * This text appears in the JSON of encoded records exactly when one of them marks a value as secret. Stored records can
+ * therefore be checked for secrets without decoding them. User data can't imitate the text: quotes in strings are
+ * escaped, and the values of `labels` are never lists.
  */
 export const SECRET_COLUMN = '{"secret":[';
 
-/** Wraps a field that marks other fields of its record as secret, so that its column contains {@link SECRET_COLUMN}. */
+/** Wraps a field that says which other fields are secret, so that its encoded JSON contains {@link SECRET_COLUMN}. */
 export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
   return {
     mix: (lanes, value) => shape.mix(lanes, value),

@@ -19,8 +19,8 @@ import { readAll } from './shape.js';
 import type { Shape } from './shape.js';
 
 /**
- * Random values are generated from the declarations, so the shape modules are replaced by wrappers that register
- * generators.
+ * Replace the modules that declare data types with wrappers. The wrappers register a generator of random values for
+ * each type that is declared.
  */
 jest.mock('./cells.js', () =>
   jest

@@ -11,7 +11,10 @@ export class HashLanes {
   /** The number of UTF-16 units hashed since `begin`. */
   textUnits = 0;
 
-  /** Starts a record of this kind: equal fields of different kinds hash differently. */
+  /**
+   * Starts hashing a new record. `kind` seeds the hash, so records of different kinds differ even if their fields are
+   * equal.
+   */
   begin(kind: number): this {
     this.a = 0x2c1b3c6d ^ kind;
     this.b = 0x297a2d39 + kind;
@@ -66,7 +69,7 @@ export class HashLanes {
     return this;
   }
 
-  /** Final avalanche: after it `a` and `b` are the record's hash. */
+  /** Runs MurmurHash3's final mixing step. Afterwards `a` and `b` hold the record's hash. */
   finish(): this {
     this.a = (this.a + this.b) | 0;
     this.b = (this.b + this.a) | 0;
@@ -84,7 +87,7 @@ function avalanche(value: number): number {
   return (mixed ^ (mixed >>> 16)) | 0;
 }
 
-/** Two lanes as 16 hexadecimal digits. */
+/** Formats the two 32-bit halves of a hash as 16 hexadecimal digits. */
 export function formatLanes(a: number, b: number): string {
   return hex(a) + hex(b);
 }

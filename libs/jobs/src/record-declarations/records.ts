@@ -30,7 +30,8 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
 }
 
 /**
- * Generates each of its functions on first use. A program needs only a few, and generating all would slow its start.
+ * Encodes, decodes, hashes and compares one type of record. The code for each of these is generated on first use,
+ * because a program needs only a few of them, and generating all would slow its start.
  */
 class DeclaredRecord implements Shape<AnyRecord> {
   private readonly shapes: readonly Shape<unknown>[];
@@ -78,8 +79,8 @@ type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRe
 /* oxlint-disable typescript/no-implied-eval */
 
 /**
- * Generates `write`. Most fields are identical in all values or absent from all; such a field is written once, without
- * a deep comparison.
+ * Generates the function that encodes a list of records. Most fields are identical in all of the records, or absent
+ * from all. Such a field is written only once, without a deep comparison.
  */
 function writer(fields: Fields): Shape<AnyRecord>['write'] {
   const steps = Object.keys(fields).map((name, at) => {
@@ -116,7 +117,10 @@ function withShapes(fields: Fields, text: string): unknown {
   return (make as (...shapes: unknown[]) => unknown)(...shapes);
 }
 
-/** Generates the function that builds one row from columns. A column with a single cell applies to all rows. */
+/**
+ * Generates the function that builds one record from per-field arrays of values. An array with a single value applies
+ * to all records.
+ */
 function rowMaker(fields: Fields): RowMaker {
   const cellAt = (at: number): string => `(columns[${at}].length === 1 ? columns[${at}][0] : columns[${at}][row])`;
   const always: string[] = [];
@@ -178,7 +182,7 @@ const EMPTY: readonly never[] = Object.freeze([]);
 /** More items than any log entry or checkpoint page holds. The limit keeps a damaged length from exhausting memory. */
 const MAX_ITEMS = 2 ** 20;
 
-/** A list. Its column holds the lengths of all lists, followed by all their items. */
+/** A list. Many lists are encoded together: first all of their lengths, then all of their items. */
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   const equal = (left: readonly Item[], right: readonly Item[]): boolean =>
     left === right || (left.length === right.length && left.every((it, at) => item.equal(it, right[at] as Item)));
@@ -215,7 +219,9 @@ function listOf(value: unknown, problem: string): readonly unknown[] {
   return value as readonly unknown[];
 }
 
-/** Caches the hash of a large immutable value, for use in a row that changes often. */
+/**
+ * Caches the hash of a large immutable value, so that it isn't recomputed whenever the record that contains it changes.
+ */
 export function hashedOnce<Value extends object>(shape: Shape<Value>): Shape<Value> {
   const known = new WeakMap<Value, HashLanes>();
   return {

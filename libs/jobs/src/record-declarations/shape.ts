@@ -6,9 +6,9 @@ import type { HashLanes } from './hash-lanes.js';
  * in checkpoints and in history, its validation when read, its hash and its equality. `cells.ts` has the simple shapes,
  * and `records.ts` the composite ones.
  *
- * Values are written by column: for many jobs, first all queues, then all labels, and so on. A column of equal values
- * has one cell and is read as one shared object, so a thousand identical jobs take the space of one, in the log and in
- * memory.
+ * Values are written by column: for many jobs, first all queues, then all labels, and so on. If all values in a column
+ * are equal, only one is written, and it is read back as one shared object. A thousand identical jobs therefore take
+ * the space of one, in the log and in memory.
  */
 export interface Shape<Value> {
   /** Encodes one or more values as a column of plain JSON data. */
@@ -49,7 +49,7 @@ export function spread<Value>(values: readonly Value[], count: number): readonly
   return values.length === count ? values : new Array<Value>(count).fill(values[0] as Value);
 }
 
-/** Whether all values are equal, so that the column needs only one cell. */
+/** Whether all values are equal, so that only one of them needs to be stored. */
 export function areEqual<Value>(values: readonly Value[], equal: (left: Value, right: Value) => boolean): boolean {
   const first = values[0] as Value;
   for (let at = 1; at < values.length; at += 1) {

@@ -8,12 +8,13 @@ import type { Timed } from '../collections/timer-index.js';
 import { fireJobTimer } from '../features/jobs/transitions.js';
 import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
 
-/** The most timers that one command fires, which keeps each apply short. Changing it needs a new feature level. */
+/** The most timers that one command fires, so that it stays quick to apply. Changing this needs a new feature level. */
 export const MAX_TIMERS_PER_COMMAND = 1_000;
 
 /**
- * Fires the timers that are due at the command's timestamp, earliest first, and processes one staged slice. If more is
- * due than fits into one command, the reply asks the leader for another command.
+ * Fires the timers that are due at the command's timestamp, earliest first. Also processes one chunk of a large
+ * submission that was uploaded in chunks. If more is due than fits into one command, the reply asks the leader for
+ * another command.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
@@ -26,7 +27,8 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
     fired += 1;
     assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   }
-  // The slices of a single submission are not urgent: the leader pauses between them so that other commands can run.
+  // Large submissions create their jobs one chunk per command. The leader normally pauses between chunks so that other
+  // commands can run. Ask it to continue at once only if the chunks are piling up.
   const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
   return {
     type: 'timeAdvanced',

@@ -5,7 +5,7 @@ import { CLIENT_SESSION_WINDOW, MAX_CLIENT_SESSIONS } from './options.js';
 
 const EVICTED = refused({ code: 'sessionEvicted' });
 
-/** A submission of one job by this node's incarnation. */
+/** Builds a command that submits one job, as sent by the given node process. */
 function submission(
   driver: Driver,
   sequence: number,

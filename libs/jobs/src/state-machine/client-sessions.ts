@@ -23,7 +23,7 @@ const sessionRow = record({
 });
 export type SessionRow = ValueOf<typeof sessionRow>;
 
-/** One incarnation of a node that sends commands, with the stored replies that the node may request again. */
+/** The session of one node process that sends commands. It stores the replies that the node may request again. */
 export class ClientSession extends Row {
   forgottenBelow = 1;
   lastUsedSlot = 0;
@@ -109,7 +109,7 @@ export class ClientSessions {
     }
   }
 
-  /** Finds or creates the session of this incarnation. Returns undefined if a newer incarnation has evicted it. */
+  /** Finds or creates the session of the sending process. Returns undefined if its node has since restarted. */
   private sessionOf(origin: CommandOrigin, slot: number): ClientSession | undefined {
     let session = this.byNode.get(origin.nodeId);
     if (session !== undefined && origin.incarnation < session.incarnation) return undefined;
@@ -127,7 +127,7 @@ export class ClientSessions {
 
   private forgetBelow(session: ClientSession, below: number): void {
     if (below <= session.forgottenBelow) return;
-    // All stored replies are within one window of `forgottenBelow`, so a large jump needs no longer loop.
+    // No stored reply is more than `CLIENT_SESSION_WINDOW` above `forgottenBelow`, so the loop can stop there.
     const end = Math.min(below, session.forgottenBelow + CLIENT_SESSION_WINDOW);
     for (let sequence = session.forgottenBelow; sequence < end; sequence += 1) {
       session.replies.delete(sequence);

@@ -23,7 +23,7 @@ const submitJobs = record({
   source: optional(jobSource),
   /**
    * Refers to further jobs that `stageJobs` commands have uploaded; they follow `specs`. The hash covers both `specs`
-   * and the staged specs, so a retry with a known idempotency key needs no slices. From feature level 9.
+   * and the uploaded jobs, so a retry with a known idempotency key need not upload them again. From feature level 9.
    */
   staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
 });
@@ -31,8 +31,8 @@ export type SubmitJobs = ValueOf<typeof submitJobs>;
 
 const stageJobs = record({ type: only('stageJobs'), stagingId: text, specs: list(jobSpec) });
 /**
- * Uploads the next slice of a large submission. No job is created until a `SubmitJobs` refers to it. From feature level
- * 9.
+ * Uploads the next chunk of jobs of a large submission. No job is created until a `SubmitJobs` command refers to the
+ * upload. From feature level 9.
  */
 export type StageJobs = ValueOf<typeof stageJobs>;
 
@@ -105,9 +105,9 @@ const openAgentSession = record({
   type: only('openAgentSession'),
   worker: workerDescription,
   /**
-   * The attempts that the worker still holds: those that are running or have unacknowledged reports. Attempts of an
-   * older incarnation move to the new incarnation if they are listed here, and are lost otherwise. Attempts of the same
-   * incarnation are left unchanged, because their assignment may still be in transit.
+   * The attempts that the worker still holds: those that are running or have unacknowledged reports. An attempt that
+   * was assigned before the worker's last restart continues if it is listed here, and is lost otherwise. An attempt
+   * assigned since that restart is left unchanged, because its assignment may still be in transit.
    */
   held: list(attemptRef),
 });
@@ -122,7 +122,7 @@ const closeWorker = record({
 });
 /**
  * Takes a worker offline. The cause is `left` (orderly shutdown), `lost` (no heartbeats) or `guardEnded` (the agent
- * died and its guard stopped all attempts).
+ * died, and its watchdog process stopped all attempts).
  */
 export type CloseWorker = ValueOf<typeof closeWorker>;
 
@@ -169,7 +169,7 @@ export type RegisterNode = ValueOf<typeof registerNode>;
 const deregisterNode = record({
   type: only('deregisterNode'),
   nodeId: text,
-  /** The node is removed only if its registered incarnation is this one or older. */
+  /** The node is removed only if the restart number that it registered with is at most this. */
   incarnation: count,
   cause: word('asked', 'expired'),
 });
@@ -182,8 +182,9 @@ const setWorkerScheduling = record({
   /** For `draining`: when attempts that are still running are evicted. Undefined means never. */
   evictAtMs: orUndefined(integer),
   /**
-   * Set when the worker itself makes the request. The change then lasts for this incarnation only, is refused for any
-   * other incarnation, and never overrides an operator's setting. If undefined, the change lasts until the next one.
+   * The worker's restart number, set when the worker itself makes the request. The request is then refused unless the
+   * number is current, never overrides an operator's setting, and lasts only until the worker restarts. If undefined,
+   * the setting lasts until it is changed again.
    */
   incarnation: orUndefined(count),
   reason: text,
@@ -239,7 +240,7 @@ export type PauseSchedule = ValueOf<typeof pauseSchedule>;
 const triggerSchedule = record({
   type: only('triggerSchedule'),
   scheduleId: text,
-  /** Overrides the schedule's overlap policy for this firing. */
+  /** Overrides the schedule's overlap policy for this run only. */
   overlap: optional(overlapPolicy),
 });
 /** Fires a schedule immediately. */
@@ -250,36 +251,44 @@ const backfillSchedule = record({
   scheduleId: text,
   /** The revision of the schedule that the times were computed from. */
   revision: count,
-  /** The nominal times to fire, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
+  /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
   overlap: overlapPolicy,
 });
-/** Fires a schedule for past nominal times, whether or not they have fired before. */
+/** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
 
 const dueSchedule = record({
   scheduleId: text,
   revision: count,
-  /** The schedule's `decidedThroughMs` as the leader saw it. No nominal time lies between this and `nominalMs[0]`. */
+  /**
+   * The time up to which the schedule was already handled, as the leader saw it. `nominalMs[0]` is the next scheduled
+   * time after it.
+   */
   afterMs: integer,
-  /** Consecutive nominal times, in ascending order. */
+  /** The scheduled times that are due, in ascending order and with none left out. */
   nominalMs: list(integer),
-  /** True if more nominal times are due than fit into this command. */
+  /** True if more scheduled times are due than fit into this command. */
   more: flag,
 });
-/** The due nominal times of one schedule, as the leader computed them from its view of the state. */
+/** The runs of one schedule that are due, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;
 
 const fireSchedules = record({ type: only('fireSchedules'), due: list(dueSchedule) });
-/** The leader's proposal to decide due firings. Holds at most `MAX_FIRINGS_PER_COMMAND` nominal times. */
+/**
+ * Proposed by the leader to start or skip the scheduled runs that are due. Holds at most `MAX_FIRINGS_PER_COMMAND`
+ * runs.
+ */
 export type FireSchedules = ValueOf<typeof fireSchedules>;
 
 const release = record({
   type: only('release'),
-  /** The leader's wall-clock time. Applied time is frozen during the hold and jumps to this value. */
+  /**
+   * The leader's wall-clock time. The state machine's clock stands still after a restore, and now jumps to this value.
+   */
   decidedAtMs: count,
 });
-/** Ends the hold on a group that was restored from a backup, so that jobs can start again. */
+/** Lets a cluster that was restored from a backup start jobs again. Until this command, it starts none. */
 export type Release = ValueOf<typeof release>;
 
 const setAccess = record({
@@ -347,7 +356,7 @@ export function isCommandType(type: unknown): type is CommandType {
 const commandOrigin = record({
   nodeId: text,
   incarnation: count,
-  /** Numbers the commands of this incarnation, starting at 1. */
+  /** Numbers the commands that the node has sent since it last started, from 1. */
   sequence: count,
   /** Replies below this sequence have been received and may be forgotten. */
   acknowledgedBelow: count,
@@ -378,7 +387,10 @@ export interface CommandEnvelope<Body extends Command = Command> extends Omit<
   ValueOf<typeof unstampedEnvelope>,
   'body'
 > {
-  /** The leader's wall-clock time when it proposed the command. Applied time is the maximum of all stamps so far. */
+  /**
+   * The leader's wall-clock time when it proposed the command. The state machine's clock is the highest such time so
+   * far.
+   */
   readonly stampMs: number;
   readonly body: Body;
 }

@@ -4,7 +4,7 @@ import type { ChildPlace } from '../features/workflows/records.js';
 /** Working state while one log entry is applied. Handlers add events; the caller collects replies and retired jobs. */
 export interface EntryContext {
   readonly slot: number;
-  /** Applied time of the current command. */
+  /** The state machine's clock at the current command: the highest command timestamp so far. */
   timeMs: number;
   readonly events: JobEvent[];
   /** Index of the next job that this entry creates, counted across all of its commands. */

@@ -4,7 +4,10 @@ import type { ScheduleChange } from './replies.js';
 import type { FiringDecision } from '../features/schedules/schedule.js';
 import type { WorkerScheduling, WorkerState } from '../features/workers/worker.js';
 
-/** What a command changed. Every replica produces the same events at the same place: cursor = (slot, index). */
+/**
+ * What a command changed. Every replica produces the same events, so log slot and index within the slot identify an
+ * event.
+ */
 export type JobEvent = Change & {
   /** Set if the event is about a child job of a workflow or an array. */
   part?: ChildPlace;
@@ -99,7 +102,7 @@ type Change =
       readonly change: Exclude<ScheduleChange, 'unchanged'>;
     }
   /**
-   * The outcome of one nominal time, or of several consecutive ones. Each nominal time is in exactly one such event.
+   * The outcome of one scheduled run, or of several consecutive runs. Each run appears in exactly one such event.
    */
   | { readonly type: 'scheduleDecided'; readonly scheduleId: string; readonly decision: FiringDecision }
   /** The job waits for the other jobs of its schedule to finish. */

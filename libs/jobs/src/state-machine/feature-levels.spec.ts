@@ -27,7 +27,7 @@ describe('feature levels', () => {
     const other = new Driver();
     driver.command(setLevel(4));
     other.command(setLevel(3));
-    // A second command acknowledges the first reply, so that the two states differ only in their level.
+    // The stored replies to `setLevel` differ too. Another command discards them, so that only the levels differ.
     for (const each of [driver, other]) each.submitOne();
     expect(driver.machine.stateHash()).not.toBe(other.machine.stateHash());
     const records = recordsOf(checkpointOf(driver.machine.records()));

@@ -39,7 +39,10 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
 /** The level of a new group, before any `setFeatureLevel` command. */
 export const FIRST_FEATURE_LEVEL = 3;
 
-/** From this level, a finished job leaves the state with the entry that finished it, unless it may still be needed. */
+/**
+ * From this level, a job moves from the replicated state to history as soon as it finishes, unless it may still be
+ * needed.
+ */
 export const SETTLED_JOBS_LEAVE_LEVEL = 4;
 
 /** From this level, a log entry may change the members of the group. */
@@ -76,7 +79,7 @@ export const NOTIFICATIONS_LEVEL = 8;
 /** From this level, a job may have children (steps or array tasks), resources and constraints. */
 const WORKFLOWS_LEVEL = 8;
 
-/** From this level, a submission may be staged in slices. */
+/** From this level, a large submission may be uploaded in several commands. */
 export const STAGING_LEVEL = 9;
 
 function needsWorkflowsLevel(spec: JobSpec): boolean {

@@ -3,8 +3,9 @@ import { stateHashOf } from './state-hash.js';
 import type { Row, RowKind } from '../checkpoints/rows.js';
 
 /**
- * The sum of the hashes of all rows. Addition is commutative, so equal states have equal sums however they were
- * reached. An update only touches the changed rows: it subtracts each row's old hash and adds the new one.
+ * The sum of the hashes of all rows, which are the state's records: jobs, workers and so on. Addition is commutative,
+ * so equal states have equal sums however they were reached. An update only touches the changed rows: it subtracts each
+ * row's old hash and adds the new one.
  */
 export class HashSum {
   private a = 0;
@@ -31,7 +32,7 @@ export class HashSum {
     row.summedB = b;
   }
 
-  /** Returns the state hash, computed from the sum and from the counters that belong to no row. */
+  /** Returns the state hash, which combines the sum of all record hashes with the state's global counters. */
   digest(counters: readonly number[]): string {
     const lanes = new HashLanes().begin(0).word(this.a).word(this.b);
     for (const counter of counters) lanes.integer(counter);

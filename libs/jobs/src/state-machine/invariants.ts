@@ -23,7 +23,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J3: A worker's capacity is never exceeded.
  * - J4: A job has an active attempt exactly while it is assigned or running.
  * - J5: Fencing tokens increase, and none is used twice.
- * - J6: The ready index holds the ready jobs, each in its class and in order.
+ * - J6: The ready index holds the ready jobs, grouped by their requirements and in order.
  * - J7: The jobs that finished first are retired first.
  * - J8: Everything is bounded.
  * - J9: The incremental state hash equals the hash computed from scratch.

@@ -40,7 +40,7 @@ import { TimerIndex } from '../collections/timer-index.js';
 import { WORKER_ROWS } from '../features/workers/worker-entry.js';
 import { WorkerTable } from '../features/workers/worker-table.js';
 
-/** The fields of the state that belong to no row. */
+/** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
   /** Stored so that checkpoints of different slots are never confused, even if only no-op entries lie between them. */
   slot: count,
@@ -132,17 +132,17 @@ export class JobsState {
     this.keys = new IdempotencyKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, rows.keys);
   }
 
-  /** Set while the group is on hold after a restore from a backup. */
+  /** Set after a restore from a backup, while the cluster may not start jobs. */
   get hold(): Hold | undefined {
     return this.held.hold;
   }
 
-  /** The number of unfinished jobs, including staged jobs that are accepted but not yet created. */
+  /** The number of unfinished jobs, including jobs of large submissions that are accepted but not yet created. */
   get unfinishedCount(): number {
     return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
   }
 
-  /** When the next timer or staged slice is due, or undefined if there is none. */
+  /** When the next timer, or the next chunk of a large submission, is due. Undefined if nothing is pending. */
   get nextDueMs(): number | undefined {
     const timerMs = this.timers.nextDueMs;
     const sliceMs = this.staged.nextDueMs;
@@ -151,7 +151,8 @@ export class JobsState {
 
   /** Reuses this state for a new group with other coordinators, whose log starts after slot `base`. */
   beginNewGroup(base: number): void {
-    // The previous group may have issued revisions that this state lacks. Skip one for each entry it may have written.
+    // The previous group may have issued revision numbers after this state was saved. To avoid reusing them, skip one
+    // number for each log entry that it may have written.
     this.orderCounter += base - this.appliedSlot;
     this.appliedSlot = base;
     this.tokenCounter = Math.max(this.tokenCounter, base);
@@ -176,17 +177,17 @@ export class JobsState {
   }
 
   /**
-   * Returns a changed queue's next revision. Below `REVISIONS_RISE_LEVEL` each queue counts on its own, and restarts
-   * after a reset.
+   * Returns a changed queue's next revision. From `REVISIONS_RISE_LEVEL`, revisions come from the global counter. Below
+   * that feature level, each queue has its own counter, which restarts when the queue is reset.
    */
   private revisionAfter(revision: number): number {
     return this.featureLevel < REVISIONS_RISE_LEVEL ? revision + 1 : this.nextOrder();
   }
 
   /**
-   * Raises the global counter above all revisions that queues counted on their own. Revisions from before a queue's
-   * reset are unknown, but they hardly exceed the number of jobs finished since, which the global counter has counted
-   * too.
+   * Raises the global counter to the highest queue revision, before queues switch from their own counters to the global
+   * one. A queue may have had a higher revision before it was reset. That revision is unknown, but is unlikely to
+   * exceed the global counter, which also rises with every finished job.
    */
   passOwnRevisions(): void {
     for (const { revision } of this.queues.setupRecords()) this.orderCounter = Math.max(this.orderCounter, revision);
@@ -255,7 +256,7 @@ export class JobsState {
     return this.hash.digest(Object.values(this.counters()));
   }
 
-  /** Computes the same hash as `digest` from scratch, by hashing every row again. */
+  /** Computes the same hash as `digest` from scratch, by hashing every record of the state again. */
   recomputeDigest(): string {
     const hash = new HashSum();
     for (const rows of this.allRows) rows.addAllTo(hash);

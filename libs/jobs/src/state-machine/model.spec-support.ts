@@ -35,7 +35,7 @@ interface ModelWorker {
   does: readonly string[];
   scheduling: WorkerScheduling;
   evictAtMs: number | undefined;
-  /** The worker incarnation that requested the scheduling, or undefined if an operator did. */
+  /** The worker's restart number if the worker set its own `scheduling`, or undefined if an operator did. */
   byIncarnation: number | undefined;
 }
 

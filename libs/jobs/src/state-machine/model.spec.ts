@@ -100,7 +100,9 @@ class Comparison {
   private readonly sent: { readonly envelope: CommandEnvelope; readonly reply: CommandReply }[] = [];
   private nodeSequence = 0;
 
-  /** Runs the steps. At step `leaveFrom` the feature level is raised, so that settled jobs leave the state. */
+  /**
+   * Runs the steps. At step `leaveFrom` the feature level is raised, so that finished jobs start to leave the state.
+   */
   run(steps: readonly Step[], leaveFrom: number): void {
     for (const [at, it] of steps.entries()) {
       if (at === leaveFrom) this.send({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
@@ -240,7 +242,8 @@ class Comparison {
   }
 
   /**
-   * Refers to the job's attempt `back` places before the last. `strange` can corrupt the token, number or generation.
+   * Builds a reference to one of a job's attempts; `back` is 0 for the latest. A `strange` of 1, 2 or 3 makes the
+   * reference invalid, with a wrong attempt number, token generation or token counter.
    */
   private ref({ job, back, strange: odd }: { job: number; back: number; strange: number }): AttemptRef {
     const jobId = this.jobId(job);
@@ -281,7 +284,7 @@ class Comparison {
   }
 }
 
-/** Returns the pick for which `jobId()` gives this job. An older job is out of reach of picks, so it is not held. */
+/** The inverse of `jobId()`: returns the number that selects this job. It only works for the newest jobs. */
 function pickOf(submitted: readonly string[], jobId: string): number {
   return submitted.length - 1 - submitted.indexOf(jobId);
 }

@@ -10,8 +10,8 @@ export interface JobsOptions {
   /** The id of the Paxos group, which is part of each job id. 0 to 1,023, default 0. */
   readonly groupId: number;
   /**
-   * Slots and fencing tokens count up from this value, which must exceed all that the group used before a restore.
-   * Default 0. A checkpoint carries its own counters.
+   * Log slots and fencing tokens count up from this value. After a restore, it must exceed every slot and token that
+   * was used before. Default 0. A state loaded from a checkpoint uses the checkpoint's counters instead.
    */
   readonly base: number;
   /** High part of fencing tokens: raised when a backup is restored. 0 to 65,535, default 0. */
@@ -20,18 +20,20 @@ export interface JobsOptions {
   readonly maxJobsPerCommand: number;
   /**
    * The most jobs that one log entry submits. 1 to 500,000 (the default). Further submissions in the entry are refused,
-   * as no ids are left.
+   * because each entry has only a limited range of job ids.
    */
   readonly maxJobsPerEntry: number;
-  /** The most jobs in the staged slices of all large submissions. Default 200,000. Further slices are refused. */
+  /**
+   * The most jobs held for large submissions that are uploaded in chunks. Default 200,000. Further chunks are refused.
+   */
   readonly maxStagedJobs: number;
   /**
    * The most unfinished jobs. Default 2,000,000. At the limit, submissions are refused and everything else continues.
    */
   readonly maxUnfinishedJobs: number;
   /**
-   * The most finished jobs kept in the active state because an attempt may still report, or they were retried. Default
-   * 50,000.
+   * The most finished jobs kept in the replicated state. Default 50,000. A finished job is kept if one of its attempts
+   * may still report, or if it was retried manually.
    */
   readonly maxFinishedJobs: number;
   /**
@@ -50,7 +52,7 @@ export interface JobsOptions {
    * keys. Default 100,000. The keys closest to expiry are dropped first.
    */
   readonly maxIdempotencyKeys: number;
-  /** How long an idempotency key is remembered, in applied time. Default 24 h. */
+  /** How long an idempotency key is remembered, by the state machine's clock. Default 24 h. */
   readonly idempotencyKeyLifetimeMs: number;
   /**
    * The most records kept for workers that are lost or have left. Default 10,000. The longest offline are dropped
@@ -58,8 +60,8 @@ export interface JobsOptions {
    */
   readonly maxOfflineWorkers: number;
   /**
-   * The most schedules. Default 20,000: a new leader can compute that many next firing times before the first is late.
-   * Further schedules are refused.
+   * The most schedules; further ones are refused. Default 20,000, for which a new leader can still compute all next run
+   * times before any run becomes late.
    */
   readonly maxSchedules: number;
   /** Nodes of the embedded node store. Default 10,000; the one that registered longest ago is dropped first. */

@@ -18,7 +18,10 @@ interface RecordedLog {
   }[];
 }
 
-/** Recorded once: a change of these hashes is a change of replicated behaviour, which needs a feature level. */
+/**
+ * A log with state hashes, recorded once. If the hashes change, replicated behaviour has changed, which needs a feature
+ * level.
+ */
 const recorded = JSON.parse(
   readFileSync(join(__dirname, '..', '..', 'testdata', 'recorded-log.json'), 'utf8'),
 ) as RecordedLog;

@@ -26,8 +26,8 @@ export type ReportOutcome = ValueOf<typeof reportOutcome>;
 
 const fireRefusal = word('scheduleUnknown', 'scheduleChanged', 'notDue');
 /**
- * Why a schedule's due times were not decided. `scheduleChanged` means that its definition or `decidedThroughMs`
- * differs from what the leader saw.
+ * Why a schedule's due runs were refused. `scheduleChanged` means that the leader computed them from outdated state:
+ * the schedule has since been changed, or has handled further runs.
  */
 export type FireRefusal = ValueOf<typeof fireRefusal>;
 
@@ -36,7 +36,7 @@ export type ScheduleChange = ValueOf<typeof scheduleChange>;
 
 const commandRefusal = choice('code', {
   jobUnknown: record({ code: only('jobUnknown'), jobId: text }),
-  /** A newer incarnation of this worker has registered: the older must stop. */
+  /** A newer process has registered with this worker's id, so the older process must stop. */
   incarnationOutdated: record({ code: only('incarnationOutdated'), newest: integer }),
   workerUnknown: record({ code: only('workerUnknown'), workerId: text }),
   /** The job, queue or schedule changed after the caller read it. `revision` is the current revision. */
@@ -49,14 +49,16 @@ const commandRefusal = choice('code', {
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
-  /** Staged slices were dropped before their `submitJobs` arrived. Nothing was submitted. */
+  /** The uploaded chunks of a large submission were dropped before its `submitJobs` arrived. Nothing was submitted. */
   stagedJobsLost: record({ code: only('stagedJobsLost') }),
   idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
   /** The command needs a feature level that the group has not reached, because some member runs an older version. */
   featureLevelTooLow: record({ code: only('featureLevelTooLow'), needed: count, level: count }),
   /** The group was restored from a backup and starts nothing until it is released. */
   held: record({ code: only('held') }),
-  /** It is too early to release the group: until `untilMs`, workers may still run attempts that the backup lacks. */
+  /**
+   * It is too early to resume after a restore: until `untilMs`, workers may still run attempts that the backup lacks.
+   */
   heldUntil: record({ code: only('heldUntil'), untilMs: count }),
   /** The caller's token is missing, expired or revoked. */
   tokenInvalid: record({ code: only('tokenInvalid') }),
@@ -107,7 +109,7 @@ export const storedReply = choice('type', {
     jobId: orUndefined(text),
   }),
   scheduleBackfilled: record({ type: only('scheduleBackfilled'), fired: count, skipped: count }),
-  /** One element per schedule, in order: the refusal, or undefined if the schedule's times were decided. */
+  /** One element per schedule, in order: the refusal, or undefined if the schedule's due runs were handled. */
   schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
   /**
    * `failedJobs` counts `atMostOnce` jobs that were failed because they may have started. `schedules` counts schedules

@@ -18,7 +18,7 @@ import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 /** The effect of one log entry: one reply for each command in order, and all events in order. */
 export interface AppliedEntry {
   readonly slot: number;
-  /** Applied time: the maximum of all stamps so far. */
+  /** The state machine's clock: the highest command timestamp so far. */
   readonly timeMs: number;
   readonly replies: readonly CommandReply[];
   readonly events: readonly JobEvent[];
@@ -64,7 +64,7 @@ export interface JobsView {
   readonly lastFencingToken: FencingToken;
   /** The members of the group, or undefined while they are still the founding members. */
   readonly members: GroupMembers | undefined;
-  /** Set while the group is on hold after a restore from a backup, and starts nothing. */
+  /** Set after a restore from a backup, while the cluster may not start jobs. */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
   readonly notifications: NotificationsView;
@@ -117,7 +117,7 @@ export interface JobsView {
   queue(queue: string): QueueRecord | undefined;
   /** All queues that have settings or jobs in the active state, sorted by name. */
   queues(): readonly QueueRecord[];
-  /** The classes of ready jobs, in the assignment order of their first jobs. */
+  /** The ready jobs, grouped by their requirements. The groups are in the assignment order of their first jobs. */
   readyClasses(): IterableIterator<ReadyClass>;
   /** The number of jobs in `readyClasses`. Jobs held back by a per-key limit are not included. */
   readyCount(): number;
@@ -132,19 +132,19 @@ export interface JobsView {
   nodes(): readonly NodeRecord[];
 }
 
-/** A job's position among the ready jobs. Computing it scans all classes, so it is meant for user queries. */
+/** A job's position among the ready jobs. It is expensive to compute, so it is meant for user queries only. */
 export interface ReadyPlace {
   /** The number of assignable jobs of the same queue that are ahead of this job. */
   readonly jobsBefore: number;
-  /** The jobs of any queue that are ahead of this job, by class. Classes without such jobs are left out. */
+  /** The jobs of any queue that are ahead of this job, grouped by their requirements. Empty groups are left out. */
   readonly classesBefore: readonly ReadyBefore[];
-  /** Set if the per-key limit holds the job back, or would once the job is ready. */
+  /** Set if the limit on running jobs with the same `limitKey` blocks this job, or would once the job is ready. */
   readonly key: KeyPlace | undefined;
 }
 
 export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'> {
   readonly count: number;
-  /** The priority of the first job in the class. */
+  /** The highest priority among these jobs. */
   readonly highestPriority: number;
 }
 
@@ -158,7 +158,8 @@ export interface KeyPlace {
   /** The highest priority among the jobs counted in `before`, or undefined if there are none. */
   readonly highestPriority: number | undefined;
   /**
-   * The number of other keys whose first held-back job is ahead of the job. A higher limit would start those jobs too.
+   * The number of other limit keys that have a blocked job ahead of this job. All keys of a queue share one limit, so
+   * raising it would start those jobs too.
    */
   readonly otherKeys: number;
   /** The highest priority among the held-back jobs of `otherKeys`, or undefined if there are none. */
@@ -174,7 +175,7 @@ export interface ActiveAttempt extends AttemptRef {
   readonly evicting: boolean;
   /** Set if the cancellation allows no grace period. */
   readonly terminated?: true;
-  /** The schedule firing that submitted the job, if any. */
+  /** The schedule and the scheduled time that the job was submitted for, if any. */
   readonly firing?: Firing;
   readonly part?: ChildPlace;
   readonly gpus?: readonly number[];
@@ -197,7 +198,7 @@ export interface JobFilter {
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
   readonly schedule?: string;
-  /** Matches jobs that have a kept attempt on this worker. Empty or absent matches any job. */
+  /** Matches jobs whose record lists an attempt on this worker. Empty or absent matches any job. */
   readonly worker?: string;
   /** Matches the children of this job. Child jobs are only listed if `parent` or `worker` is set. */
   readonly parent?: string;
@@ -230,8 +231,8 @@ export interface JobsStateMachine extends JobsView {
   /** A version, a colon and 16 hexadecimal digits over the whole active state; equal on replicas with equal `appliedSlot` (I11). */
   stateHash(): string;
   /**
-   * Does the pending work of `stateHash` and `takeChanges` in advance, for about `rowCount` rows. Returns true when no
-   * work is left. This only makes those two calls faster and never changes their results.
+   * Does pending work of `stateHash` and `takeChanges` in advance, for about `rowCount` changed records. Returns true
+   * when no work is left. This only makes those two calls faster and never changes their results.
    */
   prepareChanges(rowCount: number): boolean;
   /**

@@ -24,7 +24,7 @@ export function recordsOf(checkpoint: Checkpoint): StateRecord[] {
     .map(([key, text]) => ({ key, value: JSON.parse(text) as unknown }));
 }
 
-/** A replica's state machine with the checkpoint that its changes add up to. */
+/** A replica's state machine, together with a checkpoint that is built up from the machine's incremental changes. */
 export class CheckpointedReplica {
   readonly checkpoint: Map<string, string>;
   checkpointSlot: number;

@@ -108,7 +108,8 @@ export class CommandGenerator {
     this.sessions.set(nodeId, session);
     if (b % 29 === 0)
       Object.assign(session, { incarnation: session.incarnation + 1, sequence: 0, acknowledgedBelow: 1 });
-    // Usually take the next sequence number. Sometimes repeat one, use a stale incarnation, or jump to move the window.
+    // Usually take the next sequence number. Sometimes repeat one, send as a process that has since restarted, or jump
+    // so far ahead that stored replies are forgotten.
     if (c % 31 === 0) session.sequence += CLIENT_SESSION_WINDOW - 2;
     const repeats = d % 9 === 0 && session.sequence > 0;
     if (!repeats) session.sequence += 1 + (c % 3 === 0 ? 1 : 0);

@@ -3,13 +3,16 @@ import { unavailable } from '../rpc-error.js';
 /** What a worker remembers of the cluster that it serves. */
 export interface Followed {
   readonly clusterId: string;
-  /** The value that the cluster's counters start from. It rises with each restore or recovery. */
+  /** The number that the cluster's log slots and fencing tokens start from. It rises with each restore or recovery. */
   readonly base: number;
   /** The highest fencing token that the worker has received. */
   readonly token: number;
 }
 
-/** The error for a superseded cluster. Both sides raise it, since older coordinators leave the check to the worker. */
+/**
+ * The error for a coordinator whose cluster has since been restored elsewhere. Workers raise it as well as
+ * coordinators, because older coordinators don't check for this.
+ */
 export function clusterOutdated(): Error {
   return unavailable(
     'CLUSTER_OUTDATED',
@@ -18,12 +21,13 @@ export function clusterOutdated(): Error {
 }
 
 const NONE: Followed = { clusterId: '', base: 0, token: 0 };
-/** The minimum time between two saves of the highest token. */
+/** The minimum time between two saves of the highest fencing token. */
 const SAVE_INTERVAL_MS = 10_000;
 
 /**
- * Remembers which cluster a worker serves and the highest token it has seen. A restored or recovered cluster counts
- * from a higher base than before, so if the old coordinators come back, the worker can recognize and refuse them.
+ * Remembers which cluster a worker serves and the highest fencing token it has seen. A restored or recovered cluster
+ * starts its counters at a higher value (`base`) than before. If the old coordinators come back, the worker recognizes
+ * them by their lower `base` and refuses them.
  */
 export class FollowedCluster {
   private savedAtMs = -Infinity;
@@ -35,13 +39,13 @@ export class FollowedCluster {
     private readonly monotonicMs: () => number = () => performance.now(),
   ) {}
 
-  /** The Hello fields that let a coordinator detect that its cluster has gone back in time. */
+  /** The fields of the worker's Hello message that let a coordinator detect that its own state is outdated. */
   get served(): { readonly servedClusterId: string; readonly servedToken: number; readonly servedBase: number } {
     const { clusterId, token, base } = this.latest;
     return { servedClusterId: clusterId, servedToken: token, servedBase: base };
   }
 
-  /** Records the cluster of a new session. Throws if its base is lower than the base already seen. */
+  /** Records the cluster of a new session. Throws if the worker has already served a more recently restored cluster. */
   follow(clusterId: string, base: number): void {
     if (base < this.latest.base) throw clusterOutdated();
     if (clusterId !== this.latest.clusterId || base !== this.latest.base) this.note({ clusterId, base, token: 0 });

@@ -32,9 +32,15 @@ export interface HeartbeatModules {
   readonly load?: () => WireWorkerLoadInput;
   /** The shortest lease among the worker's attempts: 0 if any has no lease, Infinity if there are no attempts. */
   readonly shortestLeaseMs: () => number;
-  /** Called when a quorum confirmed the leader after the heartbeat sent at this time (CLOCK_MONOTONIC). */
+  /**
+   * Called when a heartbeat is acknowledged, which requires a leader confirmed by a quorum. `sentAtMs` is by
+   * CLOCK_MONOTONIC.
+   */
   onAcknowledged(sentAtMs: number): void;
-  /** Called when the session's coordinator failed to answer twice, while `answering` answered after each failure. */
+  /**
+   * Called when the session's coordinator (`home`) has twice failed to answer heartbeats, although another coordinator
+   * (`answering`) answered both times.
+   */
   onStranded(home: string, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
 }
@@ -72,8 +78,8 @@ export interface HeartbeatNeeds {
 }
 
 /**
- * The time until the next heartbeat: the longer interval that the coordinators ask for, if every lease spans three such
- * intervals, and otherwise `intervalMs`.
+ * The time until the next heartbeat. The coordinators may ask for a longer interval than `intervalMs`. That interval is
+ * used only if every lease lasts at least three times as long.
  */
 export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: HeartbeatNeeds): number {
   return shortestLeaseMs < HEARTBEATS_PER_LEASE * wantedMs ? intervalMs : Math.max(intervalMs, wantedMs);
@@ -84,9 +90,9 @@ export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: Heart
  * heartbeat was SENT. The cluster counts from its receipt, which is later, so the lease always ends before the cluster
  * reassigns the work.
  *
- * Heartbeats also check the session's coordinator. After failing over, they return to it as soon as another coordinator
- * has answered. Without a leader no coordinator answers, so only a second failure shows that the session's coordinator
- * is at fault.
+ * Heartbeats also test the coordinator that holds the worker's session. If it doesn't answer, heartbeats go to another
+ * coordinator, and return as soon as that one has answered. The first failure may only mean that the cluster had no
+ * leader. A second failure shows that the session's coordinator is at fault.
  */
 export class Heartbeats {
   #address: string | undefined;
@@ -102,7 +108,10 @@ export class Heartbeats {
   readonly #sentAtMs = new Map<number, number>();
   /** The address of the session's coordinator. Undefined once the session was asked to move elsewhere. */
   #home: string | undefined;
-  /** The state of the retry at `#home`. `from` is the coordinator that answered in the meantime. */
+  /**
+   * Tracks the second try of the session's coordinator after it failed to answer. `from` is the coordinator that
+   * answered instead.
+   */
   #return: { readonly from: string; phase: 'due' | 'tried' | 'failed' } | undefined;
   #clusterId = '';
   /** The highest leader ballot seen in an answer from the current cluster. */
@@ -119,7 +128,7 @@ export class Heartbeats {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
     this.#stopChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
     const isAnother = clusterId !== this.#clusterId;
-    // A restored cluster restarts its ballots.
+    // A restored cluster numbers its ballots from the start again, so forget the highest ballot seen.
     if (isAnother) this.#leader = undefined;
     this.#clusterId = clusterId;
     this.#home = address;

@@ -24,11 +24,11 @@ export function workerLeaseMs(lostAfterMs: number): number {
  * Tracks the worker's last acknowledged heartbeat, and whether the session's assignments are still valid. Times are by
  * CLOCK_MONOTONIC.
  *
- * An assignment can sit in a stalled connection until long after its attempt was declared lost, while heartbeats, on
- * their own connection, are acknowledged again. A lease counted from those heartbeats would let the attempt run
- * alongside its retry. However, an attempt is declared lost only after the leader received nothing from its worker for
- * `lostAfter`, and a Hello counts as contact. So a session's assignments are valid as long as no gap in heartbeats
- * since its Hello has lasted as long as the lease.
+ * An assignment can sit in a stalled connection until long after its attempt was declared lost. Meanwhile heartbeats,
+ * which have their own connection, may be acknowledged again. A lease counted from those heartbeats would let the
+ * attempt run alongside its retry. However, an attempt is declared lost only after the leader has received nothing from
+ * its worker for `lostAfter`, not even the Hello that opens a session. So a session's assignments are valid if, since
+ * its Hello, every gap between heartbeats was shorter than the lease.
  */
 export class WorkerLease {
   #heardAtMs = NEVER_MS;
@@ -66,8 +66,9 @@ export class WorkerLease {
   }
 
   /**
-   * Whether this session's assignments are certainly still valid. False once a lease of this length could have lapsed
-   * since the Hello, even briefly: they may have been declared lost, and only a new session's Welcome can settle that.
+   * Whether this session's assignments are certainly still valid. False if a lease of this length could have lapsed,
+   * even briefly, since the session opened. The assignments may then have been declared lost, and the worker must open
+   * a new session to find out.
    */
   isSure(leaseMs: number, nowMs: number): boolean {
     return this.#session.longestMs(nowMs) < leaseMs;

@@ -4,7 +4,10 @@ import type { WireAttemptReportInput } from '@synod/wire';
 const MAX_BATCH_REPORTS = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
-/** The most unacknowledged batches. Further reports wait, so a slow coordinator gets larger batches, not more. */
+/**
+ * The most unacknowledged batches. Further reports wait, so a slow coordinator gets larger batches instead of more
+ * batches.
+ */
 const MAX_UNDER_WAY = 16;
 
 export interface ReportBatch {

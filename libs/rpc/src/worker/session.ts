@@ -83,7 +83,10 @@ export class WorkerSession {
   /** Set when this worker has cancelled the current stream itself, with the cause. */
   #givenUp: { readonly cause: unknown } | undefined;
   #draining: string | undefined;
-  /** The sequence number whose acknowledgement shows that the drain is in the log. */
+  /**
+   * The sequence number of the empty batch sent after a drain request. Its acknowledgement shows that the drain is in
+   * the log.
+   */
   #drainSequence = 0;
   #drained: (() => void)[] = [];
   /** Why the worker temporarily can't take work, or undefined if it can. */
@@ -138,8 +141,8 @@ export class WorkerSession {
   }
 
   /**
-   * Asks the cluster to assign no more work to this incarnation, in this or any later session. Resolves when the drain
-   * is in the log and all earlier assignments have arrived. It stays pending while there is no session.
+   * Asks the cluster to assign no more work to this worker process, in this or any later session. Resolves when the
+   * drain is in the log and all earlier assignments have arrived. The promise stays pending while there is no session.
    */
   drain(reason: string): Promise<void> {
     this.#draining = reason;
@@ -177,7 +180,7 @@ export class WorkerSession {
     this.stop();
   }
 
-  /** Closes the session without a goodbye, so that another incarnation can take over. */
+  /** Closes the session without deregistering the worker, so that the worker's next process can take over. */
   stop(): void {
     this.#stopped = true;
     this.#open = false;
@@ -262,8 +265,8 @@ export class WorkerSession {
   }
 
   /**
-   * Announces the drain, followed by a barrier. A coordinator handles messages in order, so when it acknowledges the
-   * barrier, it has already sent every assignment that precedes the drain in the log.
+   * Announces the drain, followed by an empty batch of reports. A coordinator handles messages in order, so when it
+   * acknowledges that batch, it has already sent every assignment that precedes the drain in the log.
    */
   #sendDraining(reason: string): void {
     this.#stream?.write({ draining: { reason } });
@@ -315,11 +318,12 @@ export class WorkerSession {
     this.#channel?.close();
     this.modules.outbox.sessionLost();
     if (this.#stopped) return;
-    // A newer incarnation of this worker has registered.
+    // Stop for good if a newer process has registered with this worker's id.
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    // A renewed session keeps its coordinator, which is known to answer. The next coordinator may be cut off.
+    // If the worker replaced the session on purpose, stay with the same coordinator, which is known to answer. After a
+    // failure, try the next coordinator.
     this.#address = this.#nextAddress ?? (cause === undefined ? address : coordinators.after(address));
     this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);

@@ -155,7 +155,7 @@ const CASES: readonly Case[] = [
     remedies: [/^synod worker undrain w1$/],
   },
   {
-    // Undraining the worker would not help here.
+    // The draining worker is also full, so undraining it would not help.
     codes: ['workersClosed'],
     arrange: (scene) => {
       scene.submit(2);

@@ -63,8 +63,8 @@ function aheadInKey({ key }: ReadyPlace): Ahead[] {
 }
 
 /**
- * Finds the jobs that could take this job's workers first. Returns nothing if they are all in its own queue and were
- * already reported.
+ * Finds the jobs that are ahead of this job and compete for the same workers. Returns nothing if they are all in this
+ * job's queue and were already reported as ahead in that queue.
  */
 function aheadAtWorkers(
   view: JobsView,
@@ -85,8 +85,8 @@ function aheadAtWorkers(
 }
 
 /**
- * Returns a test for whether any of the workers fits a class of jobs. Results are cached, as many classes differ only
- * by queue.
+ * Returns a function that tests whether any of these workers meets a set of job requirements. Results are cached,
+ * because the same requirements often occur in many queues.
  */
 function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   const known = new Map<string, boolean>();

@@ -17,7 +17,8 @@ export interface WorkerAvailability {
 }
 
 /**
- * Finds the first reason why no worker can take the job: none is online, fits, is active, is reachable, or has room.
+ * Finds the first reason why no worker can take the job. It checks, in order, whether any worker is online, meets the
+ * job's requirements, is neither cordoned nor draining, is reachable, and has room.
  */
 export function workerAvailability(
   view: JobsView,

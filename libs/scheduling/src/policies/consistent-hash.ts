@@ -9,7 +9,7 @@ export function keyOf({ placementKey, jobId }: PlacedJob): string {
   return placementKey === '' ? jobId : placementKey;
 }
 
-/** Chooses the first worker with room in the preference list of the job's placement key. */
+/** Walks the hash ring from the job's placement key, and chooses the first worker that has room. */
 export class ConsistentHash implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];

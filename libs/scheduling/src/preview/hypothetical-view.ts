@@ -2,7 +2,7 @@ import type { ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { isFirst } from '../class-merge.js';
 import type { PlannerView } from '../planner.js';
 
-/** A class of ready jobs with the same worker requirements, for a plan that is only simulated. */
+/** A group of ready jobs with the same worker requirements, for a plan that is only simulated. */
 export interface HypotheticalClass extends Pick<
   ReadyClass,
   'classKey' | 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'

@@ -18,13 +18,13 @@ export interface PreferredWorker {
 
 export interface ShownPlacement {
   /**
-   * The first worker in the key's preference list that fits and is active, even if it is full. Undefined if there is
-   * none.
+   * The first active worker after the key on the hash ring that meets the job's requirements, even if it is full.
+   * Undefined if there is none.
    */
   readonly owner: string | undefined;
   /** The worker that the policy would choose now for a job with this key. Undefined if no worker can take it. */
   readonly chosen: string | undefined;
-  /** The key's preference list, online workers only. */
+  /** The online workers in the order in which the hash ring prefers them for this key. */
   readonly preferred: readonly PreferredWorker[];
   /** The key's position on the hash ring, from 0 to 1. */
   readonly keyPlace: number;

@@ -42,12 +42,15 @@ export interface SimulatedPlacement {
   readonly movedKeys: number;
   /** The first `MAX_SHOWN_MOVES` keys that would change owner, sorted by key. */
   readonly moves: readonly KeyMove[];
-  /** The fraction of all possible keys that would move, and the theoretical minimum for the same change in shares. */
+  /**
+   * The fraction of all possible keys that would change owner. `leastShare` is the minimum that ideal hashing would
+   * move.
+   */
   readonly movedShare: number;
   readonly leastShare: number;
   /**
-   * The number of ready jobs simulated, how many the next plan places before and after the change, and how many change
-   * worker.
+   * The number of ready jobs simulated. The next three fields count how many of them are placed before the change, are
+   * placed after it, and get a different worker.
    */
   readonly jobs: number;
   readonly placedBefore: number;

@@ -55,7 +55,7 @@ export function setSchedule(
   return changed(state, entry, known, 'updated');
 }
 
-/** Deletes a schedule. Its jobs continue, including those that are buffered by the overlap policy. */
+/** Deletes a schedule. Its jobs continue, including those that are waiting for an earlier job to finish. */
 export function deleteSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -72,7 +72,7 @@ export function deleteSchedule(
   return { type: 'scheduleChanged', revision, change: 'deleted' };
 }
 
-/** Pauses or resumes a schedule. Nominal times that fall into the pause are passed over when the schedule resumes. */
+/** Pauses or resumes a schedule. Runs that would have been due during the pause are not made up afterwards. */
 export function pauseSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -91,7 +91,8 @@ export function pauseSchedule(
 }
 
 /**
- * Fires a schedule immediately, even if it is paused. The nominal time is now, and the regular times are unaffected.
+ * Submits a schedule's job immediately, even if the schedule is paused. The job's scheduled time is now. The schedule's
+ * regular runs are unaffected.
  */
 export function triggerSchedule(
   state: JobsState,
@@ -113,7 +114,7 @@ export function triggerSchedule(
   return { type: 'scheduleTriggered', outcome, reason, jobId };
 }
 
-/** Fires a schedule for the given nominal times, regardless of earlier decisions about those times. */
+/** Runs a schedule for the given scheduled times, even if those times already ran or were skipped. */
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -148,7 +149,9 @@ function changed(
   return { type: 'scheduleChanged', revision, change };
 }
 
-/** Records all undecided time up to now as `notTaken`, so that no nominal time in that span fires. */
+/**
+ * Skips the schedule ahead to now. Any runs that were due and not yet handled are dropped and recorded as `notTaken`.
+ */
 export function passOver(state: JobsState, entry: EntryContext, schedule: ScheduleEntry, reason: FiringReason): void {
   const fromMs = schedule.decidedThroughMs;
   if (fromMs >= entry.timeMs) return;

@@ -84,7 +84,7 @@ export class ScheduleEntry extends Row {
       results: this.results,
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
-      // Decoded lazily, because most readers don't need the ledger.
+      // The history of recent runs is decoded lazily, because most readers don't need it.
       get ledger() {
         return ledger.decisions();
       },

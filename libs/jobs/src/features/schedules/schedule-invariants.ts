@@ -8,8 +8,8 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
  *
  * - S1: Each unfinished job of a schedule is listed under that schedule, as waiting or active.
  * - S2: If a job waits for the other jobs of its schedule, at least one of them is active.
- * - S3: No time after applied time is decided.
- * - S4: Ledgers are bounded and ordered by decision time.
+ * - S3: No schedule has handled a time that is later than the state machine's clock.
+ * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
  */
 export function checkSchedules(state: JobsState): void {
   checkFiledJobs(state);

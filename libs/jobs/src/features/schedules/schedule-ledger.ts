@@ -5,14 +5,14 @@ import type { FiringOrigin } from '../jobs/job.js';
 import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from './schedule.js';
 import type { FiringDecision, FiringOutcome, FiringReason } from './schedule.js';
 
-// The offsets of the numbers that make up one ledger line.
+// Each decision is stored as a fixed number of consecutive array elements. These are the offsets of its fields.
 const FROM_MS = 0;
 const THROUGH_MS = 1;
 const COUNT = 2;
 const DECIDED_AT_MS = 3;
-/** The slot of the job's id, or 0 if the decision created no job. */
+/** The log slot that is part of the created job's id, or 0 if the decision created no job. */
 const JOB_SLOT = 4;
-/** Group and index of the job's id. */
+/** The other two parts of the job's id, group and index, packed into one number. */
 const JOB_REST = 5;
 /** The indexes of origin, outcome and reason in their lists, packed into one byte each. */
 const WORDS = 6;
@@ -22,9 +22,9 @@ const WORD = 256;
 const INDEX = 2 ** 20;
 
 /**
- * A schedule's most recent decisions, oldest first, at most {@link MAX_KEPT_DECISIONS}. A ledger is immutable, so
- * records can share it. Lines are stored as numbers in one array, because as objects the ledgers of 20,000 schedules
- * would take 200 MB.
+ * A schedule's recent history: whether each due run was started, skipped or missed. It holds at most
+ * {@link MAX_KEPT_DECISIONS} decisions, oldest first, and is immutable, so records can share it. Decisions are stored
+ * as numbers in one array, because as objects the histories of 20,000 schedules would take 200 MB.
  */
 export class ScheduleLedger {
   static readonly EMPTY = new ScheduleLedger(new Float64Array(0));
@@ -51,8 +51,8 @@ export class ScheduleLedger {
   }
 
   /**
-   * Returns a new ledger that includes the decision. A decision without a job extends the last line if it continues
-   * that line.
+   * Returns a copy with the decision appended. A decision that created no job is merged into the previous decision if
+   * it continues it, such as one more skipped run after a series of skipped runs.
    */
   with(decision: FiringDecision): ScheduleLedger {
     const { length } = this;

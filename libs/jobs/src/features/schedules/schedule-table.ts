@@ -93,7 +93,7 @@ export class ScheduleTable {
     return inOrder(this.unfinished.get(scheduleId)?.waiting);
   }
 
-  /** Returns the oldest of the schedule's buffered jobs. */
+  /** Returns the oldest job that is waiting for the schedule's other jobs to finish. */
   firstWaiting(scheduleId: string): JobEntry | undefined {
     let first: JobEntry | undefined;
     for (const job of this.unfinished.get(scheduleId)?.waiting ?? []) {

@@ -5,9 +5,9 @@ import { HashLanes } from '../../record-declarations/hash-lanes.js';
 const JITTER_KIND = 102;
 
 /**
- * Returns when a nominal time fires, including jitter. The jitter is a hash of the schedule id and the time, so every
- * coordinator computes the same value, also after a change of leader. Firings stay in the order of their nominal times,
- * so a firing may have to wait for the previous one.
+ * Returns when a run starts: its scheduled time plus jitter. The jitter is a hash of the schedule id and the scheduled
+ * time, so every coordinator computes the same value, also after a change of leader. Runs stay in the order of their
+ * scheduled times, so a run may have to wait for the previous one.
  */
 export function firingTimeMs(
   scheduleId: string,

@@ -5,57 +5,59 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const overlapPolicy = word(
-  /** The new firing is skipped. */
+  /** The new run is skipped. */
   'skip',
-  /** The new job starts when the others have finished. At most one job waits, and further firings are skipped. */
+  /**
+   * The new job starts when the schedule's earlier jobs have finished. At most one job waits; further runs are skipped.
+   */
   'bufferOne',
   /** All new jobs wait, and start one after another. */
   'bufferAll',
-  /** The other jobs are cancelled with their grace period, and the new job starts when they have finished. */
+  /** The schedule's earlier jobs are cancelled with their grace period. The new job starts when they have finished. */
   'cancelOther',
   /** Like `cancelOther`, but without a grace period. */
   'terminateOther',
-  /** The new job starts immediately, alongside the others. */
+  /** The new job starts immediately, alongside the schedule's earlier jobs. */
   'allowAll',
 );
-/** What happens to a firing while a job of an earlier one is unfinished. */
+/** What happens when a schedule is due while one of its earlier jobs is unfinished. */
 export type OverlapPolicy = ValueOf<typeof overlapPolicy>;
 
 const catchUpPolicy = word(
-  /** All late times are missed. */
+  /** No overdue run is started. */
   'none',
-  /** The newest late time fires, unless an on-time firing follows it. The other late times are missed. */
+  /** Only the newest overdue run is started, and not even that one if an on-time run follows it. */
   'latest',
-  /** All late times fire. */
+  /** All overdue runs are started. */
   'all',
-  /** Times that are late by at most `catchUpWindowMs` fire. The others are missed. */
+  /** Runs that are overdue by at most `catchUpWindowMs` are started. Older runs are recorded as missed. */
   'window',
 );
-/** What happens to nominal times that are decided late, because no leader was there in time. */
+/** What happens to scheduled runs that are overdue because the cluster had no leader when they were due. */
 export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
 const firingRules = record({
   /**
-   * When the schedule is due. Opaque to the state machine: the leader computes nominal times from it and only those
-   * enter the log, so calendars and time zone data are not part of the replicated state.
+   * When the schedule is due. The state machine never parses this text. The leader computes the scheduled times from it
+   * and writes only those to the log, so calendars and time zone data are not part of the replicated state.
    */
   timing: text,
   overlap: overlapPolicy,
   catchUp: catchUpPolicy,
-  /** For the `window` policy: how late a firing may be. 0 for other policies. */
+  /** For the `window` catch-up policy: how overdue a run may be and still start. 0 for other policies. */
   catchUpWindowMs: count,
   /**
-   * Each firing is delayed by up to this duration, spread evenly by a hash of schedule id and nominal time. 0 to 24 h.
+   * The longest random delay of a run, 0 to 24 h. Each run's delay is a hash of the schedule id and its scheduled time.
    */
   jitterMs: count,
-  /** The schedule has no nominal times before this time. */
+  /** No runs are scheduled before this time. */
   startAtMs: optional(integer),
-  /** The schedule has no nominal times after this time. */
+  /** No runs are scheduled after this time. */
   endAtMs: optional(integer),
 });
 
 /**
- * The schedule counts as late if none of its jobs has succeeded this long after a nominal time. From feature level 8.
+ * The schedule counts as late if none of its jobs has succeeded this long after a run was due. From feature level 8.
  */
 const lateMs = added(count);
 
@@ -65,19 +67,19 @@ export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
 export const scheduleSpec = record({
   ...firingRules.fields,
-  /** The job that each firing submits. */
+  /** The job to submit each time the schedule is due. */
   job: jobSpec,
   lateMs,
 });
-/** A schedule as set, validated and with its defaults filled in. */
+/** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
 
 export const FIRING_OUTCOMES = ['fired', 'caughtUp', 'skipped', 'missed', 'notTaken'] as const;
 export const firingOutcome = word(...FIRING_OUTCOMES);
 /**
- * The outcome of a nominal time. `fired` and `caughtUp` (fired late) created a job. `skipped` was prevented by the
- * overlap policy or a limit, and `missed` was too late. `notTaken` covers a span that was passed over because the
- * schedule was paused, redefined or restored.
+ * What happened to a scheduled run. `fired` and `caughtUp` (started late) created a job. `skipped` means that the
+ * overlap policy or a limit prevented the run, and `missed` that it was too late. `notTaken` covers a period whose runs
+ * were dropped because the schedule was paused, redefined or restored.
  */
 export type FiringOutcome = ValueOf<typeof firingOutcome>;
 
@@ -91,14 +93,14 @@ export const FIRING_REASONS = [
   'overlap',
   'bufferFull',
   'tooManyJobs',
-  /** The time was late, and the catch-up policy is `none`. */
+  /** The run was overdue, and the catch-up policy is `none`. */
   'late',
-  /** The time was late, and a newer nominal time takes its place. */
+  /** The run was overdue, and a newer run takes its place. */
   'superseded',
   'outsideWindow',
   'paused',
   'redefined',
-  /** The group was restored from a backup, and held until now. */
+  /** The run was due while the cluster was on hold after a restore from a backup. */
   'restored',
 ] as const;
 export const firingReason = word(...FIRING_REASONS);
@@ -108,29 +110,37 @@ export const firingDecision = record({
   origin: firingOrigin,
   outcome: firingOutcome,
   reason: firingReason,
-  /** The first and last nominal time. For `notTaken`, the span from `fromMs` (exclusive) to `throughMs` (inclusive). */
+  /**
+   * The first and last scheduled time covered. For `notTaken`, the period after `fromMs`, up to and including
+   * `throughMs`.
+   */
   fromMs: integer,
   throughMs: integer,
-  /** The number of nominal times. 0 for `notTaken`, whose times are not counted. */
+  /** The number of scheduled runs covered. 0 for `notTaken`, whose runs are not counted. */
   count,
   /** The job that was created, for `fired` and `caughtUp`. */
   jobId: orUndefined(text),
   decidedAtMs: count,
 });
-/** One line of a schedule's ledger: one nominal time, or several consecutive times with the same outcome. */
+/**
+ * One entry in a schedule's history: the outcome of one scheduled run, or of consecutive runs with the same outcome.
+ */
 export type FiringDecision = ValueOf<typeof firingDecision>;
 
 export const scheduleResults = record({
   /** The result of the schedule's most recently finished job. */
   lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
   lastSuccessMs: optional(count),
-  /** When the timing or `lateMs` last changed. Earlier nominal times can't make the schedule late. */
+  /** When the timing or `lateMs` last changed. Runs that were due earlier can't make the schedule count as late. */
   measuredFromMs: optional(count),
 });
 /** The results of a schedule's jobs. From feature level 8. */
 export type ScheduleResults = ValueOf<typeof scheduleResults>;
 
-/** Returns the time from which lateness is measured: the first nominal time after it needs a successful job. */
+/**
+ * Returns the time from which lateness is measured. The schedule becomes late if a run is due after this time and no
+ * job succeeds within `lateMs`.
+ */
 export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord, 'createdAtMs' | 'results'>): number {
   return Math.max(createdAtMs, results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
 }
@@ -147,12 +157,12 @@ export interface ScheduleRecord {
   readonly principal: string;
   /** Who defined the schedule and in which file, as reported by the client. Undefined if not reported. */
   readonly source: JobSource | undefined;
-  /** Nominal times up to and including this one are decided. */
+  /** Every run scheduled at or before this time has been handled: started, skipped or missed. */
   readonly decidedThroughMs: number;
-  /** The number of nominal times with each outcome since the schedule was created. */
+  /** The number of scheduled runs with each outcome since the schedule was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
   readonly results?: ScheduleResults | undefined;
-  /** The last decisions, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
+  /** The outcomes of the most recent scheduled runs, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
   readonly ledger: readonly FiringDecision[];
 }
 
@@ -166,20 +176,20 @@ export interface ScheduleJobs {
   readonly waiting: readonly JobId[];
 }
 
-/** The most ledger lines kept in a schedule's record. */
+/** The most entries kept in a schedule's history of runs. */
 export const MAX_KEPT_DECISIONS = 50;
 
 /**
- * The most jobs of one schedule that the overlap policy buffers. Further firings are skipped. Changing it needs a new
- * feature level.
+ * The most jobs of one schedule that may wait for its earlier jobs to finish. Further runs are skipped. Changing this
+ * limit needs a new feature level.
  */
 export const MAX_WAITING_FIRINGS = 1_000;
 
-/** The most nominal times in one command, which keeps each apply short. */
+/** The most scheduled runs in one command. The limit keeps the command quick to apply. */
 export const MAX_FIRINGS_PER_COMMAND = 1_000;
 
 /**
- * A firing decided within this delay counts as on time, which allows for a change of leader. Changing it needs a new
- * feature level.
+ * A scheduled run counts as on time if it is handled within this delay, which is long enough for a change of leader.
+ * Changing this value needs a new feature level.
  */
 export const ON_TIME_MS = 10_000;

@@ -4,8 +4,8 @@ import type { JobEvent } from '../../state-machine/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
 import type { CatchUpPolicy, OverlapPolicy } from './schedule.js';
 
-// A black-box check of the schedule rules. The events are compared with a clock on which each schedule is due every
-// second. The rules must hold whichever leader proposes a time, however often, however late and in whatever order.
+// A black-box check of the schedule rules. Every schedule is due once a second, and the emitted events are checked
+// against that. The rules must hold whichever leader proposes a run, however often, however late and in whatever order.
 
 const IDS = ['a', 'b'] as const;
 const OVERLAPS: readonly OverlapPolicy[] = [
@@ -19,7 +19,7 @@ const OVERLAPS: readonly OverlapPolicy[] = [
 const CATCH_UPS: readonly CatchUpPolicy[] = ['none', 'latest', 'all', 'window'];
 const SECOND = 1_000;
 
-/** Returns the first nominal time after `afterMs`. */
+/** Returns the first scheduled time after `afterMs`. */
 const next = (afterMs: number): number => (Math.floor(afterMs / SECOND) + 1) * SECOND;
 
 type Step =
@@ -164,8 +164,8 @@ class World {
 }
 
 /**
- * Throws unless each nominal time of an existing, unpaused schedule has exactly one decision, up to the last decided
- * time.
+ * Throws unless each scheduled time was handled exactly once. Only times at which the schedule existed and was not
+ * paused are checked, up to the last time that was handled.
  */
 function checkCoverage(events: readonly JobEvent[], world: World): void {
   const through = new Map<string, number>();
@@ -180,7 +180,8 @@ function checkCoverage(events: readonly JobEvent[], world: World): void {
       if (before !== undefined) expect(fromMs).toBe(before);
       continue;
     }
-    // A decision must start at the first nominal time after the previous decision, so that none is lost or repeated.
+    // A decision must start at the first scheduled time after the previous decision, so that no time is lost or
+    // repeated.
     if (before !== undefined) expect(fromMs).toBe(next(before));
     expect(throughMs).toBe(fromMs + (count - 1) * SECOND);
   }

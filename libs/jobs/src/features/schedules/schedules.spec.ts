@@ -29,7 +29,10 @@ function schedule(driver: Driver) {
   return record;
 }
 
-/** Sets the clock to `atSecond` and proposes these nominal times, all given in seconds after the start. */
+/**
+ * Sets the clock to `atSecond` and proposes runs for the scheduled times in `seconds`. All times count from the test's
+ * start.
+ */
 function fire(driver: Driver, atSecond: number, seconds: readonly number[], changes: Partial<DueSchedule> = {}) {
   driver.nowMs = START_MS + atSecond * SECOND;
   const { revision, decidedThroughMs: afterMs } = schedule(driver);
@@ -197,7 +200,7 @@ describe('the definition of a schedule', () => {
 });
 
 describe('a firing while a job of an earlier one runs', () => {
-  /** Starts the first firing's job, then fires the schedule again while that job runs. */
+  /** Starts the schedule's first job, then makes the schedule due again while that job runs. */
   function overlapping(overlap: OverlapPolicy, firings: number) {
     const driver = begun({ overlap });
     fire(driver, 1, [1]);

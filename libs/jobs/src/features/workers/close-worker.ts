@@ -14,16 +14,16 @@ const MESSAGES: Readonly<Record<CloseWorker['cause'], (workerId: string) => stri
   guardEnded: (workerId) => `the agent of worker ${workerId} died, and its guard ended the attempt`,
 };
 
-/** Takes a worker offline and marks its active attempts as lost. Does nothing if the worker has a newer incarnation. */
+/** Takes a worker offline and marks its active attempts as lost. Does nothing if the worker has since restarted. */
 export function closeWorker(state: JobsState, entry: EntryContext, command: CloseWorker): StoredReply {
   const { workerId, incarnation, cause } = command;
   const worker = state.workers.get(workerId);
   if (worker === undefined) return { type: 'refused', refusal: { code: 'workerUnknown', workerId } };
   if (worker.incarnation > incarnation || worker.state !== 'online') return { type: 'workerClosed' };
 
-  // A draining worker that leaves in order hands back the attempts that it has not started.
+  // A draining worker that shuts down cleanly hands back the attempts that it has not started.
   const drained = cause === 'left' && worker.scheduled.scheduling === 'draining';
-  // A worker that leaves in order has reported every start, so an attempt without a start time never ran.
+  // A worker that shuts down cleanly has reported every start, so an attempt without a start time never ran.
   const neverBegun = (attempt: AttemptEntry): boolean => cause === 'left' && attempt.startedAtMs === undefined;
   const jobs = [...worker.activeJobs];
   loseAttemptsOf(state, entry, worker, MESSAGES[cause](workerId), () => true, drained, neverBegun);

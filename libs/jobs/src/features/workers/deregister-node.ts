@@ -4,7 +4,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 
 /**
- * Removes a node from the node store. Does nothing if the node is unknown or has since registered a newer incarnation.
+ * Removes a node from the node store. Does nothing if the node is unknown, or has since restarted and registered again.
  */
 export function deregisterNode(state: JobsState, entry: EntryContext, command: DeregisterNode): StoredReply {
   const { nodeId, incarnation } = command;

@@ -5,8 +5,8 @@ import type { StoredReply } from '../../state-machine/replies.js';
 import { evictAttempt } from '../jobs/transitions.js';
 
 /**
- * Asks a draining worker to stop its attempts, if its deadline has passed in applied time. Skips attempts that are
- * already being stopped, and those of `atMostOnce` jobs, which could not run elsewhere.
+ * Asks a draining worker to stop its attempts, if the drain deadline has passed by the state machine's clock. Skips
+ * attempts that are already being stopped. Also skips `atMostOnce` jobs, which could not run again elsewhere.
  */
 export function evictWorker(state: JobsState, entry: EntryContext, { workerId }: EvictWorker): StoredReply {
   const worker = state.workers.get(workerId);

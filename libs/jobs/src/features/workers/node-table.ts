@@ -28,8 +28,8 @@ export const NODE_ROWS: RowKind<NodeEntry, NodeRow> = {
 };
 
 /**
- * The embedded node store, which lists registered nodes. It is used only for discovery, and never causes a lost
- * attempt.
+ * The built-in list of registered nodes. It is used only for discovery: removing a worker from this list never causes
+ * its attempts to be declared lost.
  */
 export class NodeTable {
   private readonly byId = new Map<string, NodeEntry>();
@@ -47,7 +47,7 @@ export class NodeTable {
     return this.byId.get(nodeId)?.node;
   }
 
-  /** Adds or replaces; returns the node that was dropped to make room. */
+  /** Adds or replaces a node. If the table was full, returns the node that was dropped to make room. */
   set(node: NodeRecord, order: number): NodeRecord | undefined {
     const known = this.byId.get(node.nodeId);
     if (known !== undefined) {

@@ -11,7 +11,7 @@ import { loseAttemptsOf } from '../jobs/transitions.js';
 import { refersTo } from '../jobs/handlers/attempt-ref.js';
 
 /**
- * Brings a new or reconnecting worker online. A new incarnation takes over the earlier attempts that it still holds.
+ * Brings a new or reconnecting worker online. A restarted worker keeps the attempts that it reports as still held.
  */
 export function openAgentSession(
   state: JobsState,
@@ -33,7 +33,8 @@ export function openAgentSession(
   const { workerId, incarnation } = worker;
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {
-    // An earlier incarnation drained itself in order to shut down. It is gone, so the worker is active again.
+    // The worker's previous process drained itself in order to shut down. After the restart, the worker is active
+    // again.
     state.workers.schedule(worker, ACTIVE_SCHEDULING);
     entry.events.push({
       type: 'workerSchedulingChanged',
@@ -48,8 +49,9 @@ export function openAgentSession(
 }
 
 /**
- * Moves the active attempts that the worker still holds to its new incarnation, and marks the others as lost. Held
- * attempts that are no longer current need no change here, because the coordinator tells the worker to stop them.
+ * Handles a worker's restart. Active attempts that the worker reports as still held move to its new process, and its
+ * other active attempts are marked as lost. If it reports an outdated attempt, nothing changes here, because the
+ * coordinator tells the worker to stop that attempt.
  */
 function takeOver(
   state: JobsState,

@@ -4,7 +4,8 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 
 /**
- * Adds a node to the node store. The same or a newer incarnation replaces the stored record; an older one is refused.
+ * Adds a node to the node store, or replaces its record. Refused if the node's restart number (`incarnation`) is lower
+ * than the stored one.
  */
 export function registerNode(state: JobsState, entry: EntryContext, { node }: RegisterNode): StoredReply {
   const known = state.nodes.get(node.nodeId);

@@ -6,8 +6,8 @@ import { ACTIVE_SCHEDULING } from './worker-entry.js';
 import type { SchedulingEntry, WorkerEntry } from './worker-entry.js';
 
 /**
- * Cordons, drains or reactivates a worker. The latest operator setting wins. A worker may change only its own
- * incarnation, and only if no operator has cordoned or drained it.
+ * Cordons, drains or reactivates a worker. An operator's request always applies. A worker's own request applies only if
+ * it comes from the worker's latest process, and no operator has cordoned or drained the worker.
  */
 export function setWorkerScheduling(state: JobsState, entry: EntryContext, command: SetWorkerScheduling): StoredReply {
   const { workerId, incarnation } = command;

@@ -14,7 +14,9 @@ import type { RowKind } from '../../checkpoints/rows.js';
 const schedulingEntry = record({
   scheduling: workerScheduling,
   evictAtMs: orUndefined(count),
-  /** The incarnation that this setting is limited to. Undefined if the setting survives restarts of the worker. */
+  /**
+   * The restart number of the worker process that this setting applies to. Undefined if the setting survives restarts.
+   */
   incarnation: orUndefined(count),
   reason: text,
 });
@@ -46,7 +48,7 @@ export class WorkerEntry extends Row {
   coordinatorId = '';
   registeredAtMs = 0;
   /**
-   * The worker's position in the order of going offline, which decides which record is dropped first. 0 while online.
+   * A sequence number taken when the worker went offline; 0 while online. The lowest number's record is dropped first.
    */
   offlineOrder = 0;
   scheduled = ACTIVE_SCHEDULING;
@@ -55,8 +57,8 @@ export class WorkerEntry extends Row {
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
-   * The most attempts that may be active: the capacity, or more if the worker restarted with less capacity than it
-   * held.
+   * The most attempts that may be active. This is the worker's capacity, unless the worker restarted with a capacity
+   * below the number of attempts that it still held.
    */
   allowance = 0;
   /** The total resources that the worker's active jobs reserve. */
@@ -89,8 +91,8 @@ export class WorkerEntry extends Row {
   }
 
   /**
-   * Restores an active job from a checkpoint; call in fencing token order. A worker that restarted with less capacity
-   * may exceed it.
+   * Restores an active job from a checkpoint. Call it in fencing token order. The jobs may exceed the worker's
+   * capacity, because the worker may have restarted with a lower capacity.
    */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);

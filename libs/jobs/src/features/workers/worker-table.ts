@@ -22,8 +22,8 @@ export class WorkerTable {
   ) {}
 
   /**
-   * Increases when a worker joins, leaves, or changes its description or scheduling, but not with its load. Not
-   * replicated.
+   * A counter that increases when a worker joins, leaves, changes its description, or is cordoned, drained or
+   * reactivated. Changes in load don't affect it. It is not replicated.
    */
   get revision(): number {
     return this.changes;
@@ -60,9 +60,9 @@ export class WorkerTable {
   }
 
   /**
-   * Lowers each worker's incarnation, so that the running worker counts as a new incarnation and declares which
-   * attempts it still holds when it connects. Otherwise an attempt that finished after this state was saved would be
-   * sent to its worker again. Yields the jobs that this changes.
+   * Lowers each worker's stored restart number (`incarnation`). When a worker next connects, it then counts as
+   * restarted, and its list of held attempts is checked. Otherwise an attempt that finished after this state was saved
+   * would be sent to its worker again. Yields the jobs that this changes.
    */
   *beginNewGroup(): Generator<JobEntry> {
     for (const worker of this.byId.values()) {
@@ -102,8 +102,8 @@ export class WorkerTable {
   }
 
   /**
-   * Restores a worker from a checkpoint; `restoreOffline` orders offline workers later. Returns undefined for a
-   * duplicate.
+   * Restores a worker from a checkpoint. Returns undefined if the worker already exists. The list of offline workers is
+   * rebuilt separately, by `restoreOffline`.
    */
   restore(row: WorkerRow): WorkerEntry | undefined {
     const worker = WorkerEntry.of(row);

@@ -5,7 +5,9 @@ import type { Resources } from '../placement/resources.js';
 
 export const workerDescription = record({
   workerId: text,
-  /** The worker's restart number. A higher incarnation wins, and the older one is asked to stop. */
+  /**
+   * The worker's restart number. If two processes use one worker id, the one with the lower number is asked to stop.
+   */
   incarnation: count,
   labels,
   /** The most attempts that the worker runs at once, 1 to 10,000. */

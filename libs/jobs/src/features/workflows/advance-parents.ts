@@ -7,9 +7,9 @@ import type { ParentEntry } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
 
 /**
- * Runs after each command. Every parent that the command changed creates its next children, cancels the remaining ones,
- * or finishes. That may change other parents, which join the same set. A thousand reports therefore cost a parent one
- * pass, and a long chain of steps needs no recursion.
+ * Advances each workflow or array (a "parent") that the last command changed. The parent creates its next child jobs,
+ * cancels its remaining ones, or finishes. Running once per command means that a thousand reports about children
+ * advance their parent only once. If that changes another parent, the same loop picks it up, so no recursion is needed.
  */
 export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;

@@ -6,7 +6,7 @@ import { graphOf, reachable } from './step-graph.js';
 
 /** The input that a step or array task receives in addition to its spec. */
 export interface PartInput {
-  /** The id of the outermost parent. For an item of a looping step, this is the workflow. */
+  /** The id of the outermost parent job. For an item of a `forEach` step, this is the workflow, not the step. */
   readonly parent: string;
   readonly step?: string | undefined;
   /** For an array task: its index in the array. */
@@ -19,8 +19,8 @@ export interface PartInput {
 }
 
 /**
- * The most indirect dependencies whose results a step receives. Without a limit, a chain's cost would be quadratic in
- * its length.
+ * A step also receives the results of its indirect dependencies, up to this many. Without a limit, the cost of a chain
+ * of steps would be quadratic in its length.
  */
 const MAX_EARLIER_STEPS = 100;
 

@@ -16,8 +16,8 @@ export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobS
 }
 
 /**
- * Returns the job spec of one task of an array or broadcast: the parent's spec without the fields that apply to the
- * whole.
+ * Returns the job spec of one task of an array or broadcast. It is the parent's spec without the fields that apply only
+ * to the parent, such as its start delay.
  */
 export function arrayTaskSpec(parent: JobSpec): JobSpec {
   const {

@@ -14,8 +14,8 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
 
 interface StepOrder {
   /**
-   * For each step, the number of dependencies that are not done. A dependency that was cancelled early counts until its
-   * own turn comes.
+   * For each step, the number of dependencies that it still waits for. A dependency that was cancelled in advance is
+   * counted until its own dependencies have finished.
    */
   readonly unmet: number[];
   /** The steps without unmet dependencies, lowest index first, so that a restored replica uses the same order. */
@@ -97,8 +97,8 @@ export class ChildrenEntry {
   }
 
   /**
-   * Prepares a retry. Resets the child at `from`, or else the failed and cancelled children, or else all. Steps that
-   * depend on a reset step are reset too.
+   * Prepares a retry by setting children back to `waiting`. If `from` is given, resets that child. Otherwise resets the
+   * failed and cancelled children, or all children if there are none. Steps that depend on a reset step are reset too.
    */
   reset(from: number | undefined): void {
     const { states, steps } = this;

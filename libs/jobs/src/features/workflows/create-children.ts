@@ -15,21 +15,23 @@ import { MAX_ITEMS } from './records.js';
 
 // These constants affect what commands do, so changing one needs a new feature level.
 
-/** An array keeps as many tasks ready as it has running, within these bounds. */
+/** An array creates tasks ahead of time, so that as many are ready as are running, but within these bounds. */
 const MIN_READY_TASKS = 256;
 const MAX_READY_TASKS = 2_048;
 /**
- * The number of tasks created until the first one is assigned. A low number keeps submissions fast and waiting arrays
- * small.
+ * How many of an array's tasks are created before any of them is assigned to a worker. A low number keeps submissions
+ * fast, and saves memory while arrays wait.
  */
 const INITIAL_TASKS = 32;
-/** Once a log entry has created this many jobs, further children are deferred, which keeps each apply short. */
+/**
+ * Once a log entry has created this many jobs, further child jobs are created later, so that it stays quick to apply.
+ */
 const MAX_JOBS_BEFORE_DEFERRING = 10_000;
 /** Once a log entry has read this many characters of step results, further children are deferred. */
 const MAX_READ_UNITS = 2 ** 19;
 /**
- * Each `forEach` step copies its items. Once a workflow's active loops have read this many characters, the next loop
- * waits for one to finish.
+ * Bounds the memory of `forEach` steps, each of which copies its items from an earlier result. Once a workflow's
+ * running `forEach` steps have read this many characters, the next such step waits until one of them finishes.
  */
 const MAX_LOOP_UNITS = 2 ** 22;
 /** How long a parent waits before it checks again for room in the cluster or, for a broadcast, for matching workers. */

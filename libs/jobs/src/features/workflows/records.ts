@@ -12,14 +12,14 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 export const CHILD_JOBS_LABEL = '!parts';
 
 /**
- * The most items of a `forEach`. In an array up to this size, every task leaves a record and the results are joined
- * into a list.
+ * The most items of a `forEach`. Also the largest array for which every task's record is kept and the tasks' results
+ * are joined into a list.
  */
 export const MAX_ITEMS = 10_000;
 
 /**
- * The total size of the results that one parent keeps for later steps, in UTF-16 units. All of them fit into one
- * assignment.
+ * The most result text that one parent job keeps for later steps, in UTF-16 units. The limit ensures that all of the
+ * results fit into the message that assigns a step to a worker.
  */
 export const MAX_RESULT_UNITS = 2 * 2 ** 20;
 
@@ -80,8 +80,8 @@ export const childrenRecord = record({
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;
 
 /**
- * Returns the search group of a child index. History indexes children in groups of 64, so that a block has few search
- * terms.
+ * Returns the group of 64 consecutive children that a child belongs to. The job history indexes children by group
+ * rather than individually, which keeps its search index small.
  */
 export function childGroupOf(index: number): number {
   return index >> 6;
