@@ -7,7 +7,10 @@ export interface MessageHeader {
   readonly groupId: number;
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Generated when the sender's data directory was formatted. A node id has only ever one storage id (I10). */
+  /**
+   * The id that was generated when the sender's data directory was formatted. A node id never changes its storage id
+   * (I10).
+   */
   readonly storageId: string;
 }
 
@@ -26,7 +29,10 @@ export interface MemberReport {
   readonly unfitReason: string;
   /** The version of the member set that is in force and durable on the sender. */
   readonly membersVersion: number;
-  /** The lifetime flush count of the sender's log. Undefined if the sender's version doesn't report it. */
+  /**
+   * How often the sender's log has ever been flushed. Peers remember the count, to detect a disk that was rolled back.
+   * Undefined if the sender's version doesn't report it.
+   */
   readonly flushes?: number | undefined;
 }
 
@@ -41,18 +47,27 @@ export interface PollBody {
 export interface PollReplyBody extends MemberReport {
   readonly type: 'pollReply';
   readonly pollRound: number;
-  /** The highest flush count that the sender has received for the polling member's log. */
+  /**
+   * The highest flush count that the polling member has ever reported to the sender. If the polling member's own count
+   * is lower, its disk is an older copy.
+   */
   readonly heardFlushes?: number | undefined;
 }
 
-/** Phase 1a over the suffix from `fromSlot`, the candidate's first slot not known chosen. */
+/**
+ * Paxos phase 1a: a candidate asks for a promise covering all slots from `fromSlot`, the first that it doesn't know to
+ * be chosen.
+ */
 export interface PrepareBody {
   readonly type: 'prepare';
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
 }
 
-/** Phase 1b, in chunks: counted when all `chunkCount` have arrived. */
+/**
+ * Paxos phase 1b: an acceptor's promise, split into `chunkCount` messages. The promise counts once all of them have
+ * arrived.
+ */
 export interface PromisedBody {
   readonly type: 'promised';
   readonly ballot: Ballot;
@@ -66,11 +81,14 @@ export interface PromisedBody {
   /** Slots up to this one are no longer in the acceptor's log. */
   readonly trimmedThroughSlot: Slot;
   readonly accepted: readonly AcceptedEntry[];
-  /** Slots whose record is damaged: this acceptor isn't counted for them (never taken for empty, P14). */
+  /**
+   * Slots whose log record is damaged. They must not be mistaken for empty, so this promise doesn't count for them
+   * (P14).
+   */
   readonly unknownSlots: readonly Slot[];
 }
 
-/** Refusal of a prepare, accept or confirm below the acceptor's promise. */
+/** Refuses a prepare, accept or confirm message whose ballot is lower than the one that the acceptor has promised. */
 export interface NackedBody {
   readonly type: 'nacked';
   readonly ballot: Ballot;
@@ -92,7 +110,9 @@ export interface AcceptedBody {
   readonly slots: readonly Slot[];
 }
 
-/** Tells followers how far slots are chosen, when the pipeline is idle and no accept carries that news. */
+/**
+ * Tells followers up to which slot the log is chosen. Sent only when no `accept` message is going out to carry that.
+ */
 export interface ChosenBody {
   readonly type: 'chosen';
   readonly ballot: Ballot;
@@ -109,8 +129,9 @@ export interface FetchBody {
 export interface FetchedBody {
   readonly type: 'fetched';
   /**
-   * The responder's promise, which is at or above every ballot at which these entries were chosen. The receiver holds the
-   * entries at this ballot or above it, so that one (slot, ballot) never names two values (I3).
+   * The ballot that the responder has promised, which is at least as high as any ballot at which these entries were
+   * chosen. The receiver stores the entries with this ballot or a higher one. That way, a pair of slot and ballot never
+   * has two different values (I3).
    */
   readonly ballot: Ballot;
   readonly entries: readonly SlotEntry[];
@@ -119,8 +140,8 @@ export interface FetchedBody {
 }
 
 /**
- * Read-index: asks a peer to confirm that it has promised no higher ballot. `confirmRound` is never reused for other
- * reads.
+ * Before serving reads, the leader asks a peer to confirm that it has promised no higher ballot (the read-index
+ * protocol). Each batch of reads gets a new `confirmRound`.
  */
 export interface ConfirmBody {
   readonly type: 'confirm';
@@ -157,8 +178,8 @@ export interface MembersBody {
   readonly type: 'members';
   readonly set: MemberSet;
   /**
-   * True if a quorum of these members has persisted all slots through this set's entry, so removed members are no
-   * longer needed.
+   * True if a quorum of these members has persisted the log up to the entry that introduced this member set. Removed
+   * members are then no longer needed.
    */
   readonly isSettled: boolean;
 }

@@ -88,9 +88,9 @@ export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
 });
 
 /**
- * How far above its own `chosenThroughSlot` an acceptor takes entries, as a multiple of the leader's window. An
- * up-to-date follower needs one window; the rest is slack for a follower that learns late which slots are chosen.
- * Beyond this horizon a follower must fetch first, which bounds its memory.
+ * How far an acceptor may accept entries beyond the last slot that it knows to be chosen, in multiples of
+ * `maxOpenSlots`. An up-to-date follower needs a factor of 1; the rest is slack for a follower that learns late which
+ * slots are chosen. A follower that is further behind must catch up first, which bounds its memory.
  */
 export const ACCEPT_HORIZON_WINDOWS = 4;
 
@@ -98,8 +98,9 @@ export const ACCEPT_HORIZON_WINDOWS = 4;
 export const MAX_TICK_INTERVAL_MS = 50;
 
 /**
- * When a non-voter asks for a snapshot although peers still have the log: it lacks more than `slots` slots, or more
- * than `largeSlots` slots whose size, estimated from the last fetched chunk, exceeds `bytes`.
+ * A non-voting member that is far behind asks for a snapshot, even if peers still have the log. That is the case if it
+ * lacks more than `slots` slots, or if it lacks more than `largeSlots` slots and their total size exceeds `bytes`. The
+ * size is estimated from the entries fetched last.
  */
 export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
 
@@ -113,17 +114,20 @@ export const ROUNDS_BETWEEN_FULL_ONES = 5;
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 
 /**
- * Consecutive rounds without a quorum of supporters after which a leader or candidate steps down, so that its clients
- * find out.
+ * A leader or candidate steps down after this many consecutive election rounds without the support of a quorum, so that
+ * its clients notice the problem.
  */
 export const MAX_UNHAPPY_ROUNDS = 5;
 
-/** Resend periods without progress in phase 1 after which a candidate gives up, to retry with a new ballot. */
+/**
+ * A candidate gives up if phase 1 makes no progress for this many times `resendAfterMs`. It then retries with a new
+ * ballot.
+ */
 export const CANDIDACY_STALLS_AFTER_RESENDS = 5;
 
 /**
- * Rounds that a candidate waits after giving up because it needed a snapshot. Peers need two or three rounds to take
- * over.
+ * A candidate that gave up because it needs a snapshot waits this many election rounds before trying again. A peer
+ * needs two or three rounds to become leader.
  */
 export const ROUNDS_BEFORE_STANDING_AGAIN = 4;
 

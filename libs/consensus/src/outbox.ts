@@ -7,7 +7,7 @@ import type { NodeId, Slot } from './types.js';
 /** The header fields that are the same in every message from this replica. */
 export type Sender = Omit<MessageHeader, 'to'>;
 
-/** A message that waits for the flush of `token`. */
+/** A message that is held back until the disk write numbered `token` has been flushed. */
 interface Withheld {
   readonly token: number;
   readonly message: Message;
@@ -49,7 +49,7 @@ export class Outbox {
     return this.issuedToken - this.durableThroughToken - this.doneOutOfOrder.size;
   }
 
-  /** The token that covers everything written so far, the present step included. */
+  /** The token (sequence number) of the newest write, including the writes of the current step. */
   get coveringToken(): number {
     return this.writes.length > 0 ? this.issuedToken + 1 : this.issuedToken;
   }
@@ -69,12 +69,17 @@ export class Outbox {
     return this.issuedToken + 1;
   }
 
-  /** Sets the chosen-through hint, which is written along with the next `persist` effect. */
+  /**
+   * Notes that the log is chosen up to `slot`. This hint causes no write of its own; it is saved with the next write.
+   */
   hintChosenThrough(slot: Slot): void {
     this.chosenThroughHint = slot;
   }
 
-  /** Writes the pending chosen-through hint in this step if the last written hint is below `slot`. */
+  /**
+   * Saves the pending hint of how far the log is chosen in this step, unless the last saved hint already reaches
+   * `slot`.
+   */
   persistHint(slot: Slot): void {
     if (this.hintedThroughSlot < slot) this.writeHint();
   }

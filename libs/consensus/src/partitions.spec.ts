@@ -36,7 +36,10 @@ function recoveryMs(cluster: TestCluster): number {
   return cluster.nowMs - startedMs;
 }
 
-/** Each follower takes a turn as the well-connected node, because round lengths depend on node ids. */
+/**
+ * Each follower takes a turn as the only node that can reach all others, because election round lengths depend on node
+ * ids.
+ */
 const followers = [0, 1, 2, 3];
 
 describe('partial partitions', () => {
@@ -95,7 +98,8 @@ describe('partial partitions', () => {
     expect(cluster.nowMs - startedMs).toBeLessThanOrEqual(LIMIT_MS);
   });
 
-  // A node that doesn't know yet that its peers trimmed the log becomes a candidate, and learns it from their promises.
+  // The returning node may not know yet that its peers have trimmed the entries it lacks. It then becomes a candidate,
+  // and finds out from their promises.
   it.each([0, 100, 200, 300])(
     '(N=3) a member back for %d ms that lacks the log leaves the field: a leader is there in time (P18)',
     (knownForMs) => {

@@ -46,7 +46,10 @@ export class PaxosReplica implements Replica {
   private readonly catchup: Catchup;
   private readonly clients: ClientRequests;
   private role: RoleState = FOLLOWER;
-  /** The earliest time for the next candidacy. Set after one failed for lack of a snapshot, to let peers take over. */
+  /**
+   * This node won't become a candidate before this time. Set when it gave up because it needs a snapshot, so that a
+   * peer can become leader.
+   */
   private standsNotBeforeMs = 0;
   private lastEmittedRole: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
   private fatalEffect: Effect | undefined;
@@ -164,7 +167,7 @@ export class PaxosReplica implements Replica {
       case 'accept':
         return this.onAccept(from, body);
       case 'accepted':
-        // P5: only accepts at the present ballot count.
+        // Acknowledgements count only if they are for this leader's current ballot (P5).
         if (this.leads(body.ballot)) this.leading?.phase2.onAccepted(from, body);
         return;
       case 'chosen':
@@ -244,7 +247,8 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * True if this leader and the peer that holds this promise form a phase-2 quorum that has promised no higher ballot.
+   * True if this leader and one peer are enough to confirm a read. The two must form a phase-2 quorum, and the ballot
+   * that the peer has promised must not be above the leader's.
    */
   private isQuorumWith({ nodeId, storageId, ballot }: HeldPromise): boolean {
     const { membership } = this.env;
@@ -273,9 +277,11 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Handles a peer's status, even if the peer's storage id isn't durable here yet. Wrong ballots or leaders in a report
-   * only cost time. But a leader's `chosenThroughSlot` affects safety, and a node with a blank disk could claim it for
-   * a ballot that its predecessor used. So slots are learned only from identified peers (I10).
+   * Handles a peer's status report, even if this node hasn't yet saved the peer's storage id (the id of its disk).
+   *
+   * A wrong ballot or leader in a report only costs time, but a wrong `chosenThroughSlot` from a leader is unsafe. A
+   * node whose disk was wiped could send one under a ballot that it used before the wipe. So slots are marked as chosen
+   * only if the peer's storage id is saved (I10).
    */
   private onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { ballot, leader, chosenThroughSlot } = report;
@@ -422,9 +428,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Switches to a newly chosen member set, above which nothing is proposed yet. An earlier leader may already have
-   * chosen later slots with the new members, so phase 1 runs again first, at the same ballot. A leader that is not a
-   * voter in the new set hands over instead.
+   * Switches the leader to a newly chosen member set. This leader has proposed nothing in later slots yet, but an
+   * earlier leader may have chosen some with the new members. So phase 1 runs again first, at the same ballot. If this
+   * leader is not a voter in the new set, it hands over leadership instead.
    */
   private changeOver(leading: Leading): void {
     const { phase2, reads } = leading;
@@ -452,7 +458,10 @@ export class PaxosReplica implements Replica {
     this.election.startRound(this.standing());
   }
 
-  /** Follows the owner of `ballot`, which is at or above the promise. Steps down if this node's own ballot is lower. */
+  /**
+   * Follows the node that owns `ballot`, which must not be below this node's promised ballot. A leader or candidate
+   * with a lower ballot steps down.
+   */
   private yieldTo(ballot: Ballot): void {
     const ownBallot = this.ownBallot();
     if (ownBallot !== undefined && compareBallots(ballot, ownBallot) > 0) return this.stepDown(ballot);
@@ -460,8 +469,8 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Becomes a follower, of `successor` if one is known. Unapplied proposals are refused with an unknown outcome, and
-   * queued ones as never proposed.
+   * Becomes a follower, of `successor` if one is known. Callers whose commands were proposed but not yet applied are
+   * told that the outcome is unknown. Callers whose commands were still queued are told that they were never proposed.
    */
   private stepDown(successor?: Ballot): void {
     const { role } = this;
@@ -503,8 +512,8 @@ export class PaxosReplica implements Replica {
   }
 
   private settleCandidate(phase1: Phase1): void {
-    // P10: a snapshot must not overtake a leader's slots. The candidate waits for the install, or stalls and starts
-    // over.
+    // Don't become leader while a snapshot is being installed, because the snapshot could replace slots that the leader
+    // is deciding (P10). If the install takes too long, the candidacy times out and starts over.
     if (this.acceptor.installingSlot !== undefined) return;
     if (!this.env.membership.selfVotes) return this.stepDown();
     const outcome = phase1.evaluate();
@@ -562,7 +571,8 @@ export class PaxosReplica implements Replica {
   private mayStand(): boolean {
     const { membership, nowMs } = this.env;
     if (!mayVote(this.components) || !mayLead(this.components) || nowMs < this.standsNotBeforeMs) return false;
-    // If a newer member set exists and a peer is healthy and has a leader, this node only needs to catch up.
+    // A node that hasn't reached the newest member set catches up instead of becoming a candidate, provided that some
+    // healthy peer has a working leader.
     return membership.isCurrent || !membership.others.some((peer) => this.components.fitness.isFit(peer));
   }
 

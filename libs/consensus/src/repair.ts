@@ -38,8 +38,8 @@ export class Repair {
   }
 
   /**
-   * True if the slot's record is damaged. A peer that asks for it is told that it is trimmed, even while a repair is
-   * pending. Otherwise two replicas could wait for each other forever (P19).
+   * True if the slot's log record is damaged. A peer that asks for such a slot is told that it was trimmed, even while
+   * a repair is pending. Otherwise two replicas could each wait forever for the other's repair (P19).
    */
   isUnreadable(slot: Slot): boolean {
     return this.givenUp.has(slot) || this.damaged.includes(slot);
@@ -90,7 +90,10 @@ export class Repair {
     return true;
   }
 
-  /** Rewrites the slot from memory, gives it up, or fetches it. Returns false if no peer can be asked yet. */
+  /**
+   * Rewrites the slot's record if the entry is still in memory, and otherwise requests it from a peer. Gives up on the
+   * slot if all peers have trimmed it. Returns false if no peer can be asked yet.
+   */
   private tryRepair(slot: Slot): boolean {
     const { env, acceptor, catchup } = this;
     const held = acceptor.log.get(slot);

@@ -37,8 +37,8 @@ export interface Replica {
   /** The deadline for the next tick, on the same clock as the ticks' `nowMs`. */
   readonly nextTickMs: number;
   /**
-   * The promise to attach to a read that is forwarded to the leader. Undefined until the disk check after a start has
-   * passed.
+   * This node's promised ballot, to attach to a read that is forwarded to the leader. Undefined after a start, until
+   * the node has verified that its disk is not an older copy.
    */
   readonly promise: HeldPromise | undefined;
   status(): ReplicaStatus;

@@ -6,12 +6,12 @@ const REMEMBERED_ROUNDS = 64;
 const GROWTH = 1.5;
 const SHRINKAGE = 0.8;
 /**
- * A round doesn't shrink below ROOM times the slowest recent round trip, or replies would be late again. That
- * measurement decays by FADING per round.
+ * A round doesn't shrink below ROOM times the slowest recent round trip, or replies would be late again. The remembered
+ * round trip is multiplied by FADING after each round.
  */
 const ROOM = 1.5;
 const FADING = 0.9;
-/** The longest round, as a multiple of the base length. Slower peers can't be led at all. */
+/** The longest election round, as a multiple of the base length. Peers that reply more slowly can't keep a leader. */
 const MAX_STRETCH = 16;
 
 /** The replies that an election round depends on. */
@@ -65,7 +65,7 @@ export class RoundLength {
     if (peer !== awaited.leader && replies !== awaited.peers) return;
     const tookMs = now.ms - (this.startedAtMs[place] ?? now.ms);
     if (tookMs > this.currentMs) this.late = true;
-    // Cap the sample at one growth step: a single pause of seconds says nothing about the next round.
+    // Count at most GROWTH times the current round length: a single pause of seconds says nothing about the next round.
     this.slowestMs = Math.max(this.slowestMs, Math.min(tookMs, GROWTH * this.currentMs));
   }
 

@@ -213,7 +213,10 @@ export class ScenarioRunner {
     this.cluster.onEffect = (nodeId, effect) => this.trace(nodeId, effect);
   }
 
-  /** Silently elects a leader and lets the cluster settle. In a fresh cluster the last member wins. */
+  /**
+   * Runs the cluster until it has a leader, and prints only the resulting status. In a fresh cluster the last member
+   * wins.
+   */
   private start(): void {
     this.cluster.start();
     this.cluster.run(300);

@@ -7,7 +7,7 @@ import { compareBallots } from './ballot.js';
 import type { ReplicaStatus } from './status.js';
 import type { Ballot, Entry, Member, MemberSet, NodeId } from './types.js';
 
-/** One step of a random schedule. `pick` selects among the options that exist when the step runs. */
+/** One step of a random sequence of events. `pick` selects among the options that exist when the step runs. */
 export type Step =
   | { readonly do: 'deliver' | 'lose' | 'repeat'; readonly pick: number }
   | { readonly do: 'tick'; readonly node: number; readonly ms: number }
@@ -80,7 +80,7 @@ export const tightOptions: fc.Arbitrary<Partial<ReplicaOptions>> = fc.record({
   maxTransferBytes: fc.constantFrom(60, 1_000_000),
 });
 
-/** Runs a random schedule, one message and one flush at a time. */
+/** Runs a random sequence of events on a cluster, one message and one flush at a time. */
 export class Schedule {
   readonly cluster: TestCluster;
   readonly reads = new Map<number, number>();
@@ -243,7 +243,7 @@ export class Schedule {
         cluster.node(idOf(next.node)).wallOffsetMs = next.ms;
         return;
       case 'loseImage': {
-        // The fault budget allows one lost checkpoint per group. The loss shows at the next start.
+        // Damage at most one disk per run, so that the group can recover. The node notices the loss when it restarts.
         const node = cluster.node('c1');
         if (node.installing || this.isDamaged) return;
         cluster.crash('c1');

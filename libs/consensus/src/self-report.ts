@@ -13,7 +13,7 @@ export function unfitReason(components: Components): string {
   return components.fitness.unfitReason || (lacksState(components) ? 'snapshot' : '');
 }
 
-/** True if this node is fit enough to lead (see `Fitness.fitEnough`) and isn't waiting for a snapshot. */
+/** True if this node is healthy enough to lead and isn't waiting for a snapshot. */
 export function mayLead(components: Components): boolean {
   return components.fitness.fitEnough && !lacksState(components);
 }

@@ -51,7 +51,7 @@ export class SnapshotFetch {
     if (peer === undefined) return;
     this.from = peer;
     this.onlyLeaderSinceMs = undefined;
-    // After a lost checkpoint, the snapshot must reach at least the trim point, because the log starts above it.
+    // If this node lost its checkpoint, the snapshot must cover all trimmed slots, since the log no longer has them.
     const aboveSlot = Math.max(acceptor.chosenThroughSlot, acceptor.trimmedThroughSlot - 1);
     env.outbox.emit({ type: 'fetchSnapshot', peer, aboveSlot });
   }

@@ -16,15 +16,20 @@ export interface PeerStatus {
   /** The highest feature level that the peer supports; 0 before its first report. */
   readonly featureLevel: number;
   readonly learner: boolean;
-  /** While leading: accepts sent and not answered, and whether the stream to the peer has stopped. */
+  /**
+   * Only on the leader: how many slots were sent to the peer and not yet acknowledged. `stalled` means that sending has
+   * stopped.
+   */
   readonly inFlightSlots: number;
   readonly stalled: boolean;
 }
 
 /**
- * Whether the leader may promote a learner: it lacks at most `maxLagSlots` slots, and all of them are still in the log.
- * A learner that needs a snapshot may have no state at all, however small its lag, because the first slot of a restored
- * group stands for the whole restored state.
+ * Whether a learner (a non-voting member) is up to date enough to become a voter. It may lack at most `maxLagSlots`
+ * slots, and all of them must still be in the leader's log.
+ *
+ * A small lag alone is not enough. In a group restored from a backup, the first slot stands for the whole restored
+ * state, so a learner that lacks that slot has no state at all.
  */
 export function hasCaughtUp(
   learner: NodeId,
@@ -64,8 +69,8 @@ export interface ReplicaStatus {
   /** The latest set of members that this node knows. */
   readonly set: MemberSet;
   /**
-   * True once this node knows that a quorum of `set` has persisted all slots through the set's entry. Removed members
-   * are then no longer needed.
+   * True once this node knows that a quorum of `set` has persisted the log up to the entry that introduced `set`.
+   * Removed members are then no longer needed.
    */
   readonly setIsSettled: boolean;
   readonly openSlots: number;

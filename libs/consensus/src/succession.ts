@@ -18,7 +18,7 @@ export interface Succession {
   readonly clusterId: string;
   /** The ids of the replaced clusters, newest first. Their members must stop if they come back. */
   readonly formerClusterIds: readonly string[];
-  /** The slot from which the group counts. Job ids and fencing tokens are derived from slots. */
+  /** The slot number at which this group's log starts. Job ids and fencing tokens are derived from slots. */
   readonly base: Slot;
 }
 
@@ -36,8 +36,8 @@ export function baseAt(wallMs: number): Slot {
 }
 
 /**
- * Returns the base slot for a group that continues from another group's state. It grows with time, so if one backup is
- * restored twice, the second group counts above the first.
+ * Returns the slot number at which to start the log of a group that continues from another group's state. The result
+ * grows with time, so if one backup is restored twice, the second group gets higher slots than the first.
  */
 function baseAfter(former: Pick<FormerGroup, 'slot' | 'atMs'>, wallMs: number): Slot {
   const sinceMs = Math.max(0, wallMs - former.atMs);

@@ -43,7 +43,7 @@ function readRef(
   };
 }
 
-/** Throws `invalidRequest` or `fencingTokenInvalid`, like the other readers of attempts in this file. */
+/** Validates a reference to an attempt. Throws `invalidRequest` or `fencingTokenInvalid`. */
 export function attemptRefFromWire(wire: WireAttemptRef, field = 'attempt_ref'): AttemptRef {
   const violations = new Violations();
   const ref = readRef(wire, field, violations);
@@ -133,8 +133,8 @@ export function attemptToWire(record: AttemptRecord): WireAttemptInput {
 export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
   /**
-   * The schedule firing that submitted the job. It is merged into the spec when sent; `assignmentFromWire` doesn't
-   * restore it.
+   * Set if a schedule submitted the job: the schedule and the scheduled time. They are sent as part of the spec, so
+   * `assignmentFromWire` leaves this field unset.
    */
   readonly firing?: Firing;
   /** The input of a workflow step or array task. `assignmentFromWire` doesn't restore it. */
@@ -211,7 +211,7 @@ export function heartbeatFromWire(wire: {
 export interface Heartbeat {
   readonly workerId: string;
   readonly incarnation: number;
-  /** Increases with each heartbeat of one incarnation. */
+  /** Increases with each heartbeat, until the worker restarts. */
   readonly sequence: number;
   readonly load?: WorkerLoad;
 }

@@ -5,7 +5,7 @@ import { ENUM_NAMES } from '@synod/wire';
 
 export type MemberRole = keyof typeof ENUM_NAMES.MemberRole | undefined;
 
-/** The health of a coordinator's disk. `low`: free space is below the watermark. `slow`: a write is taking too long. */
+/** The health of a coordinator's disk. `low`: little free space is left. `slow`: a write is taking too long. */
 export type DiskState = keyof typeof ENUM_NAMES.DiskState;
 
 /** Why the planner would choose or skip a worker for a job. */

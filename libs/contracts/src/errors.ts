@@ -33,7 +33,10 @@ export class CommandRefusedError extends TypedError<CommandRefusal> {
 
 /** The reasons why a coordinator can refuse a request. */
 export type RequestRefusal =
-  /** Load is above a watermark. Attempt reports, cancellations and admin requests are never refused for this reason. */
+  /**
+   * The coordinator has too much load. Attempt reports, cancellations and admin requests are never refused for this
+   * reason.
+   */
   | { readonly code: 'overloaded'; readonly retryAfterMs: number }
   /** No leader is known. `unfit` maps member ids to their reported reasons for being unable to lead, where known. */
   | {
@@ -58,7 +61,7 @@ export type RequestRefusal =
   | { readonly code: 'jobRetired'; readonly jobId: string }
   /** The events after the cursor are no longer retained. `oldestCursor` is the earliest cursor that still works. */
   | { readonly code: 'cursorOutdated'; readonly oldestCursor: string }
-  /** A newer incarnation of a node is registered. */
+  /** The same node id is already registered with a higher incarnation (restart number). */
   | { readonly code: 'incarnationOutdated'; readonly newest: number }
   /** The peer belongs to another cluster or uses another protocol version. */
   | { readonly code: 'wrongCluster'; readonly clusterId: string }

@@ -35,8 +35,9 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
 }
 
 /**
- * Larger workflows are returned without their step specs, because serializing them on every read would block the
- * coordinator. `parts` still lists every step, and fetching `ID.NAME` returns one step's spec.
+ * A workflow with more steps than this is returned without its step specs, because serializing them on every read would
+ * block the coordinator. The job's `parts` field still lists every step, and clients can fetch one step's spec as the
+ * job `ID.NAME`.
  */
 const MAX_SHOWN_STEPS = 1_000;
 
@@ -44,7 +45,7 @@ function shownSpec(spec: JobSpec): JobSpec {
   return stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
 }
 
-/** Converts a job's origin (its schedule firing, or its submitter and file) for job and event messages. */
+/** Converts a job's origin (the schedule and scheduled time, or the submitter and file) for job and event messages. */
 export function originToWire({ firing, source }: Pick<JobRecord, 'firing' | 'source'>): WireOrigin {
   return {
     ...(firing === undefined ? {} : { scheduleId: firing.scheduleId, nominalMs: firing.nominalMs }),

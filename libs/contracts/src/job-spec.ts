@@ -116,7 +116,8 @@ export function readJobSpec(
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
-    // Default to the first step's queue, so that a token that covers the steps' queues also covers the workflow.
+    // Default to the first step's queue, so that an access token that allows the steps' queues also allows the
+    // workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
   const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
@@ -204,7 +205,10 @@ function readOnFailure(
   return spec;
 }
 
-/** Checks that a map of an on-failure job has room for one more entry, which will identify the job that failed. */
+/**
+ * Checks that an on-failure job's labels, environment or headers have room for one more entry: the id of the failed
+ * job.
+ */
 function checkRoom(violations: Violations, prefix: string, field: string, map: object, most: number): void {
   const count = Object.keys(map).length;
   if (count > most)

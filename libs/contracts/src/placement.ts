@@ -31,8 +31,8 @@ const WIRE_NAMES: Readonly<Record<keyof PlacementOptions, string>> = {
 };
 
 /**
- * Reads a job's placement. If no policy is given, the queue's policy applies later. `ownPlacement` distinguishes an
- * explicit `leastLoaded` from that case.
+ * Reads a job's placement. A job without a policy gets `leastLoaded` here, which its queue's policy overrides later. A
+ * job that explicitly asks for `leastLoaded` is marked with `ownPlacement`, so that it is not overridden.
  */
 export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementRequest {
   const policy = readPolicy(wire.placement, violations, prefix, 'placement');

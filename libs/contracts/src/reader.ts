@@ -27,8 +27,9 @@ export type Rules<Read> = {
 export type Reader<Read> = (wire: object, prefix: string, violations: Violations) => Read;
 
 /**
- * Builds a reader for a message type. A rule whose name is not a field of the message supplies an extra property.
- * `apart` lists the fields that the caller reads itself. The reader's result is valid only if it added no violations.
+ * Builds a function that validates a wire message and converts it to a domain object. Each rule produces one property,
+ * even if the message has no field of that name. Fields listed in `apart` are skipped, because the caller reads them
+ * itself. The function's result is valid only if it added no violations.
  */
 export function messageReader<Read extends object>(
   message: string,

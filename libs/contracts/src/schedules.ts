@@ -184,7 +184,7 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest, n
 export interface PreviewQuery {
   readonly of: { readonly scheduleId: string } | { readonly when: TimingQuery };
   readonly count: number;
-  /** Previews firings after this time. Undefined means now. */
+  /** The preview lists scheduled times after this time. Undefined means now. */
   readonly afterMs: number | undefined;
 }
 
@@ -249,8 +249,8 @@ export function listSchedulesFromWire(request: { readonly pageSize: number; read
 }
 
 /**
- * `timing` is undefined if this version can't parse the schedule's timing. `jobs` is undefined in listings, which omit
- * the job ids and the ledger.
+ * Converts a schedule for API responses. `timing` is undefined if this version can't parse the schedule's timing.
+ * `jobs` is undefined in listings, which omit the schedule's job ids and its history of runs.
  */
 export function scheduleToWire(
   record: ScheduleRecord,

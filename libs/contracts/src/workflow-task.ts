@@ -150,8 +150,8 @@ function checkNames(steps: readonly Step[], prefix: string, violations: Violatio
 }
 
 /**
- * Reports a dependency cycle. A step without a stage always depends on another step without one, so following those
- * dependencies leads into the cycle.
+ * Reports a dependency cycle, if there is one. `stagesOf` leaves out the steps that are in a cycle or depend on one.
+ * Each of those depends on another step that was left out, so following these dependencies leads into the cycle.
  */
 function checkCycles(steps: readonly Step[], prefix: string, violations: Violations): void {
   const graph = graphOf(steps);

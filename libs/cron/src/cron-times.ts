@@ -54,7 +54,10 @@ export class CronTimes implements NominalTimes {
     return this.rule === 'both' || (this.rule === 'fixed' && previousOffsetMs - offsetMs > CORRECTION_MS);
   }
 
-  /** True if a time skipped by the jump at the start of this segment fires at `atMs`, at or right after the jump. */
+  /**
+   * If this segment starts with a forward clock jump, runs that the jump skipped may be made up right after it. Returns
+   * true if such a run is due at `atMs`.
+   */
   private isMadeUpFor({ startMs, offsetMs, previousOffsetMs }: ZoneSegment, atMs: number): boolean {
     const skippedFromMs = startMs + previousOffsetMs;
     const shownFromMs = startMs + offsetMs;

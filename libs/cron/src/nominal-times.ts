@@ -13,7 +13,10 @@ const MAX_INTERVAL_MS = 366 * 24 * 3_600_000;
 const MAX_KEPT_CLOCKS = 256;
 const clocks = new Map<string, ZoneClock>();
 
-/** Validates a timing and returns its nominal times. Throws a {@link CronError} that says what is wrong. */
+/**
+ * Validates a timing and returns an object that computes its scheduled times. Throws a {@link CronError} that says what
+ * is wrong.
+ */
 export function nominalTimes(timing: Timing): NominalTimes {
   if (timing.kind === 'every') {
     checkInterval(timing);
@@ -30,9 +33,9 @@ export function nominalTimes(timing: Timing): NominalTimes {
 }
 
 /**
- * An LRU cache of nominal times, keyed by the timing's text. Parsing an expression takes about 60 us and croner's
- * result takes 80 KiB, so neither parsing every time nor caching everything would do. Throws like {@link parseTiming};
- * the texts were validated when the schedule was set.
+ * An LRU cache of parsed timings, keyed by their text. Parsing a cron expression takes about 60 us, which is too slow
+ * to repeat on every use. The result takes 80 KiB, which is too large to keep for every schedule. Throws like {@link
+ * parseTiming}; the texts were validated when the schedule was set.
  */
 export class KeptTimes {
   private readonly kept = new Map<string, NominalTimes>();

@@ -7,7 +7,7 @@ import { parseCronFields } from './cron-fields.js';
  * milliseconds, as if the clock showed UTC. `CronTimes` handles zones and daylight saving.
  */
 export class WallTimes {
-  /** See `CronPattern`. */
+  /** True if the expression's second, minute or hour field starts with `*`. */
   readonly isWildcard: boolean;
   private readonly cron: Cron;
 

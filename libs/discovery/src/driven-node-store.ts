@@ -12,7 +12,7 @@ export interface StoreDriver {
    * `storeUnavailable`.
    */
   renew(node: NodeRecord): Promise<void>;
-  /** Removes the node's registration if it has this incarnation or an older one. */
+  /** Removes the node's registration, unless it has a higher incarnation (restart number) than the given one. */
   remove(nodeId: string, incarnation: number): Promise<void>;
   /** Starts following nodes of this kind, or of all kinds if undefined. May be called repeatedly. */
   watching(kind: NodeKind | undefined): void;

@@ -65,7 +65,10 @@ export class Membership {
   }
 }
 
-/** Keeps the record with the highest incarnation for each node id (the last one in a tie), sorted by node id. */
+/**
+ * Keeps, for each node id, the record with the highest incarnation (restart number), or the last one in a tie. Sorts by
+ * node id.
+ */
 export function newestOfEach(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const newest = new Map<string, NodeRecord>();
   for (const node of nodes) {

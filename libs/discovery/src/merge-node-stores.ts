@@ -107,7 +107,8 @@ class MergedNodeStore implements NodeStore {
   }
 
   /**
-   * Runs an action on every store. Rejects if an awaited store refuses it, or if all awaited stores are unavailable.
+   * Runs an action on every store, but waits only for the healthy stores (or for all, if none is healthy). Rejects if
+   * one of those refuses the action, or if all of them are unavailable.
    */
   private async inAll(action: (store: NodeStore) => Promise<void>): Promise<void> {
     const healthy = this.stores.filter((store) => store.health().healthy);

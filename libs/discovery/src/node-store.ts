@@ -12,7 +12,7 @@ export const DEFAULT_TTL_MS = 10_000;
 export const MAX_TTL_MS = 3_600_000;
 
 export type DiscoveryFacts =
-  /** A newer incarnation of this node is registered, so the older one must stop. */
+  /** The node id is registered with a higher incarnation (restart number), so the older process must stop. */
   | {
       readonly code: 'incarnationOutdated';
       readonly nodeId: string;
@@ -55,8 +55,8 @@ export interface NodeStore {
    */
   renew(node: NodeRecord): Promise<void>;
   /**
-   * Removes the node's registration if it has this incarnation (by default the known one) or an older one. An unknown
-   * node is not an error.
+   * Removes the node's registration, unless it has a higher incarnation (restart number) than the given one. The
+   * default is the incarnation that this store knows. An unknown node is not an error.
    */
   deregister(nodeId: string, incarnation?: number): Promise<void>;
   /**

@@ -1,14 +1,19 @@
 /**
- * A table from the upper bits of a hash to its owner. With it, nearly every ring lookup reads just two adjacent cells.
+ * A lookup table from a hash to the node that owns it on the ring. Nearly every lookup reads just two adjacent array
+ * elements (cells).
  *
- * A cell covers all hashes with the same upper bits, and describes the first ring point in or after that range. Its
- * upper bits hold the place (index) of that point's node. Its lower bits hold the point's lower bits, or all ones if
- * the point lies after the range. A hash beyond the point belongs to the node in the next cell. A cell whose range has
- * several points is negative, and the caller must search the ring instead.
+ * The upper bits of a hash select a cell, so each cell covers a range of hashes. The cell describes the first ring
+ * point in or after that range:
+ *
+ * - The cell's upper bits hold the index of the point's node.
+ * - The cell's lower bits hold the point's lower bits, or all ones if the point lies after the range.
+ *
+ * A hash beyond the point belongs to the node in the next cell. If a range contains several points, its cell is
+ * negative, and the caller must search the ring instead.
  */
 export interface OwnerTable {
   readonly cells: Int32Array;
-  /** The number of hash bits below those that select the cell. */
+  /** The number of low hash bits that are not used to index `cells`. */
   readonly lowBits: number;
   /** A mask of `lowBits` one-bits. */
   readonly lowOnes: number;
@@ -31,7 +36,8 @@ export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   const bits = Math.max(bitsForPoints, bitsForPlaces + 1);
   const lowBits = 32 - bits;
   const lowOnes = 2 ** lowBits - 1;
-  // The ring wraps around, so cells after the last point, and one extra cell at the end, belong to the first point.
+  // The ring wraps around, so hashes after the last point belong to the first point's node. Fill the table with that
+  // node, including one extra element at the end.
   const cells = new Int32Array(2 ** bits + 1).fill(((entries[1] as number) << lowBits) | lowOnes);
   let next = 0;
   for (let at = 0; at < entries.length; at += 2) {
@@ -51,7 +57,8 @@ export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
 /** Returns the index of the node that owns `hash`, or a negative number if the table has no answer. */
 export function placeIn({ cells, lowBits, lowOnes }: OwnerTable, hash: number): number {
   const at = hash >>> lowBits;
-  // 1 if the hash lies beyond its cell's point, otherwise 0. A branch would be mispredicted too often.
+  // 1 if the hash lies beyond the ring point stored in `cells[at]`, otherwise 0. A branch would be mispredicted too
+  // often.
   const beyond = (((cells[at] as number) & lowOnes) - (hash & lowOnes)) >>> 31;
   return (cells[at + beyond] as number) >> lowBits;
 }

@@ -70,9 +70,14 @@ export class Ring {
   /** The number of hash bits below those that index `starts`. */
   private lowBits = 31;
   private table: OwnerTable = NO_TABLE;
-  /** Counts down the slow lookups until the owner table is built. Zero or less once it exists. */
+  /**
+   * How many more lookups must search the ring before the faster lookup table is built. Zero or less once it exists.
+   */
   private lookupsToTable = 0;
-  /** For each node index, the number of the last walk that visited the node. */
+  /**
+   * For each node index, the number of the last search around the ring that visited the node, so that a search can skip
+   * repeats.
+   */
   private visited: Uint32Array = new Uint32Array(0);
   private walk = 0;
 
@@ -312,15 +317,16 @@ export class Ring {
   }
 
   /**
-   * Switches to new entries. `changed` lists the added or removed points, and `step` is how far each shifts the later
-   * indexes.
+   * Replaces the ring's entries and updates the bucket index. `changed` lists the points that were added or removed.
+   * Each of them moves all later entries by `step` array positions.
    */
   private take(entries: Uint32Array, changed?: Uint32Array, step = 0): void {
     this.spare = new Uint32Array(this.entries.buffer);
     this.entries = entries;
     this.table = NO_TABLE;
     const count = entries.length / 2;
-    // The owner table pays off after about one lookup per point, so a constantly changing ring never builds one.
+    // Building the lookup table pays off after about one lookup per point, so wait for that many. A ring that changes
+    // constantly never builds the table.
     this.lookupsToTable = count;
     // Use one to two buckets per point, and at least two.
     const bits = Math.min(24, 32 - Math.clz32(Math.max(2, count) - 1));

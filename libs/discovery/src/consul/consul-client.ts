@@ -97,8 +97,8 @@ export class ConsulClient {
   private readonly timeoutMs: number;
   private readonly limiter = new ConcurrencyLimiter(MAX_CONNECTIONS);
   /**
-   * Lists all checks on this Consul agent. Callers share requests, because a registry has thousands of checks and needs
-   * the list for each.
+   * Lists all health checks on this Consul agent. Concurrent callers share one request, because a registry may register
+   * thousands of nodes and each registration needs this list.
    */
   private readonly localChecks = shareRuns(() => this.ask((common) => this.consul.agent.check.list(common)));
   /** The contexts of requests in flight, which `close` cancels. */
@@ -226,8 +226,9 @@ export class ConsulClient {
   }
 
   /**
-   * Sends a non-blocking request. The `consul` package starts its timeout immediately, so the request first waits for a
-   * free connection. That wait counts as a timeout only if no other request got a response in the meantime.
+   * Sends a non-blocking request. It first waits here for a free connection, because the `consul` package would count
+   * that wait towards the request's timeout. The wait itself fails only if Consul has answered no request at all for
+   * the length of the timeout.
    */
   private async ask(call: (common: object) => Promise<unknown>): Promise<Answer> {
     const askedAtMs = performance.now();

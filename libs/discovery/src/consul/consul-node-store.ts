@@ -22,7 +22,10 @@ export interface ConsulNodeStoreOptions extends ConsulOptions {
    * minimum.
    */
   readonly deregisterAfterMs?: number | undefined;
-  /** How often to check whether another host has registered a newer incarnation of a node. Default 60,000 ms. */
+  /**
+   * How often to check whether another host has registered the same node with a higher incarnation (restart number).
+   * Default 60,000 ms.
+   */
   readonly verifyIntervalMs?: number | undefined;
 }
 
@@ -40,7 +43,10 @@ export function createConsulNodeStore(options: ConsulNodeStoreOptions, modules: 
   return new DrivenNodeStore('consul', modules, (context) => new ConsulDriver(options, context));
 }
 
-/** A node that this process registered, and when it last checked other hosts for a newer incarnation. */
+/**
+ * A node that this process registered, and when it last checked whether another host has registered a newer instance of
+ * the node.
+ */
 interface Registered {
   readonly node: NodeRecord;
   readonly verifiedAtMs: number;
@@ -133,8 +139,8 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * The node's highest incarnation with a passing check, or 0 if there is none. If this kind of node is being watched,
-   * no request is needed.
+   * Returns the node's highest incarnation (restart number) that is healthy in Consul, or 0 if there is none. If this
+   * kind of node is being watched, no request is needed.
    */
   private async newestAnywhere({ kind, nodeId }: NodeRecord): Promise<number> {
     if (this.watches.get(kind)?.isCurrent === true) return this.context.membership.find(nodeId)?.incarnation ?? 0;

@@ -13,14 +13,14 @@ export function serviceName(prefix: string, kind: NodeKind): string {
 }
 
 /**
- * The Consul service id for a node, such as `synod-worker:w1:7`. It includes the incarnation, so that two processes
- * with the same node id get separate checks and can't keep each other's registration alive.
+ * The Consul service id for a node, such as `synod-worker:w1:7`. It ends with the incarnation (restart number), so that
+ * two processes with the same node id get separate checks and can't keep each other's registration alive.
  */
 export function serviceId(prefix: string, kind: NodeKind, nodeId: string, incarnation: number): string {
   return `${serviceName(prefix, kind)}:${nodeId}:${incarnation}`;
 }
 
-/** Extracts the incarnation from a service id. Returns undefined if the id belongs to another node. */
+/** Extracts the incarnation (restart number) from a service id. Returns undefined if the id belongs to another node. */
 export function incarnationOfId(id: string, prefix: string, kind: NodeKind, nodeId: string): number | undefined {
   const start = `${serviceName(prefix, kind)}:${nodeId}:`;
   const rest = id.startsWith(start) ? id.slice(start.length) : '';

@@ -23,9 +23,9 @@ export interface ReplicatedNodes {
   /** Whether this replica leads, as far as it knows. */
   leading(): boolean;
   /**
-   * Sends renewals to the leader, which passes them to its store's `heard`. Losing some is harmless, as nodes keep
-   * renewing. Returns false if no leader is known. Without `relay`, a follower re-registers through the log, which
-   * costs one entry per renewal.
+   * Forwards renewals to the leader's node store. Returns false if no leader is known. Losing some is harmless, as
+   * nodes keep renewing. If this function is absent, a follower registers the node again for each renewal, which costs
+   * a log entry.
    */
   readonly relay?: (renewals: readonly NodeRenewal[]) => boolean;
 }

@@ -88,8 +88,8 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   /**
-   * Creates a registration and returns its path. Registrations of older incarnations are deleted, so that their owners
-   * notice.
+   * Creates a registration and returns its path. Registrations by older instances of the node are deleted, so that
+   * those processes notice that they were replaced.
    */
   private async createRegistration(node: NodeRecord): Promise<string> {
     const { nodeId, incarnation, kind } = node;

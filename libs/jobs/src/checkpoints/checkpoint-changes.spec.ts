@@ -108,7 +108,7 @@ describe('changes of the state', () => {
     const driver = new Driver({ maxFinishedJobs: 2 });
     driver.open(aWorker('w1'));
     for (let round = 0; round < 30; round += 1) driver.complete('w1');
-    // The counters, one session, one worker and two jobs, and at most as many pages.
+    // The count covers four rows (one session, one worker and two jobs), the pages that hold them, and the counters.
     expect(driver.machine.changedCount).toBeLessThanOrEqual(8);
   });
 

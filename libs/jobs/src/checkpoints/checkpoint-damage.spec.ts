@@ -165,7 +165,8 @@ describe('a damaged checkpoint', () => {
     let turn = 0;
     for (const [at, { key, value }] of records().entries()) {
       for (const path of pathsOf(value)) {
-        // Each position gets a sixth of the bad values. Across all records, each kind of position gets all of them.
+        // To save time, try only every sixth bad value on each field. The start rotates, so that across all records
+        // each kind of field gets every bad value.
         turn += 1;
         for (let pick = turn % 6; pick < strangeValues.length; pick += 6) {
           const strange = strangeValues[pick];
@@ -177,7 +178,7 @@ describe('a damaged checkpoint', () => {
       }
     }
     expect(found).toBeGreaterThan(600);
-    // The few changes that pass wrote the same value, or an equivalent encoding of it.
+    // The few corruptions that go undetected wrote the original value, or an equivalent encoding of it.
     expect(passed / found).toBeLessThan(0.1);
   });
 

@@ -2,7 +2,7 @@ const ORDER_RADIX = 32;
 /** Eleven base-32 digits are 55 bits, enough for every safe integer. */
 const ORDER_DIGITS = 11;
 
-/** The key of the record that holds the state's counters, which belong to no row. */
+/** The key of the checkpoint record that holds the state's global counters. */
 export const COUNTERS_KEY = 'c';
 
 /**

@@ -65,7 +65,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
 
-/** A choice that gives a command the next sequence number of its session, without repetition. */
+/**
+ * Input for the command generator that makes it use the session's next sequence number rather than repeat an earlier
+ * one.
+ */
 const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
 /** The original replica and up to two replicas restored from checkpoints. All of them apply the same log. */
@@ -126,8 +129,9 @@ class World {
   }
 
   /**
-   * Applies commands that expose every ordering in the state: they lose all active attempts, drop all offline workers
-   * and nodes one by one, retire all finished jobs, and look up and expire all idempotency keys.
+   * Applies commands whose results depend on the order of the state's internal lists, to reveal any list that was
+   * restored in the wrong order. The commands lose attempts, drop workers and nodes, remove finished jobs and expire
+   * idempotency keys.
    */
   exhaust(): void {
     const kinds = ['close', 'open', 'register', 'submit', 'cancel'] as const;

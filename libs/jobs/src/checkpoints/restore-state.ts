@@ -18,8 +18,8 @@ import type { StateCounters } from '../state-machine/jobs-state.js';
 import type { WorkerEntry, WorkerRow } from '../features/workers/worker-entry.js';
 
 /**
- * Rebuilds the state from checkpoint records, which may arrive in any order. References between rows and ordered lists
- * are resolved in `finish`. Invalid data throws `imageDamaged`.
+ * Rebuilds the state from checkpoint records, which may arrive in any order. Once all have arrived, `finish` links the
+ * restored objects to each other and rebuilds the ordered lists. Invalid data throws `imageDamaged`.
  */
 export class StateRestore {
   private readonly state: JobsState;
@@ -171,8 +171,8 @@ export class StateRestore {
   }
 
   /**
-   * Checks that the order numbers of finished jobs, offline workers, nodes and idempotency keys are unique and were
-   * issued, then restores the ordered lists.
+   * Restores the order of finished jobs and offline workers. They share one sequence of order numbers with nodes and
+   * idempotency keys. Throws if any number is used twice or is above `lastOrder`, the last one issued.
    */
   private finishOrders(lastOrder: number): void {
     const { state, finished, offline } = this;
@@ -218,8 +218,8 @@ export class StateRestore {
   }
 
   /**
-   * Rebuilds the per-key limits. This must wait for all jobs, because whether a job is parked depends on the others
-   * with its key.
+   * Rebuilds each queue's per-key concurrency limits. All jobs must be restored first, because whether a job is held
+   * back depends on the other jobs with the same key.
    */
   private finishQueues(): void {
     const { state } = this;

@@ -67,7 +67,7 @@ export class Page {
   readonly rows: Row[] = [];
   /** The number of rows ever added. The space of removed rows is not reused. */
   filled = 0;
-  /** True if the page has changed since changes were last taken. */
+  /** True if the page has changed since the last checkpoint. */
   isChanged = false;
   /** True if a row of the page has changed since the state hash was last updated. */
   isUnsettled = false;
@@ -88,8 +88,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private changedRows = 0;
   private unsettled: Page[] = [];
   /**
-   * How many pages at the start of `changed` are prepared. Each is prepared only once, or a busy page could keep
-   * `prepare` from finishing.
+   * How many pages at the start of `changed` were already encoded for the next checkpoint. Each page is encoded in
+   * advance only once, or a page that keeps changing could stop `prepare` from ever finishing.
    */
   private preparedPages = 0;
 
@@ -106,8 +106,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * The rows that the next checkpoint would rewrite, plus the changed pages. An upper bound on the records that `take`
-   * adds.
+   * The number of rows that the next checkpoint would rewrite, plus the number of changed pages. The checkpoint gets at
+   * most this many records from this table.
    */
   get changedCount(): number {
     return this.changedRows + this.changed.length;
@@ -190,8 +190,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * Does the work of `settle` and `take` in advance, page by page, until at least `wanted` rows are done. Returns the
-   * number done.
+   * Hashes and encodes changed pages in advance, so that the next checkpoint has less to do. Stops once at least
+   * `wanted` rows are processed, and returns the number processed.
    */
   prepare(wanted: number): number {
     let done = 0;
@@ -216,7 +216,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.sum.add(this.kind, row, value);
   }
 
-  /** Appends the pages that changed since the last call to `changes`. The caller must call `settle` first. */
+  /**
+   * Appends to `changes` every page that changed since the last call. The state hash must be up to date (call `settle`
+   * first).
+   */
   take(changes: StateChange[]): void {
     for (const page of this.changed) {
       page.isChanged = false;

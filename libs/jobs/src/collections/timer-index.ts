@@ -7,7 +7,7 @@ export type TimerKind = keyof typeof TIMER_KINDS;
 
 /** A record of the state that can have a timer. */
 export interface Timed {
-  /** When the timer is due, in applied time. Only `TimerIndex` changes this field. */
+  /** When the timer is due, on the state machine's clock. Only `TimerIndex` changes this field. */
   dueMs: number;
   /** Position in the heap, or negative while no timer is set. Only `TimerIndex` changes this field. */
   timerPlace: number;

@@ -31,8 +31,8 @@ const REFUSAL_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Some replies stored a list as one base-36 digit per element. For each reply type: the field's name, then the value of
- * each digit.
+ * Version 0.1 stored the lists in some replies as strings, with one base-36 digit per element. This table maps each
+ * such reply type to the name of its list field, followed by the meanings of the digits 0, 1, 2 and so on.
  */
 const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string | undefined)[]]>> = {
   jobsAssigned: [

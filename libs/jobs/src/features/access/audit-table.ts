@@ -4,7 +4,8 @@ import { writeOne } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
-// The limits apply per subject, so that a flood of submissions or cancellations can't push out records about tokens.
+// The limits apply separately to each category of audit record, so that a flood of submissions or cancellations can't
+// push out records about tokens.
 export const MAX_AUDIT_RECORDS = 5_000;
 const MAX_CHARACTERS = 4 * 1024 * 1024;
 /** Identical submissions and requests within this time are counted in a single audit record. */

@@ -17,7 +17,8 @@ export function recordAuditEvent(
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
-  // Applied time is frozen while a restored group is on hold, so the command's stamp may be later.
+  // After a restore from backup, the state's clock is frozen until an operator releases the cluster. The command's
+  // timestamp may therefore be later.
   const atMs = Math.max(state.timeMs, stampMs);
   state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
   return reply;

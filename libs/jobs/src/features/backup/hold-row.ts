@@ -5,13 +5,16 @@ import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
 const hold = record({
-  /** The applied time of the backup. Applied time stays at this value during the hold. */
+  /**
+   * The state machine's time when the backup was taken. Its clock stays at this value until an operator releases the
+   * cluster.
+   */
   backupMs: count,
   /** The wall-clock time at which the group was restored. */
   restoredAtMs: count,
   /**
-   * The longest `lostAfterMs` among unfinished jobs: how long a worker may keep running an attempt that the backup
-   * lacks.
+   * The longest `lostAfterMs` among unfinished jobs. A worker may still run an attempt that started after the backup
+   * for this long.
    */
   lostAfterMs: count,
 });
@@ -31,7 +34,7 @@ export const HOLD_ROWS: RowKind<HoldEntry, Hold> = {
   rowsPerPage: 1,
 };
 
-/** Stores the group's hold, if there is one. */
+/** Stores whether the cluster is on hold, that is, restored from a backup and waiting for an operator to release it. */
 export class HoldRow {
   private entry: HoldEntry | undefined = undefined;
 

@@ -10,8 +10,8 @@ import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/handlers/staged-jobs.js';
 
 /**
- * Commands that start jobs or advance time, which are refused during a hold. All others stay allowed, so that operators
- * can inspect and fix the state before the release.
+ * Commands that start jobs or advance time. After a restore from backup, they are refused until an operator releases
+ * the cluster. All other commands stay allowed, so that operators can inspect and fix the state first.
  */
 const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
   'submitJobs',
@@ -30,9 +30,10 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
 }
 
 /**
- * Ends the hold. `atMostOnce` jobs that had not started at the time of the backup fail, because they may have started
- * since. Schedules resume from now. An active attempt in the backup is left to its worker, which reports the attempt if
- * it still holds it; otherwise the attempt is lost.
+ * Lets a cluster that was restored from a backup start jobs again. Schedules resume from now.
+ *
+ * `atMostOnce` jobs that had not started at the time of the backup fail, because they may have started since. An
+ * attempt that was active in the backup continues if its worker still reports it, and is lost otherwise.
  */
 export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: Release): StoredReply {
   const { hold } = state;
@@ -41,7 +42,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
-  // Accepted slices became jobs after the backup was taken, and those jobs may have started too.
+  // Create the remaining jobs of large submissions that were already accepted. The old cluster created them after the
+  // backup, so they may have started too.
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {

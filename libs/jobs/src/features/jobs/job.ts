@@ -18,7 +18,7 @@ import {
 import { choice, hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-/** Bytes as base64 text: opaque to the state machine, encoded and decoded at the edges. */
+/** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
 const base64 = text;
 
@@ -161,7 +161,10 @@ const releasedSpec = record({
   /** Labels that a worker must have, with these values. */
   workerLabels: labels,
   placement: placementPolicy,
-  /** Key of `consistentHash` and `boundedHash`: equal keys go to the same worker while it can take them. */
+  /**
+   * Used by the `consistentHash` and `boundedHash` policies: jobs with the same key go to the same worker while it has
+   * room.
+   */
   placementKey: text,
   mode: executionMode,
   /** How long the worker may be unreachable before the attempt counts as lost. 3 s to 24 h. */
@@ -279,11 +282,11 @@ export type AttemptEnd = ValueOf<typeof attemptEnd>;
 
 export const FIRING_ORIGINS = ['timer', 'trigger', 'backfill'] as const;
 export const firingOrigin = word(...FIRING_ORIGINS);
-/** What caused a firing: the schedule's timer, a manual trigger, or a backfill of past times. */
+/** Why a schedule ran: its timer, a manual trigger, or a backfill of past times. */
 export type FiringOrigin = ValueOf<typeof firingOrigin>;
 
 const firing = record({ scheduleId: text, nominalMs: integer, origin: firingOrigin });
-/** The firing of a schedule that submitted a job. */
+/** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;
 
 export const jobSource = record({
@@ -335,7 +338,7 @@ export const jobRecord = record({
   failedAttempts: optional(count),
   /** Set while the job is waiting. */
   waitReason: optional(waitReason),
-  /** With `waitReason`: when the wait ends. 0 for `overlap`, which ends when other jobs finish. */
+  /** When the job's wait ends. 0 if `waitReason` is `overlap`, since that wait ends when other jobs finish. */
   waitsUntilMs: optional(count),
   /** When the job was last retried manually. After a manual retry, its start deadlines no longer apply. */
   retriedAtMs: optional(count),

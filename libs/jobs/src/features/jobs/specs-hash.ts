@@ -3,8 +3,8 @@ import type { JobSpec } from './job.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
 /**
- * The hash of a submission, stored with its idempotency key. Both halves are 0 for keys from before feature level 4,
- * whose hash is unknown.
+ * The hash of a submission, as two numbers, stored with its idempotency key. Both numbers are 0 for keys from before
+ * feature level 4, whose hash is unknown.
  */
 export interface SpecsHash {
   readonly specsHashA: number;

@@ -281,7 +281,10 @@ export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, re
   finishJob(state, entry, job, 'failed');
 }
 
-/** If the finished job's schedule has no active job left, starts the schedule's oldest buffered job. */
+/**
+ * If the finished job's schedule has no active job left, starts the oldest of the schedule's jobs that were waiting for
+ * that.
+ */
 function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
   if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
   const next = state.schedules.firstWaiting(firing.scheduleId);

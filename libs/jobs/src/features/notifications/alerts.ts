@@ -96,7 +96,8 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
 }
 
 /**
- * Records a lasting condition. Each new leader reports the condition again, which does not count as another occurrence.
+ * Records an alert about a condition that persists. Each new leader reports the condition again, so a report is ignored
+ * while the incident is still going on.
  */
 function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);

@@ -6,7 +6,10 @@ import { reviewIncidents } from './alerts.js';
 import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
-/** Limited because each finished job is matched against all notifications. Changing it needs a new feature level. */
+/**
+ * The number is limited because each finished job is matched against all notifications. Changing the limit needs a new
+ * feature level.
+ */
 const MAX_NOTIFICATIONS = 200;
 
 export function applyNotificationCommand(state: JobsState, command: NotificationCommand): StoredReply {

@@ -17,7 +17,7 @@ const QUEUE_CALM_MS = 10 * 60_000;
 export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
 
-/** Returns the notification's open incident for this subject, if there is one. */
+/** Returns the notification's open incident about `subject` (such as a schedule or a queue), if there is one. */
 export function openIncident(state: JobsState, notification: string, subject: Subject): IncidentRecord | undefined {
   const incident = state.incidents.get(placeOfIncident({ notification, subject }));
   return incident?.isOver === false ? incident : undefined;
@@ -34,7 +34,8 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   const latest = { facts, lastAtMs: timeMs, ends };
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });
   if (known !== undefined) incidents.delete(known);
-  // A queue must stay healthy for a while, because one job's success says little about the queue's other jobs.
+  // A queue's incident ends only after the queue has been healthy for a while, because one job's success says little
+  // about the queue's other jobs.
   const calmMs = known !== undefined ? REMEMBERED_MS : subject.kind === 'queue' ? QUEUE_CALM_MS : 0;
   const begun = {
     order: state.nextOrder(),
@@ -49,8 +50,8 @@ export function recordOccurrence(state: JobsState, notification: string, subject
 }
 
 /**
- * Handles a subject that is healthy again: ends the incident now, or once `calmMs` has passed since the last
- * occurrence.
+ * Called when the problem behind an incident has gone away. The incident ends `calmMs` after the alert last occurred,
+ * or now if that time has already passed.
  */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
   if (incident === undefined || isRecovering(incident)) return;
@@ -59,7 +60,7 @@ export function recovered(state: JobsState, incident: IncidentRecord | undefined
   else state.incidents.set({ ...incident, ends: { atMs, ending: 'recovered' } });
 }
 
-/** Whether the incident's subject is healthy again but must stay healthy for longer before the incident ends. */
+/** Whether the problem has gone away, but the incident stays open for a while in case it comes back. */
 export function isRecovering({ ends }: IncidentRecord): boolean {
   return ends?.ending === 'recovered';
 }

@@ -31,8 +31,8 @@ export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isR
   if (error === '') {
     outbox.delete(message);
     if (message.phase !== 'over') return;
-    // Drop the incident's earlier messages. If one were redriven later, it would reopen the incident at the receiver
-    // forever.
+    // The receiver now knows that the incident is over, so drop its undelivered earlier messages. If one were resent
+    // later, the receiver would reopen the incident and never see it end.
     for (const older of outbox.all())
       if (older.incident.order === message.incident.order && older.to === message.to) outbox.delete(older);
     return;

@@ -26,8 +26,8 @@ export const notificationSpec = record({
   schedule: text,
   labels,
   /**
-   * Set if any receiver is a URL, and empty if those are all Slack URLs. Its secret mark also keeps the URLs out of
-   * unencrypted backups.
+   * The key that signs webhook requests. Absent if no receiver is a URL, and empty if the only URLs are Slack's.
+   * Because this field is marked secret, the receivers' URLs are also kept out of unencrypted backups.
    */
   signingKey: optional(secretMark(text)),
 });
@@ -75,7 +75,7 @@ export type Subject = ValueOf<typeof subject>;
 const facts = record({
   /** The job that failed most recently. */
   job: optional(failedJob),
-  /** The nominal time since which a late schedule has had no success. */
+  /** For a late schedule: the scheduled time since which none of its jobs has succeeded. */
   nominalMs: optional(integer),
   /** The lost workers that have not come back. */
   workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
@@ -86,8 +86,8 @@ export type Facts = ValueOf<typeof facts>;
 
 const ending = word('recovered', 'quiet', 'changed');
 /**
- * Why an incident ended: its subject is healthy again (`recovered`), nothing happened for a day (`quiet`), or its
- * subject was changed or removed (`changed`).
+ * Why an incident ended: the problem went away (`recovered`), nothing happened for a day (`quiet`), or the thing that
+ * it was about was changed or removed (`changed`).
  */
 export type Ending = ValueOf<typeof ending>;
 
@@ -103,14 +103,17 @@ export const incidentRecord = record({
   /** When the incident's last message was created, and the value of `count` at that time. */
   toldAtMs: count,
   toldCount: count,
-  /** How long after its last occurrence the incident stays open, even if the subject is healthy again. */
+  /** How long after the alert's last occurrence the incident stays open, even if the problem has gone away. */
   calmMs: count,
   /** When and why the incident will end, unless the alert occurs again first. */
   ends: orUndefined(record({ atMs: count, ending })),
   /** True once the incident has ended. The record is kept for a while to detect flapping. */
   isOver: flag,
 });
-/** One alert on one subject, tracked by one notification from the first occurrence to the end. */
+/**
+ * One alert about one thing, such as a schedule or a queue. A notification tracks it from the first occurrence to the
+ * end.
+ */
 export type IncidentRecord = ValueOf<typeof incidentRecord>;
 
 export const outboxMessage = record({
@@ -136,7 +139,10 @@ export interface NotificationsView {
   outbox(): readonly OutboxMessage[];
 }
 
-/** Returns the key of an incident. A notification has at most one incident for each subject. */
+/**
+ * Returns the key of an incident. A notification has at most one incident for each subject, such as a schedule or a
+ * queue.
+ */
 export function placeOfIncident({ notification, subject }: Pick<IncidentRecord, 'notification' | 'subject'>): string {
   return `${notification} ${subject.trouble} ${subject.kind} ${subject.id}`;
 }

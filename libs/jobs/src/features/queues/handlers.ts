@@ -46,8 +46,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 }
 
 /**
- * Retries a queue's dead letters in the order in which they finished. Cancelled jobs are not dead letters, and are not
- * retried.
+ * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried.
  */
 export function redriveQueue(
   state: JobsState,

@@ -45,7 +45,7 @@ export class KeyGroups {
     private readonly ready: ReadyJobs,
   ) {}
 
-  /** The number of parked jobs, across all keys. */
+  /** The number of ready jobs that the per-key limit holds back, across all keys. */
   get waiting(): number {
     return this.parkedCount;
   }
@@ -63,8 +63,8 @@ export class KeyGroups {
   }
 
   /**
-   * Counts other keys whose first parked job is ahead of `job`. Scans up to `MAX_SCANNED_KEYS` keys, so it is only for
-   * user queries.
+   * Counts the other keys that have a held-back job ahead of `job`. Scans up to `MAX_SCANNED_KEYS` keys, so it is only
+   * for user queries.
    */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
@@ -80,7 +80,10 @@ export class KeyGroups {
     return { otherKeys, othersHighestPriority };
   }
 
-  /** Adds a job that became ready, as parked. The caller must then call `settle`. */
+  /**
+   * Adds a job that became ready. The job is held back at first; the caller must call `settle` to release it if the
+   * limit has room.
+   */
   enter(key: string, job: JobEntry): void {
     const group = this.ensure(key);
     group.parked ??= new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
@@ -111,7 +114,10 @@ export class KeyGroups {
     assert(group.active >= 0, 'J11 a limit is freed once', () => key);
   }
 
-  /** Call after changing a key's group. Opens the first jobs, as many as the limit has room for, and parks the rest. */
+  /**
+   * Makes the key's first ready jobs assignable, as many as the limit has room for, and holds back the rest. Call it
+   * after any change to the key's jobs.
+   */
   settle(key: string): void {
     const group = this.find(key);
     if (group === undefined) return;

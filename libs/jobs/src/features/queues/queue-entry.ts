@@ -116,8 +116,8 @@ export class QueueEntry {
 }
 
 /**
- * Returns the state under which a queue counts a job. A running parent uses none of the queue's limits, so it counts as
- * waiting.
+ * Returns the state under which a queue counts a job. A running parent job (such as a workflow) uses none of the
+ * queue's limits, so it counts as waiting.
  */
 export function stateInQueue(job: JobEntry, state: JobState): JobState {
   return state === 'running' && job.parts !== undefined ? 'waiting' : state;

@@ -9,12 +9,16 @@ import { stateInQueue } from './queue-entry.js';
 interface Counted {
   readonly queue: string;
   readonly counts: Partial<Record<JobEntry['state'], number>>;
-  /** For each limit key: the number of active jobs, and the open and parked jobs. */
+  /**
+   * For each limit key: the number of active jobs, the ready jobs that may be assigned (`open`), and those held back
+   * (`parked`).
+   */
   readonly keys: Map<string, { active: number; open: JobEntry[]; parked: JobEntry[] }>;
 }
 
 /**
- * Checks J11: each queue's counts match its jobs, and the first jobs of each key are open, as many as the limit allows.
+ * Checks invariant J11: each queue's counts match its jobs. Also, for each limit key, the assignable jobs are the first
+ * ready ones, as many as the per-key limit allows.
  */
 export function checkQueues(state: JobsState): void {
   const counted = countAll(state);

@@ -9,7 +9,7 @@ import type { QueueRow } from './queue-setup.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import type { TimerIndex } from '../../collections/timer-index.js';
 
-/** All queues that have settings, or jobs in the active state. */
+/** All queues that have settings or jobs. Jobs that exist only in history don't count. */
 export class QueueTable {
   private readonly byName = new Map<string, QueueEntry>();
   private setups = 0;

@@ -49,11 +49,11 @@ export interface QueueRecord {
   readonly pauseReason: string;
   /** Increases with each change to the settings. 0 if the queue has no settings. */
   readonly revision: number;
-  /** The queue's jobs in the active state, counted by job state. */
+  /** The queue's jobs, counted by job state. Jobs that exist only in history are not included. */
   readonly counts: Readonly<Record<JobState, number>>;
   /** The number of ready jobs that the per-key limit holds back. */
   readonly waitingForKey: number;
-  /** How many starts the rate limit allows at the applied time. Undefined without a rate limit. */
+  /** How many starts the rate limit allows at the state machine's current time. Undefined without a rate limit. */
   readonly tokens: number | undefined;
   /** When the next token is available. Set only while `tokens` is 0. */
   readonly nextTokenMs: number | undefined;

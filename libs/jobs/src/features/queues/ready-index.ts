@@ -7,11 +7,14 @@ import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
 import { OrderedSequence } from '../../collections/ordered-sequence.js';
 
-/** The ready jobs of one class, in the order in which they are to be assigned. */
+/**
+ * A class of ready jobs: those with the same queue and worker requirements. They are kept in the order in which they
+ * are to be assigned.
+ */
 class ReadyClassEntry implements ReadyClass, ReadyOrder {
   /**
-   * The sort key of the class, copied from its first job. `ReadyIndex` removes the class from its order before changing
-   * the key.
+   * The priority, slot and index of the first job here, by which `ReadyIndex` sorts these entries. They may change only
+   * while the entry is out of that sorted list.
    */
   priority = 0;
   slot = 0;
@@ -63,14 +66,14 @@ function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
 }
 
 /**
- * The ready jobs by class, except those that a per-key limit holds back. Derived from the jobs' states, and not stored.
+ * The ready jobs, grouped into classes of jobs with the same queue and worker requirements. Jobs that a per-key limit
+ * holds back are left out. The index is derived from the jobs' states, and not stored.
  */
 export class ReadyIndex {
-  /** Classes that have jobs. */
+  /** The non-empty groups of jobs, by a key that encodes their queue and worker requirements. */
   private readonly byKey = new Map<string, ReadyClassEntry>();
   /**
-   * The classes in the order of their first jobs, so that the planner visits only the next ones, however many there
-   * are.
+   * The same groups, sorted by their first jobs. The planner can then take the next few without scanning all of them.
    */
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
@@ -107,7 +110,8 @@ export class ReadyIndex {
   }
 
   /**
-   * Inserts the class at the position of its first job. That job is unpacked, because the planner reads it repeatedly.
+   * Inserts a group of jobs into the sorted list, at the position of its first job. That job's spec is deserialized
+   * now, because the planner reads it repeatedly.
    */
   private file(readyClass: ReadyClassEntry, first: JobEntry): void {
     first.unpack();
@@ -118,7 +122,10 @@ export class ReadyIndex {
     assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
   }
 
-  /** Counts, by class, the jobs that would be assigned before `job`. `job` itself need not be in the index. */
+  /**
+   * Counts the jobs that would be assigned before `job`, grouped by queue and worker requirements. `job` need not be in
+   * the index.
+   */
   before(job: JobEntry): ReadyBefore[] {
     const found: ReadyBefore[] = [];
     for (const { queue, task, workerLabels, resources, constraints, ready } of this.byKey.values()) {
@@ -137,12 +144,12 @@ export class ReadyIndex {
     return found;
   }
 
-  /** Returns the classes in the order of their first jobs. */
+  /** Returns the groups of jobs with the same queue and worker requirements, sorted by their first jobs. */
   classes(): IterableIterator<ReadyClass> {
     return this.inOrder.ascending();
   }
 
-  /** Throws unless the classes are in the order of their first jobs. */
+  /** Throws unless the groups of jobs are sorted by their first jobs. */
   check(): void {
     assert(this.inOrder.size === this.byKey.size, 'J6 each class has its turn');
     for (const { ready, priority, slot, index, classKey } of this.inOrder.ascending()) {

@@ -56,7 +56,7 @@ it('a revision is above all that its queue or schedule had before, whatever was 
         }
       };
       driver.raiseLevel(REVISIONS_RISE_LEVEL - 1);
-      // Skip queue resets at the older level, where a reset restarts the queue's revisions.
+      // At the older feature level, resetting a queue restarts its revision numbers, so skip those steps.
       older.filter(({ of, does }) => of !== 'queue' || does !== 'remove').forEach(take);
       driver.raiseLevel();
       newer.forEach(take);

@@ -140,7 +140,7 @@ export class RulesModel {
     task.waitsUntilMs = undefined;
   }
 
-  /** Whether the job is settled and has left the state for history. */
+  /** Whether the job has finished and moved from the state to history. */
   hasLeft({ state, lost, retried }: ModelTask): boolean {
     return this.settledLeave && (state === 'succeeded' || state === 'cancelled') && !lost && !retried;
   }
@@ -157,7 +157,7 @@ export class RulesModel {
     return true;
   }
 
-  /** Retries up to `limit` dead letters, in the order in which they finished. */
+  /** Retries up to `limit` failed or expired jobs, in the order in which they finished. */
   redrive(limit: number): number {
     const dead = this.tasks.filter(({ state }) => state === 'failed' || state === 'expired');
     const picked = dead.sort((left, right) => left.finishedAt - right.finishedAt).slice(0, limit);
@@ -166,8 +166,8 @@ export class RulesModel {
   }
 
   /**
-   * Whether the per-key limit allows the job to start. The first ready jobs of each key may, as far as the limit has
-   * room.
+   * Whether the per-key limit allows the job to start. Among the ready jobs with the same key, only the first ones may
+   * start, as many as the limit has room for.
    */
   isOpen(task: ModelTask): boolean {
     const { maxRunningPerKey } = this.limits;

@@ -7,7 +7,7 @@ import type { RateLimit } from './queue.js';
  */
 export interface BucketLevel {
   readonly units: number;
-  /** The applied time at which the bucket had this level. */
+  /** When the bucket had this level, on the state machine's clock. */
   readonly atMs: number;
 }
 

@@ -10,9 +10,9 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 
 /**
- * Applies the leader's proposal of due times, schedule by schedule. Each item names the `decidedThroughMs` that the
- * leader saw. If that value has changed, the item is stale and is refused, because a nominal time could otherwise be
- * decided twice or skipped.
+ * Applies the scheduled times that the leader found due, schedule by schedule. Each item says up to which time the
+ * schedule had been processed when the leader looked (`decidedThroughMs`). If that has changed since, the item is
+ * refused, because a scheduled time could otherwise be processed twice or skipped.
  */
 export function fireSchedules(state: JobsState, entry: EntryContext, command: FireSchedules): StoredReply {
   return { type: 'schedulesFired', refusals: command.due.map((due) => decide(state, entry, due)) };
@@ -41,7 +41,10 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   return undefined;
 }
 
-/** Whether the proposed times are ascending, not yet decided, within the schedule's bounds, and due at applied time. */
+/**
+ * Whether the proposed times are ascending, not yet processed, between the schedule's start and end, and due by
+ * `timeMs`.
+ */
 function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: number): boolean {
   const { startAtMs, endAtMs } = schedule.rules;
   let previous = Math.max(schedule.decidedThroughMs, (startAtMs ?? 0) - 1);
@@ -53,7 +56,10 @@ function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: num
   return nominalMs.length > 0 && previous <= (endAtMs ?? previous);
 }
 
-/** Applies the catch-up policy to a nominal time. Returns `fired`, `caughtUp`, or the reason why the time is missed. */
+/**
+ * Applies the catch-up policy to the scheduled time `nominalMs`. Returns `fired` (on time), `caughtUp` (runs late), or
+ * the reason why the run is missed.
+ */
 function decideCatchUp(
   schedule: ScheduleEntry,
   nominalMs: number,

@@ -1,14 +1,14 @@
 import { unreachable } from '@synod/base';
 import type { Firing, JobSpec, Task } from '../jobs/job.js';
 
-/** The environment variables and headers that give a scheduled job its schedule id and nominal time. */
+/** The environment variables and headers that tell a job its schedule id and scheduled time. */
 export const SCHEDULE_ID_ENV = 'SYNOD_SCHEDULE_ID';
 export const NOMINAL_TIME_ENV = 'SYNOD_NOMINAL_TIME_MS';
 export const SCHEDULE_ID_HEADER = 'Synod-Schedule-Id';
 export const NOMINAL_TIME_HEADER = 'Synod-Nominal-Time-Ms';
 
 /**
- * Adds the schedule id and nominal time to a task's environment or headers. This happens when the spec is sent to a
+ * Adds the schedule id and scheduled time to a task's environment or headers. This happens when the spec is sent to a
  * worker, so that stored jobs can share one spec.
  */
 export function withFiring(spec: JobSpec, firing: Firing | undefined): JobSpec {

@@ -9,7 +9,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
 
-/** A firing that will create a job unless the overlap policy or a limit prevents it. */
+/** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
   readonly origin: FiringOrigin;
   readonly nominalMs: number;
@@ -17,7 +17,10 @@ export interface WantedFiring {
   readonly overlap: OverlapPolicy;
 }
 
-/** Decides one firing and creates its job. The caller must write the returned decision to the ledger. */
+/**
+ * Creates the job for one run of a schedule, unless the run is skipped. The caller must add the returned decision to
+ * the schedule's history.
+ */
 export function fire(
   state: JobsState,
   entry: EntryContext,
@@ -43,8 +46,8 @@ export function fire(
 }
 
 /**
- * Decides whether a firing starts, waits or is skipped. For `cancelOther` and `terminateOther`, also cancels the other
- * jobs.
+ * Decides whether a schedule's new run starts, waits or is skipped. With the policies `cancelOther` and
+ * `terminateOther`, also cancels the schedule's unfinished jobs.
  */
 function applyOverlapPolicy(
   state: JobsState,
@@ -75,7 +78,8 @@ function applyOverlapPolicy(
 }
 
 /**
- * Cancels a schedule's unfinished jobs. Buffered jobs go first, or cancelling an active job would start one of them.
+ * Cancels a schedule's unfinished jobs. Waiting jobs are cancelled first, because cancelling an active job would start
+ * one of them.
  */
 function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
   const reason = 'a newer firing of its schedule takes its place';
@@ -85,8 +89,8 @@ function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, wi
 }
 
 /**
- * Records one command's decisions for one schedule, in order. Consecutive equal decisions without a job are merged into
- * one ledger line and one event.
+ * Adds to a schedule's history what one command decided for each scheduled time, in order. Consecutive equal decisions
+ * that created no job are merged into one history line and one event.
  */
 export class DecisionWriter {
   private pending: FiringDecision | undefined;

@@ -28,8 +28,8 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
 }
 
 /**
- * Brings a job back from its history record. The record can't be stale, since a retried job stays in the state (see
- * `isSettled`).
+ * Retries a finished job that exists only in history, by adding it back to the state. The history record can't be
+ * outdated by an earlier retry, because a manually retried job is kept in the state after it finishes.
  */
 function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ended: JobRecord): StoredReply {
   const { jobId, ifRevision } = command;

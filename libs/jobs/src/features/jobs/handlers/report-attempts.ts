@@ -11,8 +11,8 @@ import { finishAttempt, loseAttempt, startAttempt } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
 
 /**
- * Applies a worker's reports one by one. The fencing token decides whether a report counts, not the worker's
- * incarnation: a report from an older incarnation is valid as long as its attempt was not lost.
+ * Applies a worker's reports one by one. Only the fencing token decides whether a report counts. A report from before
+ * the worker restarted is therefore valid, unless its attempt was already declared lost.
  */
 export function reportAttempts(state: JobsState, entry: EntryContext, command: ReportAttempts): StoredReply {
   const { workerId } = command;
@@ -36,8 +36,8 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
 }
 
 /**
- * Whether the report is for a finished job that has left the state. A job with a lost attempt would have stayed, so the
- * report is a duplicate.
+ * Whether the report is for a job that has finished and moved to history. Such a report must be a duplicate: a job with
+ * a lost attempt, which could still report for the first time, is kept in the state.
  */
 function hasLeft({ featureLevel, options, appliedSlot, lastTokenCounter }: JobsState, report: AttemptReport): boolean {
   const id = parseJobId(report.jobId);
@@ -81,7 +81,8 @@ function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&
     end.signal === known.signal &&
-    // The state machine appends the consequence of a loss to the message, so compare only the prefix.
+    // For a lost attempt, the stored message is the reported one plus a note on what happens to the job. So compare
+    // only the prefix.
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
     end.stdoutTail === known.stdoutTail &&

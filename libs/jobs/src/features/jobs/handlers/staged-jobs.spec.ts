@@ -16,7 +16,10 @@ function aDriver(options: Partial<JobsOptions> = {}): Driver {
   return driver;
 }
 
-/** Stages all slices but the first, and returns the command that submits them. */
+/**
+ * Splits the specs into batches and uploads all but the first. Returns the submit command, which carries the first
+ * batch.
+ */
 function stage(driver: Driver, specs: readonly JobSpec[], stagingId = 's', idempotencyKey = ''): SubmitJobs {
   for (let from = SLICE_JOBS; from < specs.length; from += SLICE_JOBS)
     driver.command({ type: 'stageJobs', stagingId, specs: specs.slice(from, from + SLICE_JOBS) });

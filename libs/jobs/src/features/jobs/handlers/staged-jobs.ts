@@ -18,7 +18,7 @@ export function stageJobs(state: JobsState, entry: EntryContext, { stagingId, sp
   return { type: 'jobsStaged' };
 }
 
-/** Removes a staged slice, and creates its jobs if the slice was accepted. */
+/** Removes one uploaded batch of a large submission, and creates the batch's jobs if the submission was accepted. */
 export function endSlice(state: JobsState, entry: EntryContext, slice: StagedSlice): void {
   state.staged.delete(slice);
   if (slice.accepted === undefined) return;

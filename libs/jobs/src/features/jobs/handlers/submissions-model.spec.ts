@@ -128,7 +128,10 @@ class Comparison {
     if (key !== '') this.keys.set(key, { jobIds: reply.jobIds, asked, untilMs });
   }
 
-  /** Changes a job with `ifRevision`. The current revision acts like no condition, and an older one changes nothing. */
+  /**
+   * Changes a job conditionally, with `ifRevision`. The change must apply with the current revision, and do nothing
+   * with an older one.
+   */
   private change({ pick, behind, verb }: Extract<Step, { kind: 'change' }>): void {
     const jobId = this.pick(pick);
     if (jobId === undefined) return;

@@ -12,7 +12,8 @@ import { beginJob } from '../transitions.js';
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
 /**
- * Accepts all jobs of the command and its staged slices, or none. A known idempotency key returns the original jobs.
+ * Accepts all jobs of a submission or none, including those uploaded earlier by `stageJobs` commands. If the
+ * idempotency key is already known, returns the original jobs.
  */
 export function submitJobs(
   state: JobsState,

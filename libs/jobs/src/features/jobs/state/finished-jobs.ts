@@ -7,7 +7,7 @@ interface FinishOrder {
 }
 
 /**
- * Finished jobs in the order in which they finished, with the total size of their text. The oldest are retired first.
+ * Finished jobs in the order in which they finished, with the total size of their text. The oldest are removed first.
  */
 export class FinishedJobs {
   private readonly jobs = new OrderedSequence<JobEntry, FinishOrder>(

@@ -9,8 +9,8 @@ import type { Timed } from '../../../collections/timer-index.js';
 const keyRow = record({
   key: text,
   /**
-   * The hash of the submitted specs. Both halves are 0 for keys from before feature level 4, which match any submission
-   * with the same job count.
+   * With `specsHashB`, the hash of the submitted specs. Both are 0 for keys from before feature level 4; such keys
+   * match any submission with the same job count.
    */
   specsHashA: integer,
   specsHashB: integer,
@@ -18,7 +18,10 @@ const keyRow = record({
   firstIndex: count,
   count,
   atMs: count,
-  /** Orders the keys. `slot` and `firstIndex` are not enough, because a submission without jobs uses no index. */
+  /**
+   * A sequence number that orders the keys. The first job's id can't serve for that, because a submission may have no
+   * jobs.
+   */
   order: count,
   /** How long the key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   lifetimeMs: optional(count),
@@ -54,8 +57,8 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
 export const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
 /**
- * The idempotency keys of submissions. Keys expire by applied time. When there are too many, the keys closest to expiry
- * are dropped.
+ * The idempotency keys of submissions. Keys expire by the state machine's clock. When there are too many, the keys
+ * closest to expiry are dropped.
  *
  * Client libraries generate a short-lived key for each submission, so that they can retry when a response is lost.
  * Short-lived keys have a separate limit. Otherwise thousands per second would push out the keys that users chose to

@@ -69,12 +69,15 @@ export class JobEntry extends Row implements Timed {
   /** The kept attempts, oldest first. Jobs without attempts share one empty array. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
 
-  /** The spec's fields other than task and labels. They are cheap to read even while task and labels are packed. */
+  /**
+   * The spec's fields other than task and labels. Reading them is cheap, even when task and labels are serialized to
+   * save memory.
+   */
   terms: JobTerms;
-  /** The pack that holds the task and labels. If undefined, `terms` is the whole spec. */
+  /** Holds the task and labels in serialized form, to save memory. If undefined, `terms` is the whole spec. */
   private packed: SpecPack | undefined = undefined;
   private placeInPack = 0;
-  /** Jobs with the same class key have the same requirements for a worker. */
+  /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
   classKey: string;
 
   constructor(
@@ -126,13 +129,13 @@ export class JobEntry extends Row implements Timed {
     return job;
   }
 
-  /** The full spec. While the job is packed, each read builds a new object. */
+  /** The full spec. If it is stored in serialized form to save memory, each read builds a new object. */
   get spec(): JobSpec {
     const { terms, packed } = this;
     return packed === undefined ? (terms as JobSpec) : { ...terms, ...packed.at(this.placeInPack) };
   }
 
-  /** Replaces the spec. The job is never packed afterwards. */
+  /** Replaces the spec. The new spec is always kept as an object, never serialized to save memory. */
   set spec(spec: JobSpec) {
     this.terms = spec;
     this.packed = undefined;
@@ -143,20 +146,23 @@ export class JobEntry extends Row implements Timed {
     return this.packed !== undefined;
   }
 
-  /** Whether the spec may be packed. Parents, child jobs and started jobs are read too often to be worth packing. */
+  /**
+   * Whether the spec may be serialized to save memory. The specs of parents, child jobs and started jobs are read too
+   * often for that.
+   */
   get isPackable(): boolean {
     const waits = this.state === 'waiting' || this.state === 'ready';
     return this.hasFlag(PACKABLE) && waits && this.parts === undefined && this.part === undefined;
   }
 
-  /** Switches the spec to its packed form, which takes less memory. */
+  /** Switches the spec to its serialized form, which takes less memory. */
   pack(terms: JobTerms, pack: SpecPack, place: number): void {
     this.terms = terms;
     this.packed = pack;
     this.placeInPack = place;
   }
 
-  /** Unpacks the spec permanently. */
+  /** Turns a serialized spec back into an object, permanently. */
   unpack(): void {
     const { spec } = this;
     this.spec = spec;
@@ -167,7 +173,7 @@ export class JobEntry extends Row implements Timed {
     return mintJobId(this.groupId, this.slot, this.index);
   }
 
-  /** The schedule firing that submitted the job, if any. */
+  /** The schedule and scheduled time, if a schedule submitted the job. */
   get firing(): Firing | undefined {
     return this.origin.firing;
   }
@@ -191,8 +197,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * True for a quiet array task whose first attempt succeeded without output or result. The parent's record says all
-   * there is to know.
+   * True if the job needs no record of its own, because its parent's record says everything. That applies to a task of
+   * a very large array whose first attempt succeeded without output or result.
    */
   get leavesNoRecord(): boolean {
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
@@ -235,7 +241,9 @@ export class JobEntry extends Row implements Timed {
     this.setPast('finishedAtMs', value);
   }
 
-  /** The job's position in the finishing order, which decides which job is retired first. 0 while unfinished. */
+  /**
+   * The job's position in the order of finishing, or 0 while unfinished. Jobs that finished first are removed first.
+   */
   get finishedOrder(): number {
     return this.past.finishedOrder;
   }

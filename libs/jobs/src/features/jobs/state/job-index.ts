@@ -35,7 +35,7 @@ class JobsByWord {
 }
 
 const MAX_SCANNED_FOR_READY = 2_000;
-/** Unpacking the specs of one page takes as long as scanning this many jobs. */
+/** Deserializing one batch of specs (see `SpecPacker`) takes as long as scanning this many jobs. */
 const UNPACK_SCAN_COST = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
@@ -123,8 +123,8 @@ export class JobIndex {
 }
 
 /**
- * Whether the job is in the indexes. A quiet array task is indexed only once it has finished with a record; until then
- * it is found through its parent.
+ * Whether the job is in the indexes. Tasks of very large arrays (`quiet`) are normally found through their parent
+ * instead. They are indexed only once they have finished, and only if they keep a record of their own.
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);

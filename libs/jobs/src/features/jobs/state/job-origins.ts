@@ -7,7 +7,7 @@ export interface JobOrigin {
   readonly principal: string;
   /** The origin that the submitter reported, if any. */
   readonly source: JobSource | undefined;
-  /** The schedule firing that submitted the job, if any. */
+  /** The schedule and scheduled time, if a schedule submitted the job. */
   readonly firing: Firing | undefined;
   /** For a child job: its place in the workflow or array that created it. */
   readonly part?: ChildPlace;

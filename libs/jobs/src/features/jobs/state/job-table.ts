@@ -24,14 +24,20 @@ export interface FinishedBounds {
   readonly maxDeadLetterTextUnits: number;
 }
 
-/** All jobs of the active state in order of creation, with counts by state and lists of the ready and finished jobs. */
+/**
+ * All jobs in the replicated state, in order of creation. Also keeps counts by job state and lists of the ready and
+ * finished jobs.
+ */
 export class JobTable {
   private readonly jobs = new OrderedJobs<JobEntry>();
   /** Failed and expired jobs, which users may want to inspect or retry. */
   private readonly deadLetters = new FinishedJobs();
   /** Other finished jobs that are kept, for example because a lost attempt may still report. */
   private readonly finished = new FinishedJobs();
-  /** True from feature level 4: a settled job (see `isSettled`) leaves the state with the entry that finished it. */
+  /**
+   * True from feature level 4: a finished job that is no longer needed (see `isSettled`) is removed by the log entry
+   * that finishes it.
+   */
   private settledLeave = false;
   /** The jobs that leave the state at the end of the current entry. */
   private readonly leaving: JobEntry[] = [];
@@ -139,7 +145,8 @@ export class JobTable {
   }
 
   /**
-   * Replaces the job's spec, which may change its queue, class and position. Not allowed while an attempt is active.
+   * Replaces the job's spec, which may change its queue, its worker requirements and its priority. Not allowed while an
+   * attempt is active.
    */
   respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
     assert(job.state === 'waiting' || job.state === 'ready', 'limits held by an attempt stay', () => job.jobId);
@@ -187,7 +194,8 @@ export class JobTable {
   }
 
   /**
-   * Enables the behaviour of feature level 4: settled jobs leave the state, including those that have already finished.
+   * Enables the behaviour of feature level 4: finished jobs that are no longer needed are removed from the state at
+   * once. This also applies to jobs that finished earlier.
    */
   letSettledLeave(): void {
     if (this.settledLeave) return;
@@ -250,8 +258,9 @@ export class JobTable {
   }
 
   /**
-   * Removes the jobs that leave with this entry, and the oldest finished jobs beyond the limits. Returns their records
-   * in finishing order.
+   * Removes the jobs that the current log entry finished and that are no longer needed. Also removes the oldest
+   * finished jobs while there are more than `bounds` allows. Returns the removed jobs in the order in which they
+   * finished.
    */
   retire(bounds: FinishedBounds): JobRecord[] {
     const { finished, deadLetters } = this;
@@ -284,7 +293,7 @@ export class JobTable {
     this.rows.remove(job);
   }
 
-  /** Counts the jobs in the active state, by job state. */
+  /** Counts the jobs in this table, by job state. */
   counts(): Readonly<Record<JobState, number>> {
     return { ...this.byState };
   }
@@ -300,7 +309,7 @@ export class JobTable {
  * still report, and was never retried manually (the same retry might arrive twice).
  */
 function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
-  // A failed child job is not kept as a dead letter; its parent is.
+  // A failed child job may leave too. Only its parent is kept for users to inspect or retry.
   if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }

@@ -118,7 +118,8 @@ describe('the specs of jobs that wait', () => {
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The few jobs left on the first page are unpacked, so they don't keep a pack of 32 alive.
+    // The specs of the few jobs left on the first page become objects again, so that the string with all 32 specs can
+    // be freed.
     expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });

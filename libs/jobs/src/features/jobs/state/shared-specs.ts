@@ -12,14 +12,14 @@ export interface SharedSpec {
   /** Hash of the whole spec. */
   readonly hashA: number;
   readonly hashB: number;
-  /** True if the spec is short and was seen only once, so that packing it saves memory. */
+  /** True if the spec is short and was seen only once, so that storing it serialized saves memory. */
   isPackable: boolean;
 }
 
 const CACHE_SIZE = 4_096;
 /** Longer specs are not cached, which limits the cache to 16 Mi UTF-16 units. */
 const MAX_CACHED_TEXT_UNITS = 4_096;
-/** Longer specs are not packed: they would save little memory and be slow to unpack. */
+/** Longer specs are not stored serialized: that would save little memory, and they would be slow to read. */
 const MAX_PACKED_TEXT_UNITS = 512;
 
 /**
@@ -51,8 +51,8 @@ export class SharedSpecs {
   }
 
   /**
-   * Builds the class key. Strings are prefixed with their length to keep keys unambiguous. There are few distinct keys,
-   * so they are interned.
+   * Builds a key that is equal for jobs with the same queue and worker requirements. Strings are prefixed with their
+   * length to keep keys unambiguous. There are few distinct keys, so they are interned.
    */
   private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;

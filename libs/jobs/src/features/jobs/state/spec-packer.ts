@@ -31,8 +31,8 @@ export class SpecPacker {
   private readonly open: OpenPack = { pack: undefined, details: [] };
 
   /**
-   * Packs the jobs of one page. The pack is rebuilt each time, so that it does not keep the details of removed jobs
-   * alive.
+   * Serializes the tasks and labels of one checkpoint page's jobs into one string. The string is rebuilt each time, so
+   * that it does not keep the data of removed jobs in memory.
    */
   pack(page: readonly JobEntry[]): void {
     const jobs = page.filter((job) => job.isPackable);
@@ -45,7 +45,7 @@ export class SpecPacker {
     jobs.forEach((job, place) => job.pack(this.termsOf(job.terms), pack, place));
   }
 
-  /** Returns the terms without task and labels, reusing the previous job's object if the two are equal. */
+  /** Returns the spec's fields other than task and labels. Reuses the previous job's object if the two are equal. */
   private termsOf(given: JobTerms & Partial<JobDetails>): JobTerms {
     if (this.lastTerms === undefined || !jobTerms.equal(this.lastTerms, given)) {
       const { task: _task, labels: _labels, ...terms } = given;

@@ -7,7 +7,7 @@ import type { KeyedRow } from '../../../checkpoints/keyed-rows.js';
 import type { RowKind, RowTable } from '../../../checkpoints/rows.js';
 
 const acceptance = record({
-  /** `slot` and `firstIndex` form the id of the slice's first job. */
+  /** `slot` and `firstIndex` form the id of the first job in this batch of specs. */
   slot: count,
   firstIndex: count,
   principal: text,
@@ -18,11 +18,11 @@ const stagedSlice = record({
   order: count,
   stagingId: text,
   specs: hashedOnce(list(jobSpec)),
-  /** When the slice was staged or, once it is accepted, when it was accepted. */
+  /** When this batch of specs was uploaded or, once its submission is accepted, the time of acceptance. */
   atMs: count,
   accepted: optional(acceptance),
 });
-/** A slice of a large submission: specs whose jobs have not been created yet. */
+/** One batch of specs from a large submission, whose jobs have not been created yet. */
 export type StagedSlice = ValueOf<typeof stagedSlice>;
 
 export const STAGED_ROWS: RowKind<KeyedRow<StagedSlice>, StagedSlice> = {
@@ -31,14 +31,14 @@ export const STAGED_ROWS: RowKind<KeyedRow<StagedSlice>, StagedSlice> = {
 };
 
 /**
- * A slice that no `submitJobs` claims within this time is dropped. Coordinators give up much earlier. Changing it needs
- * a new feature level.
+ * An uploaded batch of specs is dropped if no `submitJobs` command accepts it within this time. Coordinators give up on
+ * a submission much earlier. Changing this value needs a new feature level.
  */
 export const UNCLAIMED_SLICE_LIFETIME_MS = 60_000;
 
 /**
- * The slices of large submissions that are waiting for their `submitJobs`, or are accepted but not yet turned into
- * jobs.
+ * Large submissions are uploaded in batches of specs, called slices. This class holds each slice until its jobs are
+ * created, or until it is dropped because no `submitJobs` command accepted it.
  */
 export class StagedJobs {
   /** The number of jobs in all slices. */
@@ -80,7 +80,8 @@ export class StagedJobs {
   }
 
   /**
-   * Stores a new or newly accepted slice. Hashes it right away, so that no later entry has to hash all slices at once.
+   * Stores a batch of specs that was just uploaded or accepted. Hashes it right away, so that no later log entry has to
+   * hash all batches at once.
    */
   set(slice: StagedSlice): void {
     this.slices.set(slice);
