@@ -67,7 +67,7 @@ async function acceptances(client: SynodClient, size: number): Promise<number[]>
   return latenciesMs;
 }
 
-/** Kills the leader halfway through an array, and counts the indexes that ran never or more than once. */
+/** Runs a job array, kills the leader halfway, and counts the array's tasks that never ran or ran more than once. */
 async function measureFailover(size: number): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
   const runs = new Uint8Array(size);
@@ -83,7 +83,7 @@ async function measureFailover(size: number): Promise<Row[]> {
     await worker.start();
     await runArray(cluster.client, size);
     await killed;
-    // The checkpoint file never shrinks, so its size bounds the largest state that it has held.
+    // A checkpoint file never shrinks, so its final size is an upper bound on the size of the state during the run.
     const checkpointSizes = cluster.coordinatorIds().map((id) => bytesIn(join(cluster.dataOf(id), 'image')));
     return [
       { ...row('largest checkpoint', Math.max(...checkpointSizes) / 2 ** 20, 'MiB'), atMost: 64 },

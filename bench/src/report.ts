@@ -6,9 +6,9 @@ export interface Row {
   readonly unit: string;
   /** The system or build that was measured, if several are compared. */
   readonly contender?: string;
-  /** This value as a multiple of the first contender's value. */
+  /** When several systems are compared: this row's value divided by the value of the first system. */
   readonly times?: number;
-  /** Context that a reader needs to compare the value. */
+  /** A remark that is printed next to the value, to help interpret it. */
   readonly note?: string;
   /** An upper bound for the value. Exceeding it fails the run. */
   readonly atMost?: number;

@@ -1,7 +1,7 @@
 import { SynodClient } from '@synod/client';
 import type { Span } from './report.js';
 
-/** A job that no worker can run. It stays ready, and so adds to the size of a snapshot. */
+/** A job that no worker can run. It stays queued forever, so benchmarks use it to make the cluster's state larger. */
 export const WAITING_JOB = { handler: { handler: 'nobody' } } as const;
 /** A job that expires after a second, so that the state doesn't grow however long the load runs. */
 export const PASSING_JOB = { ...WAITING_JOB, scheduleToStartTimeoutMs: 1_000 };

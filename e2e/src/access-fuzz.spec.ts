@@ -5,7 +5,7 @@ import type { Endpoint } from './harness/closed-cluster.js';
 
 /** The number of fuzzed requests. Set `SYNOD_E2E_MESSAGES=1000000` for a long run, which also prints statistics. */
 const MESSAGES = Number(process.env['SYNOD_E2E_MESSAGES'] ?? 2_000);
-/** The long run needs more time than jest gives a test. */
+/** The test's timeout. It is raised above jest's default only when more than the usual 2,000 requests are sent. */
 const TEST_LIMIT_MS = MESSAGES > 2_000 ? 600_000 + MESSAGES * 5 : undefined;
 const AT_ONCE = 32;
 
@@ -53,8 +53,8 @@ describe('mutated messages at every method and route', () => {
         const send = async (number: number): Promise<void> => {
           const dice = createHash('sha256').update(String(number)).digest();
           const endpoint = endpoints[number % endpoints.length] as Endpoint;
-          // Never give a watch call a valid token. It would open a stream that has to be cancelled, and the HTTP/2
-          // server allows only a thousand cancellations.
+          // Never send a valid token to a `watch` endpoint. The call would succeed and open a stream, which this test
+          // would have to cancel. The HTTP/2 server closes the connection after a thousand cancellations.
           const valid = endpoint.name.startsWith('watch') ? '' : reader.token;
           const token = [
             '',

@@ -142,7 +142,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     await follow(page, 'Schedules');
     await press(page, 'New schedule');
     await fill(page, { Name: 'backup', 'Shell command': 'echo saved', 'Time zone': 'Europe/Berlin' });
-    // 02:30 doesn't exist on the day that the clocks go forward.
+    // On the day when the clocks go forward, 02:30 doesn't exist, so the preview must show a run at 03:00 instead.
     await see(page.getByRole('list', { name: 'Clocks go forward' }), '03:00:00');
     await confirm(page, 'Save');
     await press(page, 'Pause', 'Pause it', 'Run now', 'Run it');
@@ -204,7 +204,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     const leader = await cluster.leader(living);
     const next = living.find((id) => id !== leader) ?? '';
     await press(region(next), 'Make leader');
-    // A member that is short of CPU time refuses the handover for a while. The dialog stays open, so retry.
+    // On a busy machine, the leadership transfer may be refused at first. The dialog then stays open, so click again.
     await until('the lead handed over', async () => {
       const [answer] = await Promise.all([
         page.waitForResponse((it) => it.request().method() === 'POST'),

@@ -10,7 +10,7 @@ import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(8);
-/** This many jobs must run in each phase of an outage. `npm run bench -- outages` measures their rate. */
+/** The number of jobs that must run in each phase of a Consul outage, to show that the cluster still works. */
 const JOBS_PER_PHASE = 150;
 
 const consul = findConsul();
@@ -30,7 +30,7 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three se
     const store = ['--node-store', 'consul'];
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.startCoordinator(id, [...store, ...args(id)])));
     await cluster.leader();
-    // The agents know no coordinator: they find them in Consul.
+    // The agents are given no coordinator addresses, so they have to discover the coordinators through Consul.
     await Promise.all(cluster.agentIds().map((id) => cluster.startAgent(id, args(id))));
     await cluster.workersOnline(2);
     await allPassing();
@@ -64,7 +64,7 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three se
     await Promise.all([load.runsMore(JOBS_PER_PHASE), consuls.newLeader(leader)]);
     await consuls.stop();
     await Promise.all([load.runsMore(JOBS_PER_PHASE), pause(OUTAGE_MS)]);
-    // Jobs still run at the end of the outage, not only until a cache has expired.
+    // Check that jobs still run at the end of the outage, when any cached Consul data would have expired.
     await load.runsMore(10);
     for (const node of consuls.nodes) node.start();
     await consuls.ready();
@@ -94,7 +94,7 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three se
       await registry.ready();
     };
     await Promise.all([startRegistry(0), startRegistry(1)]);
-    // This agent is given only two registries, and has to discover the coordinators through them.
+    // This agent is given only the addresses of two registry servers, and must discover the coordinators through them.
     const third = await cluster.startAgent('w3', ['--registry', addresses.join(','), '--labels', 'third=yes']);
     const onThird = { workerLabels: { third: 'yes' } };
     await cluster.workersOnline(3);

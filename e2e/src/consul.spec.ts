@@ -15,7 +15,7 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a real Consul', () =
   beforeAll(async () => {
     agent = await ConsulAgent.start('path' in consul ? consul.path : '');
     const coordinatorArgs = ['--node-store', 'consul', '--consul', agent.url];
-    // The agents know no coordinator: they find them in Consul.
+    // The agents are given no coordinator addresses, so they have to discover the coordinators through Consul.
     cluster = await LocalCluster.start({
       coordinators: 3,
       agents: 2,

@@ -20,8 +20,8 @@ const TEN_MINUTES_MS = 600_000;
 const SHORTEST_MS = 3_000;
 
 /**
- * Two clusters run side by side, so that the tests wait through the outage only once.
- * `npm run bench -- recovery` measures how soon the job of a frozen agent moves.
+ * Each scenario needs a long outage. They run in parallel on two clusters, so that the test waits only once. Recovery
+ * time is not checked here: `npm run bench -- recovery` measures it.
  */
 describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_000)} s`, () => {
   const clusters: LocalCluster[] = [];
@@ -48,7 +48,7 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     const gate = new Gate(cluster.directory);
     const script = `${gate.waitCommand}; echo lived on`;
     const patient = { lostAfterMs: TEN_MINUTES_MS, exec: { command: 'sh', args: ['-c', script] } };
-    // Submit jobs until one lands on the same worker.
+    // Submit long-lease jobs until one is assigned to the worker that is about to be frozen.
     const living = await until('a patient job at the same worker', async () => {
       const { jobId } = await cluster.client.submit(patient);
       return (await workerOf(cluster, jobId)) === workerId ? jobId : undefined;
@@ -62,11 +62,11 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     frozen.kill('SIGCONT');
 
     expect(await jobs.finish(['lapses'])).toEqual([['lost', 'succeeded']]);
-    // The old attempt stopped before the new attempt wrote. The agent was frozen, so its helper process (the guard)
-    // must have stopped the old attempt.
+    // The old attempt must have stopped before the new attempt began writing. The old attempt's agent was frozen, so
+    // this proves that the agent's helper process (the guard) stops an attempt by itself when its lease expires.
     expect(files.overlaps(['lapses'])).toEqual([]);
     await cluster.workersOnline(2);
-    // The thawed worker accepts new work, and the job whose lease didn't expire finishes in its original attempt.
+    // After resuming, the worker accepts new jobs. Its job with the long lease finishes without being restarted.
     await until('new work at the worker that was frozen', async () => {
       const { jobId } = await cluster.client.submit({ exec: { command: 'true' } });
       const [attempt] = (await cluster.client.wait(jobId)).attempts;

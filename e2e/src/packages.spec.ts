@@ -17,7 +17,8 @@ function archive(name: 'cli' | 'client'): string {
   return file;
 }
 
-// Checked while the file loads: after a failed `beforeAll`, jest would still run the hooks of nested blocks.
+// Look for the archives at load time, so that a missing one stops the whole file. If this failed in `beforeAll`
+// instead, jest would still run the hooks of the nested `describe` blocks.
 const ARCHIVES = [archive('client'), archive('cli')];
 
 const CONSUMER = `
@@ -33,9 +34,9 @@ export async function use(schema: PayloadSchema<{ readonly id: number }>): Promi
   await submitter.submit({ handler: { handler: 'work', json: { id: 1 } } });
   const worker = new SynodWorker({ handlers: { work: typedHandler(schema, ({ payload, signal }) => [payload.id, signal.aborted]) } });
   await worker.stop({ graceMs: 1 });
-  // @ts-expect-error a job has one task
+  // @ts-expect-error a job must have a task, such as exec or handler
   await client.submit({ priority: 3 });
-  // @ts-expect-error what is not in the schema is not in the payload
+  // @ts-expect-error the payload's schema has no field "name"
   typedHandler(schema, ({ payload }) => payload.name);
   return isFinal(job.state) ? (job.attempts.at(-1)?.exitCode ?? 0) : 1;
 }
@@ -44,7 +45,7 @@ export async function test(schema: PayloadSchema<{ readonly id: number }>): Prom
   const anyClient: SynodClient = new TestClient({ handlers: [next.handler(({ payload }) => ({ id: payload.id + 1 }))] });
   // @ts-expect-error the result has no such field
   (await anyClient.run(next.job({ id: 1 }))).name;
-  // @ts-expect-error a payload is said to be a number
+  // @ts-expect-error this handler's payload is declared as a number, not a string
   defineHandler<number, string>('length').job('text');
   return (await anyClient.run(next.job({ id: 1 }))).id;
 }
@@ -129,8 +130,8 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     let address: string;
 
     /**
-     * The README kills and restarts the leader, which it calls c2. Returns the placeholder values for the actual
-     * leader.
+     * The README's example kills and restarts the leader, and assumes that it is c2 on port 7402. Returns replacements
+     * for those two strings: the id and the port of the actual leader.
      */
     async function leaderIs(basePort: number): Promise<Record<string, string>> {
       const client = new SynodClient({ addresses: address.split(',') });
@@ -158,7 +159,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       });
       // The client's README uses a zod schema. Users would install zod themselves.
       symlinkSync(join(ROOT, 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'));
-      // The root README assumes a checkout, which has `dist` and esbuild.
+      // The root README's commands expect to run in a checkout, so link in the `dist` folder and esbuild.
       symlinkSync(join(ROOT, 'dist'), join(directory, 'dist'));
       const esbuild = join('node_modules', '.bin', 'esbuild');
       symlinkSync(join(ROOT, esbuild), join(directory, esbuild));
@@ -167,7 +168,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     afterAll(() => Promise.all([run.close(), quicker.close()]));
 
     it.each(FOLLOWED['packages.spec.ts'])('%s can be followed', async (page) => {
-      // npx adds almost a second to each of about a hundred commands, so only one page is run through it.
+      // Only the quick start runs its commands through npx, because npx adds almost a second to every command.
       const place = page === 'docs/using/quick-start.md' ? run : quicker;
       expect(await place.follow(page)).toBeGreaterThan(0);
     });

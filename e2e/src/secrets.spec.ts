@@ -7,8 +7,8 @@ const MASK = '[synod:secret]';
 const OF_FILE = 'value-of-the-file';
 const MARKED = 'value-that-is-marked';
 /**
- * Prints both secrets, then prints them in capitals. The capitals aren't masked, which proves that the job received the
- * values.
+ * A job script that prints two secrets, first unchanged and then in upper case. Synod masks the unchanged values in the
+ * output. It doesn't recognize the upper-case ones, so they prove that the job received the secrets.
  */
 const SCRIPT = 'echo $A $B; echo $A $B | tr a-z A-Z';
 const PRINTED = `${MASK} ${MASK}\n${`${OF_FILE} ${MARKED}`.toUpperCase()}\n`;

@@ -2,7 +2,7 @@ import { LocalCluster, untilPasses, WorkerPair } from './index.js';
 
 /** A worker's share of the work is measured over this many recent attempts. A smaller sample would be too noisy. */
 const RECENT_ATTEMPTS = 60;
-/** The slow worker's share of the work must then stay low over this many further attempts. */
+/** The number of attempts over which the slow worker's share of the work must stay low, once it has dropped. */
 const STEADY_ATTEMPTS = 120;
 
 /** These tests don't check timing. `npm run bench -- recovery` measures how soon work shifts between the workers. */

@@ -5,7 +5,7 @@ import { NO_VIOLATIONS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(5);
-/** This many jobs must run while the stores are unreachable. `npm run bench -- outages` measures their rate. */
+/** The number of jobs that must run while the external stores are unreachable, to show that the cluster still works. */
 const JOBS_IN_OUTAGE = 125;
 
 const names = ['redis-server', 'memcached', 'zookeeper'] as const;

@@ -1,4 +1,5 @@
-// Enforces the layers inside apps/coordinator/src: kernel <- api <- features <- the top-level files that assemble them.
+// An ESLint rule that enforces the layers in apps/coordinator/src. From lowest to highest, they are kernel, api,
+// features and the top-level files. A file must not import from a higher layer.
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { filesUnder, ROOT } from '../lib/workspace.mjs';

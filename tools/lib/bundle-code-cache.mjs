@@ -1,5 +1,5 @@
-// A program starts a third faster from V8's compiled code. Node 20 has no built-in compile cache, so the build writes
-// one next to the bundle.
+// Writes V8's compiled code to a cache file next to each bundle, which makes the program start about a third faster.
+// The build has to do this itself, because Node 20 has no built-in compile cache.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
@@ -18,8 +18,8 @@ export function addCodeCache(entry) {
   const bundle = entry.replace(/\.cjs$/, '.bundle.cjs');
   const source = asAscii(readFileSync(entry, 'utf8'));
   writeFileSync(bundle, source);
-  // Compile all functions eagerly. Restore the flag before saving, because V8 accepts a cache only under the flags it
-  // was saved with.
+  // Turn off lazy compilation, so that the cache includes every function. Turn it back on before creating the cache,
+  // because V8 rejects a cache that was created under different flags than the running program has.
   setFlagsFromString('--no-lazy');
   const script = new Script(BEFORE + source + AFTER, { filename: bundle });
   setFlagsFromString('--lazy');

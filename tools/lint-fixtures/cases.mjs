@@ -1,10 +1,10 @@
-// Code that must fail lint. Each case is linted as if it were the file `as`, and `rule` must be among the reports.
-// If a case has a `message`, the report must match that too.
-// The boundary cases exist because @nx/enforce-module-boundaries silently reports nothing when it can't find a project.
+// Code samples that must fail lint, to prove that the lint rules work. Each case is linted as if it were at the path
+// `as`, and must be reported by the rule `rule`. If the case has a `message`, the report must match it.
+// The cases for @nx/enforce-module-boundaries matter most: that rule silently passes when it can't find a project.
 import { join, relative } from 'node:path';
 import { ROOT, filesUnder } from '../lib/workspace.mjs';
 
-/** The path of any spec file in a project. Rules that use types need a file that exists. */
+/** Returns the path of an existing spec file in the project. Type-aware lint rules only work on paths that exist. */
 function specOf(root) {
   const [spec] = filesUnder(join(ROOT, root, 'src'), (path) => path.endsWith('.spec.ts'));
   return spec === undefined ? `${root}/src/index.spec.ts` : relative(ROOT, spec);

@@ -165,7 +165,10 @@ export const COORDINATOR_OPTIONS = defineOptions({
   },
 });
 
-/** How much of the log is kept. Trimming happens in steps, whose minimum size is at most 5 % of the kept slots. */
+/**
+ * Builds the options for deleting old log entries. Entries are deleted in batches of at least `stepSlots`, which is
+ * capped at 5 % of the number of slots to keep.
+ */
 export function trimOptions(options: { readonly logKeptSlots: number; readonly logKeptMib: number }): TrimOptions {
   const { logKeptSlots: keptSlots, logKeptMib } = options;
   const stepSlots = Math.min(DEFAULT_TRIM_OPTIONS.stepSlots, Math.ceil(keptSlots / 20));
@@ -246,8 +249,9 @@ export function initialMembers(texts: readonly string[], id: string): readonly M
 }
 
 /**
- * Checks the addresses before the data directory is touched, because a directory initialized by a failed start would
- * block the corrected start. Throws RpcSetupError or UsageError.
+ * Validates the listen and advertise addresses. Call it before initializing the data directory. Otherwise a start with
+ * a wrong address would leave an initialized directory behind, and the next start with the right address would be
+ * refused. Throws RpcSetupError or UsageError.
  */
 export function checkAddresses(
   options: { readonly listen: string; readonly advertise: string | undefined },
@@ -276,7 +280,7 @@ export function httpAddress(options: {
   if (httpListen === 'off') return undefined;
   if (httpListen !== undefined) return formatAddress(parseAddress(httpListen));
   const { host, port } = parseAddress(listen);
-  // If gRPC takes any free port, so does HTTP.
+  // Port 0 means "any free port". If the gRPC server uses it, the HTTP server uses it too.
   if (port === 0) return formatAddress({ host, port });
   if (port + HTTP_PORT_OFFSET <= 65_535) return formatAddress({ host, port: port + HTTP_PORT_OFFSET });
   throw new UsageError(
@@ -299,8 +303,8 @@ function isWildcard(host: string): boolean {
 }
 
 /**
- * Refuses to advertise a loopback address when members run on other hosts, because they couldn't reach it. This happens
- * when a coordinator is restarted without its `--listen`.
+ * Throws if this coordinator would advertise a loopback address although other members run on other hosts. Those
+ * members couldn't reach it. The usual cause is a restart that forgot the `--listen` flag.
  */
 export function checkAdvertised(members: readonly Member[], advertised: string): void {
   const beyond = members.some((member) => !isLoopback(parseAddress(member.address).host));

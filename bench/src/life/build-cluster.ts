@@ -32,8 +32,9 @@ export function buildsBeside(beside: string | undefined): readonly Build[] {
 }
 
 /**
- * Three coordinators of one build, with a handler process connected to one follower and a client to the other. The
- * layout is the same for every build, because requests to the leader perform differently.
+ * A benchmark cluster of three coordinators that run one build of Synod. A worker process connects to one follower, and
+ * a client to the other follower. Every build gets this same layout, because a direct connection to the leader would
+ * change the results.
  */
 export class BuildCluster {
   private constructor(
@@ -81,8 +82,8 @@ export class BuildCluster {
   }
 
   /**
-   * Waits until the coordinators finish their deferred work, so that it is charged to this round and doesn't disturb
-   * the next.
+   * Waits until the coordinators have finished their background work. That work's CPU time then counts towards the
+   * benchmark round that caused it, and doesn't slow down the next round.
    */
   async quiet(): Promise<void> {
     const giveUpAt = performance.now() + MAX_QUIET_WAIT_MS;

@@ -46,8 +46,8 @@ async function singleJobs(client: SynodClient): Promise<Figures> {
 }
 
 /**
- * Times no-op gRPC calls. Such a call is complete when it is answered, so its latency is reported both as the time to
- * acknowledgement and as the time to completion.
+ * Times no-op gRPC calls, as a baseline for job latency. Jobs have two latencies: until acknowledged and until
+ * finished. A plain call has only one, which is reported in both places.
  */
 async function bareCalls(bare: BareCalls): Promise<Figures> {
   const tookMs: number[] = [];

@@ -24,10 +24,10 @@ const CPU = "coordinators' CPU for each job";
 const IDLE_CPU = 'CPU of a coordinator';
 
 /**
- * Measures the whole life of jobs: submitted, assigned, run by a no-op handler in another process, reported and
- * finished. The three coordinators flush before they respond. A round lasts from the first submission until the event
- * stream reports the last completion. When two builds are compared, each has its own cluster, which idles while the
- * other is measured.
+ * Measures throughput over the whole life of a job, from submission to completion by a no-op handler in another
+ * process. The cluster has three coordinators, which flush to disk before they respond. Each timed round lasts from the
+ * first submission until the last job is reported as finished. When two builds are compared, each has its own cluster,
+ * and they are measured in turn.
  */
 export async function measureLife(
   { rounds, jobs = 10_000, warmUp, beside }: LifeOptions,
@@ -43,7 +43,8 @@ export async function measureLife(
     const rows: Row[] = [];
     for (const batch of [100, 10, 1]) {
       const scenario = batch === 1 ? 'life, one by one on a stream' : `life, batches of ${String(batch)}`;
-      // Single submissions are slower, so a quarter of the jobs makes a round of about the same length.
+      // Submitting jobs one at a time is slower than in batches. Use a quarter as many jobs, to keep the round as
+      // short.
       const ofRound = batch === 1 ? Math.ceil(jobs / 4) : jobs;
       const results = await takeTurns(scenario, builds, rounds, (build) => measureRound(build, ofRound, batch));
       rows.push(...comparedRows(scenario, RATE, '1/s', results), ...comparedRows(scenario, CPU, 'us', results));

@@ -21,15 +21,18 @@ interface ReplicatedLog {
 
 const VALUE = Buffer.alloc(256, 'x');
 const AT_ONCE = [1, 64, 512];
-/** Sequential writes are many times slower, so their rounds use only this fraction of the writes. */
+/**
+ * The fraction of the usual number of writes that a round performs when it writes one value at a time. Writing that way
+ * is so slow that a full round would take too long.
+ */
 const SHARE_OF_SINGLES = 1 / 10;
 const RATE = 'writes';
 const CPU = "members' CPU for each write";
 
 /**
- * Compares the cost of a replicated, durable write in Synod and etcd. Each write is one call of the usual client to a
- * follower of a local three-member cluster. For Synod a write is the submission of a job that no worker takes, and for
- * etcd it is a put.
+ * Compares the cost of a replicated, durable write in Synod and in etcd. Each runs as a local three-member cluster, and
+ * its standard client sends each write to a follower. For Synod, a write submits a job that no worker runs. For etcd, a
+ * write is a `put`.
  */
 export async function measureLog({ rounds, jobs = 10_000 }: LogOptions): Promise<Row[]> {
   const etcd = await EtcdCluster.start(COORDINATORS);

@@ -15,7 +15,7 @@ export interface PeersOptions {
 
 interface Contender {
   readonly name: string;
-  /** The guarantees of Synod that this contender doesn't provide. It is shown as a note in the report. */
+  /** The guarantees that Synod gives but the compared job library doesn't. The report shows this text as a note. */
   readonly lacks: string;
   /** Runs jobs, and returns the seconds from the first submission to the last completion. */
   readonly runJobs: (jobs: number, batch: number) => Promise<number>;

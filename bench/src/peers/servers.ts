@@ -32,7 +32,7 @@ export function installPeers<N extends ServerName>(...names: readonly N[]): Inst
 }
 
 const HOST = '127.0.0.1';
-/** The id of Debian's user `nobody`. Postgres refuses to run as root. */
+/** The uid of Debian's user `nobody`. Postgres is started as this user, because it refuses to run as root. */
 const NOBODY = 65_534;
 const START_LIMIT_MS = 30_000;
 

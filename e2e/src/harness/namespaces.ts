@@ -148,7 +148,8 @@ export class NamespaceNetwork implements FaultyNetwork {
       const serving = new Promise((resolve) => relay.once('message', resolve));
       relay.send({ host: this.ipOf(id), port: COORDINATOR_PORT }, server);
       await serving;
-      // The relay now has its own descriptor for the listening socket. This process must not accept connections on it.
+      // The relay process has inherited the listening socket. Close this process's copy, so that only the relay
+      // accepts.
       server.close();
     }
     relay.unref();

@@ -7,13 +7,13 @@ import { abortedError, clientError, type SynodClientError } from './errors.js';
 import { isRetryable, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
 
 /**
- * The timeout of an operation's first try. It doubles after each try that times out, up to `LONGEST_TRY_MS`. The
- * timeout starts short so that a hung or partitioned coordinator delays clients little longer than an election takes.
- * It grows so that a cluster that is merely slow sees few retries. See also {@link AnswerTimes}.
+ * The timeout of a call's first try. It is short, so that the client quickly moves on from a coordinator that hangs.
+ * The timeout doubles after each try that times out, up to `LONGEST_TRY_MS`, so that a slow cluster isn't flooded with
+ * retries. See also {@link AnswerTimes}.
  */
 const FIRST_TRY_MS = 1_000;
 const LONGEST_TRY_MS = 5_000;
-/** No retry starts with less time left than this: it would almost certainly time out with an unknown outcome. */
+/** A retry starts only if at least this much time remains until the deadline. With less, it would surely time out. */
 const SHORTEST_TRY_MS = 10;
 
 /**
@@ -94,9 +94,10 @@ export class Calls {
   }
 
   /**
-   * Like `withFailover`, for writes where a retry can get a misleading response. If the first try took effect, the
-   * retry would report "unchanged", "not found" or a revision mismatch. To avoid needless retries, each try waits
-   * longer for a slow coordinator, while leaving time for two more tries.
+   * Like `withFailover`, but gives each try a longer timeout: a third of the deadline, up to `LONGEST_TRY_MS`.
+   *
+   * Use it for writes that should be retried as rarely as possible. If a try times out but takes effect anyway, the
+   * retry gets a misleading response such as "unchanged", "not found" or a revision mismatch.
    * @throws SynodClientError
    */
   change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -105,8 +106,8 @@ export class Calls {
   }
 
   /**
-   * Finds a responsive coordinator with a cheap read, then runs `once` a single time with the full deadline. For calls
-   * that are slow, or that must not be retried without the caller's knowledge.
+   * Runs the call `once` a single time, with the full deadline as its timeout. A cheap read first finds a coordinator
+   * that responds. Use it for calls that are slow, or that must not be repeated automatically.
    * @throws SynodClientError
    */
   async withoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -153,15 +154,16 @@ export class Calls {
     this.everAnswered = true;
   }
 
-  /** Creates the retry state for one operation. If `deadlineMs` is Infinity, retryable errors never exhaust it. */
+  /** Creates the retry state for one operation. With a `deadlineMs` of Infinity, retries have no time limit. */
   outage(deadlineMs: number): Outage {
     return new Outage(this.channels, this.settings, this.time, deadlineMs, () => this.everAnswered);
   }
 }
 
 /**
- * Settles like `answer`, but rejects as soon as `signal` aborts. The underlying call is not cancelled, because an
- * HTTP/2 server closes a connection on which many calls are cancelled, which would break all other calls on it.
+ * Returns the result of `answer`, or rejects as soon as `signal` aborts. The underlying gRPC call is deliberately left
+ * running. An HTTP/2 server closes a connection on which many calls are cancelled, and that would break all other calls
+ * on the connection.
  */
 export function unlessAborted<Answer>(answer: Promise<Answer>, signal: AbortSignal | undefined): Promise<Answer> {
   if (signal === undefined) return answer;
@@ -183,7 +185,10 @@ export class Outage {
   private timedOutTries = 0;
   /** The last error from a reachable coordinator. Connection errors from other coordinators must not hide it. */
   private lastServerError: SynodClientError | undefined;
-  /** Coordinators that accepted a request but timed out. They count as alive until a try fails in another way. */
+  /**
+   * The addresses of coordinators that were reached but didn't answer in time. They count as busy, not as unreachable,
+   * until a try at that address fails with an error other than a timeout.
+   */
   private readonly busy = new Set<string>();
   private readonly backoff: Backoff;
 
@@ -203,8 +208,8 @@ export class Outage {
   }
 
   /**
-   * The timeout for the next try. It grows with the number of timeouts and with recent call durations (`recentMs`), up
-   * to `LONGEST_TRY_MS`. `neededMs` may exceed that cap.
+   * Returns the timeout for the next try. It doubles with each timeout so far, and is at least `recentMs`, the time
+   * that recent calls needed. Both are capped at `LONGEST_TRY_MS`. `neededMs` is a minimum that is not capped.
    */
   tryMs(recentMs: number, neededMs = 0): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, recentMs), LONGEST_TRY_MS);
@@ -237,8 +242,8 @@ export class Outage {
     const said = this.lastServerError?.message ?? '';
     this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
     this.channels.moveOnFrom(coordinator);
-    // Count all coordinators as tried only after the first one was tried twice. On a busy host, the very first try can
-    // time out just because this process is still starting.
+    // Require one more failure than there are coordinators, so that the first coordinator is tried twice. On a busy
+    // host, the very first try can time out just because this process is still starting.
     const isAllTried = this.failedTries > addresses.length;
     const unreachable =
       isAllTried && !this.everAnswered() && this.lastServerError === undefined && this.busy.size === 0;

@@ -33,7 +33,7 @@ export async function checkFence(
 
 /** Iterates over the matching jobs, newest first, fetching one page at a time. */
 export async function* listJobs(calls: Calls, filter: JobFilter): AsyncGenerator<Job, void, undefined> {
-  // The cast is safe because `checked` rejects the state `unknown`, which can't be used in a filter.
+  // The cast is needed because the filter's type allows the job state `unknown`. `checked` rejects that state.
   const request = writeListJobsRequest(checked('ListJobsRequest', filter as GivenListJobsRequest));
   let pageToken = '';
   do {

@@ -28,9 +28,9 @@ export interface Notification {
   /** The definition, without the signing key and URL paths, which are secret. */
   readonly spec: Required<Omit<NotificationSpec, 'signingKey'>>;
   readonly incidents: readonly Incident[];
-  /** The oldest 100 unsent messages, including dead letters. */
+  /** The oldest 100 unsent messages, including those that are no longer retried (dead letters). */
   readonly unsent: readonly UnsentMessage[];
-  /** The number of messages that were dropped because the cluster keeps at most 5,000. */
+  /** The number of messages that were dropped because the cluster's limit of 5,000 unsent messages was reached. */
   readonly dropped: number;
 }
 

@@ -32,9 +32,9 @@ export class QueuesClient {
   }
 
   /**
-   * Replaces all of a queue's settings, without pausing or resuming it, and resolves with the new revision. With
-   * `ifRevision`, it rejects with `aborted` if the queue has changed since that revision. That can also happen when an
-   * automatic retry finds this call's own change.
+   * Replaces all of a queue's settings, and resolves with the queue's new revision. A paused queue stays paused. If
+   * `ifRevision` is set and the queue has a different revision, the call rejects with `aborted`. Note that `aborted` is
+   * possible even though the change succeeded: an automatic retry may see the revision that the first try created.
    */
   async set(
     queue: string,

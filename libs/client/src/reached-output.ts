@@ -3,9 +3,15 @@ import { clientError } from './errors.js';
 import type { Job, LogChunk, LogStreamName, LogTime } from './generated/api-types.js';
 import type { LogOptions } from './types.js';
 
-/** How many trailing bytes of each stream are kept, for comparison with the output tail in the job's record. */
+/**
+ * How many of the most recently read bytes are kept per stream. They are compared with the end of the output that the
+ * job's record stores, to tell whether all output was read.
+ */
 const KEPT_BYTES = 4_096;
-/** The length at which a job's record truncates an output tail. A shorter tail is the complete output. */
+/**
+ * A job's record stores at most this many bytes from the end of each output stream. If it stores fewer, they are the
+ * stream's entire output.
+ */
 const CUT_TAIL_BYTES = 4_096;
 
 const STREAMS: readonly LogStreamName[] = ['stdout', 'stderr'];
@@ -15,7 +21,10 @@ export class ReachedOutput {
   private positions: { stdout: number; stderr: number };
   private lastBytes = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
-  /** An `attempt` of 0 means the current attempt. `positions` are the bytes of that attempt that were already read. */
+  /**
+   * `attempt` is the attempt to read, or 0 for the job's current one. `positions` holds the byte offset at which to
+   * start in stdout and in stderr.
+   */
   constructor(
     private attempt: number,
     positions: NonNullable<LogOptions['positions']> = {},
@@ -39,7 +48,7 @@ export class ReachedOutput {
     const response = readGetJobLogsResponse(wire);
     const { stream, position } = response;
     if (response.attempt < this.attempt) return undefined;
-    // The initial positions apply to the first attempt that arrives, so they are not reset.
+    // Attempt 0 means "whichever attempt is current". Adopt this response's attempt number, and keep the start offsets.
     if (this.attempt === 0) this.attempt = response.attempt;
     if (response.attempt > this.attempt) this.goTo(response.attempt);
     const reached = this.positions[stream];
@@ -69,8 +78,8 @@ export class ReachedOutput {
   }
 
   /**
-   * Whether the output was read to its end, judged by the last bytes of output that the job's record stores. The record
-   * has no such bytes for a lost attempt, which therefore counts as complete.
+   * Whether the job's output was read to its end. The job's record stores the last bytes of the output, and this
+   * compares them with the last bytes read. A lost attempt has no stored bytes, so it always counts as fully read.
    */
   isComplete(job: Job): boolean {
     return STREAMS.every((stream) => {
@@ -84,8 +93,8 @@ export class ReachedOutput {
   }
 
   /**
-   * Yields the unread output that the job's record contains.
-   * @throws SynodClientError `unavailable` if the record's tail is too short to complete the output
+   * Yields the rest of the output, taken from the last bytes of output that the job's record stores.
+   * @throws SynodClientError `unavailable` if more output is unread than the record stores
    */
   *remainder(job: Job): Generator<LogChunk, void, undefined> {
     for (const stream of STREAMS) {

@@ -16,7 +16,7 @@ const cleanUps: (() => unknown)[] = [];
 beforeEach(() => {
   // The sockets are real, but time passes only when a test advances it.
   jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'clearImmediate', 'queueMicrotask'] });
-  // A client shuffles its addresses. This value leaves them in the given order.
+  // The client shuffles its coordinator addresses with `Math.random`. Returning 0.99 keeps them in the given order.
   jest.spyOn(Math, 'random').mockReturnValue(0.99);
 });
 

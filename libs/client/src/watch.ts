@@ -13,15 +13,16 @@ export interface WatchStep {
    */
   readonly fromNow: boolean;
   readonly events: readonly JobEvent[];
-  /** The position after these events, and after any events that were filtered out. */
+  /** The cursor from which to resume the watch after these events. It also skips events that the filter excluded. */
   readonly cursor: string;
 }
 
 /**
- * Streams the events after a cursor. The first step is yielded as soon as the watch is established. If the coordinator
- * fails, the watch resumes from the last cursor on another coordinator. A restarted coordinator retains fewer events
- * than the others, so a cursor counts as too old only if all coordinators reject it. The watch then throws, or restarts
- * from now if `whenTooOld` is `fromNow`.
+ * Streams the events after a cursor, in batches. The first batch is yielded as soon as the watch is established. If the
+ * coordinator fails, the watch resumes from the last cursor on another coordinator.
+ *
+ * Coordinators keep only recent events, and some keep more than others. So if one rejects the cursor as too old, the
+ * others are tried. If all reject it, the watch throws, or skips to the present if `whenTooOld` is `fromNow`.
  */
 export async function* watch(
   calls: Calls,
@@ -53,7 +54,8 @@ export async function* watch(
         await outage.handleFailure(error, coordinator, signal);
         continue;
       }
-      // A second rejection from the same coordinator means that the others were tried and are unreachable.
+      // Give up on the cursor once every coordinator has rejected it as too old. Also give up if the same coordinator
+      // rejects it twice, because the others were then tried in between and couldn't be reached.
       const isLast = outdatedAt.has(coordinator.address) || outdatedAt.size + 1 >= calls.channels.addresses.length;
       outdatedAt.add(coordinator.address);
       if (!isLast) calls.channels.moveOnFrom(coordinator);

@@ -44,8 +44,8 @@ export interface CommonSettings<T> {
   readonly summary: string;
   readonly default?: T;
   /**
-   * How `--help` and the reference describe a default that depends on the machine. If undefined, they show the default
-   * value itself.
+   * The text that `--help` and the documentation show instead of the default value. Use it for a default that differs
+   * between machines.
    */
   readonly defaultText?: string;
   /** If true, the option has no default and must be given. */

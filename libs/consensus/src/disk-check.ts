@@ -3,8 +3,9 @@ import type { MemberReport, Message } from './messages.js';
 import type { NodeId } from './types.js';
 
 /**
- * The minimum time between two writes of the peers' flush counts to disk. If all members restart, newer counts are
- * lost, so a rolled-back disk is detected only if it is older than the last such write.
+ * The minimum time between two saves of the peers' flush counts to disk. These counts reveal a peer whose disk was
+ * rolled back to an older copy. If all members restart, unsaved counts are lost, so a rollback to a copy newer than the
+ * last save goes undetected.
  */
 const WRITE_INTERVAL_MS = 10_000;
 /** The most disks whose flush counts are kept. The least recently updated count is dropped first. */
@@ -12,9 +13,11 @@ const MAX_DISKS = 64;
 
 /**
  * Detects that this node's disk was replaced by an older copy, for example by a virtual machine rollback. Such a copy
- * has forgotten promises that others relied on. Nodes therefore report to each other how many times they have flushed
- * their logs. After a start, a node neither promises nor accepts until a quorum, including itself, knows of no higher
- * flush count than the one on its disk.
+ * has forgotten Paxos promises that other nodes rely on.
+ *
+ * Each node tells its peers how many times it has flushed its log. After a start, the node asks its peers for the count
+ * that they remember. A higher count than the one on its disk reveals a rollback. The node doesn't vote until a
+ * majority, including itself, has found no rollback.
  */
 export class DiskCheck {
   /** The highest flush count reported by each peer, by storage id. */
@@ -25,7 +28,7 @@ export class DiskCheck {
   private hasNews = false;
   private writtenMs = 0;
 
-  /** `foundFlushes` is the log's flush count when it was opened. Undefined disables the check. */
+  /** `foundFlushes` is how many flushes the log had recorded at startup. Undefined disables the rollback check. */
   constructor(
     private readonly env: Environment,
     private readonly foundFlushes: number | undefined,
@@ -36,7 +39,7 @@ export class DiskCheck {
     this.flushes = foundFlushes ?? 0;
   }
 
-  /** True once the check has passed, which allows this node to vote. */
+  /** True once a majority has confirmed that this node's disk is not an outdated copy. Only then may this node vote. */
   get isPassed(): boolean {
     if (this.hasPassed) return true;
     const { membership, nodeId } = this.env;
@@ -47,14 +50,15 @@ export class DiskCheck {
   }
 
   /**
-   * The flush count to report to peers. Until the check for a rolled-back disk has passed, this is the count found at
-   * startup. Counting newer flushes could make a rolled-back disk look up to date.
+   * The number of log flushes that this node reports to its peers, who use it to detect a rolled-back disk. Until this
+   * node's disk is confirmed as current, it reports the number found at startup. Otherwise new flushes could raise the
+   * number enough to hide a rollback.
    */
   get reportedFlushes(): number {
     return this.isPassed ? this.flushes : (this.foundFlushes ?? 0);
   }
 
-  /** Takes the log's current flush count from the host. */
+  /** Records how many times this node's log has been flushed so far. */
   onTick(flushes: number | undefined): void {
     this.flushes = Math.max(this.flushes, flushes ?? 0);
   }
@@ -65,8 +69,9 @@ export class DiskCheck {
   }
 
   /**
-   * Records a peer's flush count. If the peer knows a higher count for this node than the disk had at start, the disk
-   * is an older copy, and that count is returned.
+   * Records the number of log flushes that a peer reports, and checks whether this node's disk was rolled back. It was
+   * rolled back if the peer remembers more flushes by this node than the disk showed at startup. In that case, returns
+   * the number that the peer remembers.
    */
   onMessage({ header, body }: Message): number | undefined {
     if (body.type === 'poll' && body.report !== undefined) this.note(header.storageId, body.report);
@@ -79,7 +84,7 @@ export class DiskCheck {
     return undefined;
   }
 
-  /** Persists the peers' flush counts, but only along with another write: they aren't worth a flush of their own. */
+  /** Saves the peers' flush counts to disk, but only when another write is pending, so that it costs no extra flush. */
   settle(): void {
     const { outbox, nowMs } = this.env;
     if (!this.hasNews || !outbox.hasWrites || nowMs - this.writtenMs < WRITE_INTERVAL_MS) return;

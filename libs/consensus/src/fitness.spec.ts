@@ -51,8 +51,8 @@ describe('clock', () => {
     const solo = new Solo();
     solo.tick();
     solo.tick(90);
-    // The replies were sent at 45 ms by clocks 490 ms behind. Without the correction for transit, they would look 535
-    // ms behind, over the limit.
+    // The peers' clocks are 490 ms behind, just within the limit, and their replies spend 45 ms in transit. If the node
+    // didn't correct for the transit time, the clocks would seem 535 ms behind, which exceeds the limit.
     for (const peer of solo.peers) solo.reply(peer, { wallMs: 1_000_045 - 490, happy: true });
     solo.tick(1);
     expect(solo.status.unfitReason).toBe('');

@@ -47,8 +47,8 @@ export class PaxosReplica implements Replica {
   private readonly clients: ClientRequests;
   private role: RoleState = FOLLOWER;
   /**
-   * This node won't become a candidate before this time. Set when it gave up because it needs a snapshot, so that a
-   * peer can become leader.
+   * The earliest time at which this node may become a candidate again. It is set when the node abandons an election
+   * because it is too far behind and needs a snapshot. The delay gives an up-to-date peer time to win.
    */
   private standsNotBeforeMs = 0;
   private lastEmittedRole: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
@@ -167,7 +167,7 @@ export class PaxosReplica implements Replica {
       case 'accept':
         return this.onAccept(from, body);
       case 'accepted':
-        // Acknowledgements count only if they are for this leader's current ballot (P5).
+        // Count an acknowledgement only if it is for this leader's current ballot (invariant P5).
         if (this.leads(body.ballot)) this.leading?.phase2.onAccepted(from, body);
         return;
       case 'chosen':
@@ -213,8 +213,8 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Resends prepares, or gives up a stalled candidacy (for example when the peer that it must fetch from is gone) and
-   * polls again.
+   * Runs on each timer tick while this node is a candidate, and resends unanswered `prepare` messages. If the candidacy
+   * has made no progress for too long, the node steps down and starts a new election round.
    */
   private tickCandidate(phase1: Phase1): void {
     const patienceMs = CANDIDACY_STALLS_AFTER_RESENDS * this.env.options.resendAfterMs;
@@ -247,8 +247,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * True if this leader and one peer are enough to confirm a read. The two must form a phase-2 quorum, and the ballot
-   * that the peer has promised must not be above the leader's.
+   * Whether a peer's promise, together with this leader's own vote, confirms that this node is still the leader. If so,
+   * a read needs no extra round of messages. The two nodes must form a phase-2 quorum, and the peer must not have
+   * promised a higher ballot than the leader's.
    */
   private isQuorumWith({ nodeId, storageId, ballot }: HeldPromise): boolean {
     const { membership } = this.env;
@@ -277,11 +278,12 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Handles a peer's status report, even if this node hasn't yet saved the peer's storage id (the id of its disk).
+   * Handles a peer's status report.
    *
-   * A wrong ballot or leader in a report only costs time, but a wrong `chosenThroughSlot` from a leader is unsafe. A
-   * node whose disk was wiped could send one under a ballot that it used before the wipe. So slots are marked as chosen
-   * only if the peer's storage id is saved (I10).
+   * Most of the report is used even if this node hasn't yet recorded which disk the peer has (its storage id), because
+   * wrong information there only causes delay. The exception is a leader's `chosenThroughSlot`, which marks slots as
+   * chosen. A node whose disk was wiped could report a wrong value, so it is trusted only once the peer's storage id is
+   * recorded (invariant I10).
    */
   private onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { ballot, leader, chosenThroughSlot } = report;
@@ -345,8 +347,9 @@ export class PaxosReplica implements Replica {
     const higher = compareBallots(body.ballot, this.acceptor.promised) > 0;
     this.election.noteBallot(body.ballot);
     this.catchup.noteTrimmed(from, body.trimmedThroughSlot);
-    // A leader ignores late catch-up replies from its candidacy, because it decides the next slots itself. It still
-    // repairs damaged records, but only from a peer that has promised no higher ballot.
+    // A leader may still receive entries that it requested while it was a candidate. It doesn't append them, because it
+    // now fills the next slots itself. It only uses them to repair damaged log records, and only if the sender has
+    // promised no higher ballot.
     if (this.role.kind === 'leader') {
       if (!higher) this.components.repair.onFetched(from, body);
       return;
@@ -367,9 +370,11 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Stops the replica if a peer refuses its storage id. A rejection of another storage id was meant for a previous
-   * disk, and is ignored. A member that joined under a reused node id is refused by peers with an older member set, so
-   * it sends them the new set instead of stopping.
+   * Handles a peer's refusal of this node's storage id (the id of its disk). Normally this stops the replica.
+   *
+   * There are two exceptions. A refusal of some other storage id was meant for this node's previous disk, and is
+   * ignored. And if this node's member list shows that it joined with this disk, the peer's list is out of date, so
+   * this node sends the peer its own list.
    */
   private onRejected(from: NodeId, { storageId }: RejectedBody): void {
     if (storageId !== this.config.storageId) return;
@@ -428,9 +433,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Switches the leader to a newly chosen member set. This leader has proposed nothing in later slots yet, but an
-   * earlier leader may have chosen some with the new members. So phase 1 runs again first, at the same ballot. If this
-   * leader is not a voter in the new set, it hands over leadership instead.
+   * Runs on the leader when a change of the group's members has been chosen. If the leader is still a voter, it repeats
+   * Paxos phase 1 with the new members, at the same ballot. That is needed because an earlier leader may already have
+   * had later slots chosen by those members. If it is no longer a voter, it hands over leadership.
    */
   private changeOver(leading: Leading): void {
     const { phase2, reads } = leading;
@@ -445,7 +450,7 @@ export class PaxosReplica implements Replica {
     this.stepDown();
   }
 
-  /** Resumes phase 2 once a quorum of the new members has promised. */
+  /** After a membership change, lets the leader propose again once a quorum of the new members has promised. */
   private settleRenewal(leading: Leading, renewal: Phase1): void {
     const outcome = renewal.evaluate();
     if (outcome.kind === 'waiting') return;
@@ -512,8 +517,8 @@ export class PaxosReplica implements Replica {
   }
 
   private settleCandidate(phase1: Phase1): void {
-    // Don't become leader while a snapshot is being installed, because the snapshot could replace slots that the leader
-    // is deciding (P10). If the install takes too long, the candidacy times out and starts over.
+    // Don't become leader while a snapshot is being installed: the snapshot could overwrite slots that this node would
+    // be filling as leader (invariant P10). If the installation takes too long, the election times out and restarts.
     if (this.acceptor.installingSlot !== undefined) return;
     if (!this.env.membership.selfVotes) return this.stepDown();
     const outcome = phase1.evaluate();
@@ -524,8 +529,8 @@ export class PaxosReplica implements Replica {
     const recovered = phase1.recoverWithoutThoseAhead();
     if (recovered !== undefined) return this.lead(phase1.ballot, recovered);
     if (phase1.awaitsPromises) return;
-    // All peers have trimmed the entries that this candidate lacks. A snapshot may take minutes, so let an up-to-date
-    // node take over (P18).
+    // This candidate lacks log entries that all peers have already deleted, so it needs a snapshot, which can take
+    // minutes. Withdraw from the election, so that an up-to-date node can win (invariant P18).
     this.env.counters.candidaciesWithoutLog += 1;
     const { electionRoundMs } = this.env.options;
     this.standsNotBeforeMs = this.env.nowMs + ROUNDS_BEFORE_STANDING_AGAIN * electionRoundMs;
@@ -555,7 +560,10 @@ export class PaxosReplica implements Replica {
     return this.leading?.serves ?? false;
   }
 
-  /** The node that a refused client should try. A leader names itself, for example when its queue is full. */
+  /**
+   * Returns the node at which a client should retry a refused request. A leader returns its own id: it refuses requests
+   * only temporarily, for example while its queue is full.
+   */
   private leaderHint(): NodeId | undefined {
     if (this.role.kind === 'leader') return this.env.nodeId;
     return this.role.kind === 'follower' ? this.election.leaderHint : undefined;
@@ -571,13 +579,14 @@ export class PaxosReplica implements Replica {
   private mayStand(): boolean {
     const { membership, nowMs } = this.env;
     if (!mayVote(this.components) || !mayLead(this.components) || nowMs < this.standsNotBeforeMs) return false;
-    // A node that hasn't reached the newest member set catches up instead of becoming a candidate, provided that some
-    // healthy peer has a working leader.
+    // A node whose member list is out of date should catch up rather than run for leader. It may run only if no healthy
+    // peer reports a working leader.
     return membership.isCurrent || !membership.others.some((peer) => this.components.fitness.isFit(peer));
   }
 
   /**
-   * True if the message needs a write and the disk is full. The message is then ignored, as if this node had crashed.
+   * True if handling the message requires a disk write but the disk is full. The caller then ignores the message. That
+   * is safe, because to the sender it looks as if this node had crashed.
    */
   private lacksRoomFor(body: PrepareBody | AcceptBody, entries: readonly SlotEntry[]): boolean {
     if (this.env.mayWrite || !this.acceptor.hasToWrite(body, entries)) return false;

@@ -11,10 +11,12 @@ interface RepairFetch {
 }
 
 /**
- * Repairs damaged records of chosen entries in the background, by fetching them from a peer, one request at a time.
+ * Repairs committed log entries whose copy on this node's disk is damaged. It fetches them from a peer in the
+ * background, one request at a time.
  *
- * This replica has already applied these entries. But it can't serve them to peers, and couldn't replay them after
- * restarting from an older checkpoint. A slot that all peers have trimmed is given up; a later local trim removes it.
+ * This replica has already applied these entries, but still needs them: to send to lagging peers, and to replay after a
+ * restart. If all peers have already deleted an entry, the repair is abandoned. The damaged record then stays until
+ * this node trims that part of its own log.
  */
 export class Repair {
   /** The slots that await repair, in ascending order. */
@@ -38,8 +40,9 @@ export class Repair {
   }
 
   /**
-   * True if the slot's log record is damaged. A peer that asks for such a slot is told that it was trimmed, even while
-   * a repair is pending. Otherwise two replicas could each wait forever for the other's repair (P19).
+   * True if the slot's log record is damaged. When a peer asks for such a slot, this node answers that the slot was
+   * trimmed, rather than making the peer wait for the repair. Otherwise two nodes with the same damaged slot could wait
+   * for each other forever (invariant P19).
    */
   isUnreadable(slot: Slot): boolean {
     return this.givenUp.has(slot) || this.damaged.includes(slot);
@@ -71,8 +74,8 @@ export class Repair {
   }
 
   /**
-   * Repairs any damaged slots in the chunk. Returns true if the chunk answers a repair fetch rather than a catch-up
-   * fetch.
+   * Handles log entries fetched from a peer, and uses them to repair any damaged slots among them. Returns true if this
+   * class requested the entries, and false if they were requested to catch up with the log.
    */
   onFetched(from: NodeId, { entries }: FetchedBody): boolean {
     for (const { slot, entry } of entries) {

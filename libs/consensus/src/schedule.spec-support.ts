@@ -46,7 +46,7 @@ const basics = [
 export const anyStep: fc.Arbitrary<Step> = fc.oneof(...basics);
 
 const back = fc.constantFrom(0, 0, 1, 3);
-/** Like `anyStep`, plus checkpoints, trims, snapshots and disk faults, which race with each other (P10). */
+/** Generates the events of `anyStep`, plus checkpoints, log trims, snapshots and disk faults (tests invariant P10). */
 export const anyStepWithSnapshots: fc.Arbitrary<Step> = fc.oneof(
   ...basics,
   { weight: 8, arbitrary: fc.record({ do: fc.constant('image' as const), node, back }) },
@@ -137,7 +137,7 @@ export class Schedule {
     cluster.run(1_500);
     cluster.start();
     this.startWhoJoined();
-    // Checkpoint every node, as real hosts eventually do, so that a snapshot can replace a lost checkpoint.
+    // Make every node write a checkpoint. A node that lost its own checkpoint can then get a snapshot from a peer.
     for (const nodeId of cluster.ids) cluster.flushImage(nodeId);
     cluster.run(1_500);
     cluster.start();
@@ -285,11 +285,11 @@ export class Schedule {
   }
 }
 
-/** Generates member sets for a schedule, and tracks the removed members. */
+/** Generates membership changes for a random test run, and tracks which members have been removed. */
 class MemberChanges {
   private chosen: MemberSet | undefined;
   private joined = 0;
-  /** The removed members, each with the version of the first set without it. */
+  /** The id of each removed member, with the version of the member list that removed it. */
   private readonly left = new Map<NodeId, number>();
 
   applied(entry: Entry): void {

@@ -2,8 +2,9 @@ import type { StateChange, StateRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { parseJsonFrom } from './log-damage.js';
 
-// A checkpoint record is one byte of format version followed by the value as UTF-8 JSON, as in the log (ADR 0004). The
-// key is stored separately. Golden vectors in the spec file guard the format against changes.
+// A checkpoint record is one byte with the format version, followed by the value as UTF-8 JSON. Log commands are
+// encoded the same way (ADR 0004). The record's key is stored separately. The tests compare the encoding with fixed
+// expected bytes, so an accidental format change fails them.
 
 const FORMAT_VERSION = 2;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);

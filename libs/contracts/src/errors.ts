@@ -9,7 +9,7 @@ export type ContractFacts =
   | { readonly code: 'unsafeInteger'; readonly field: string; readonly value: string }
   /** A fencing token that is malformed or exceeds 64 bits. */
   | { readonly code: 'fencingTokenInvalid'; readonly value: string }
-  /** A newer version wrote a log command with an unknown type, version or format. The replica must stop. */
+  /** A log command has a type, version or format that only a newer Synod understands. The replica must stop. */
   | { readonly code: 'unknownCommand'; readonly type: string; readonly version: number }
   /** The bytes can't be decoded as a command. */
   | { readonly code: 'damagedCommand' }
@@ -38,7 +38,7 @@ export type RequestRefusal =
    * reason.
    */
   | { readonly code: 'overloaded'; readonly retryAfterMs: number }
-  /** No leader is known. `unfit` maps member ids to their reported reasons for being unable to lead, where known. */
+  /** No leader is known. `unfit` maps the id of each member that reported it can't lead to the reason that it gave. */
   | {
       readonly code: 'noLeader';
       readonly retryAfterMs: number;
@@ -46,7 +46,7 @@ export type RequestRefusal =
     }
   /** Tells another coordinator to ask the leader instead. `leaderId` is empty if the leader is unknown. */
   | { readonly code: 'notLeader'; readonly leaderId: string }
-  /** The command may or may not have been chosen. The caller should retry it unchanged. */
+  /** The command may or may not have been committed to the log. The caller should retry it unchanged. */
   | { readonly code: 'outcomeUnknown' }
   | { readonly code: 'shuttingDown' }
   /** This coordinator's disk is full, so it refuses requests. Other coordinators may still serve them. */
@@ -57,7 +57,7 @@ export type RequestRefusal =
   | { readonly code: 'jobUnknown'; readonly jobId: string }
   | { readonly code: 'workerUnknown'; readonly workerId: string }
   | { readonly code: 'queueUnknown'; readonly queue: string }
-  /** The job exists only in history and can no longer be changed. */
+  /** The job has finished and was moved from the active state to the history, so it can no longer be changed. */
   | { readonly code: 'jobRetired'; readonly jobId: string }
   /** The events after the cursor are no longer retained. `oldestCursor` is the earliest cursor that still works. */
   | { readonly code: 'cursorOutdated'; readonly oldestCursor: string }
@@ -65,7 +65,10 @@ export type RequestRefusal =
   | { readonly code: 'incarnationOutdated'; readonly newest: number }
   /** The peer belongs to another cluster or uses another protocol version. */
   | { readonly code: 'wrongCluster'; readonly clusterId: string }
-  /** The node id is registered with a different storage id: the node lost its data, or two nodes share the id (I10). */
+  /**
+   * The node id is already registered with a different disk (storage id). Either the node lost its data, or two nodes
+   * use the same node id (invariant I10).
+   */
   | { readonly code: 'storageIdRefused'; readonly nodeId: string }
   /** Tells another coordinator that this one has no snapshot newer than `aboveSlot`. */
   | { readonly code: 'snapshotUnavailable'; readonly aboveSlot: number }

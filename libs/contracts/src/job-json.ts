@@ -3,8 +3,8 @@ import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { RepeatingJson } from './repeating-json.js';
 
-// Fields with these common values are omitted from the JSON, which saves over a quarter of its size. The values are
-// part of the format and must not change, even if the job defaults do.
+// A job field is omitted from the JSON if it has the value listed here, which makes the JSON over a quarter smaller.
+// Decoding fills in the same values. So they must never change, even if the defaults for new jobs do.
 const USUAL_JOB = { cancelRequested: false, cancelReason: '', lostAttempts: 0, drainedAttempts: 0, principal: '' };
 const USUAL_SPEC = {
   ...({ placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' } as const),
@@ -29,7 +29,7 @@ export function decodeJobJson(bytes: Uint8Array): JobRecord {
   try {
     const given = JSON.parse(Buffer.from(bytes).toString()) as JobRecord;
     const job = { ...USUAL_JOB, ...given, spec: { ...USUAL_SPEC, ...given.spec } };
-    // Round-trip the job through history's column format, whose reader validates every field.
+    // Validate the job by encoding and decoding it in the format of the job history. That decoder checks every field.
     const columns = JSON.parse(JSON.stringify(jobRecord.write([job]))) as unknown;
     return readAll(jobRecord, columns, 1)[0] as JobRecord;
   } catch (cause) {

@@ -29,7 +29,9 @@ export class DiscoveryError extends TypedError<DiscoveryFacts> {}
 
 export type StoreHealth =
   | { readonly healthy: true }
-  /** An unhealthy store keeps returning the last known membership. `sinceMs` is Unix time. */
+  /**
+   * The store is failing, and has been since `sinceMs` (Unix time). It keeps returning the last known list of nodes.
+   */
   | { readonly healthy: false; readonly reason: string; readonly sinceMs: number };
 
 /**
@@ -50,13 +52,13 @@ export interface NodeStore {
    */
   register(node: NodeRecord, onOutdated?: (error: DiscoveryError) => void): Promise<void>;
   /**
-   * Registers or renews the node once, for `node.ttlMs`. Used by servers that relay other nodes' renewals. Rejects like
-   * `register`.
+   * Registers or renews the node once, for `node.ttlMs`, without renewing it automatically afterwards. A server uses
+   * this to pass on a renewal that it received from another node. Rejects with the same errors as `register`.
    */
   renew(node: NodeRecord): Promise<void>;
   /**
-   * Removes the node's registration, unless it has a higher incarnation (restart number) than the given one. The
-   * default is the incarnation that this store knows. An unknown node is not an error.
+   * Removes the node's registration. Does nothing if the node is unknown, or if it is registered with a higher restart
+   * number than `incarnation`. If `incarnation` is omitted, the one that this store last saw is used.
    */
   deregister(nodeId: string, incarnation?: number): Promise<void>;
   /**
@@ -65,8 +67,8 @@ export interface NodeStore {
    */
   watch(kind: NodeKind | undefined, listener: (nodes: readonly NodeRecord[]) => void): () => void;
   /**
-   * The last known membership, sorted by node id. It is empty before the first response. Some backends only load the
-   * kinds that are being watched.
+   * Returns the last known list of nodes, sorted by node id. The list is empty until the backend first responds. Some
+   * backends load a kind of node only after `watch` has been called for that kind.
    */
   nodes(kind?: NodeKind): readonly NodeRecord[];
   health(): StoreHealth;

@@ -1,23 +1,23 @@
 import { utf8Bytes } from './utf8.js';
 
 /**
- * MurmurHash3, x86, 32 bits, over the UTF-8 bytes of a text.
+ * MurmurHash3 (the 32-bit x86 variant) of the UTF-8 bytes of a text. It is used to place jobs on workers.
  *
- * Why this hash: placement needs every bit of the result to depend on every bit of short, regular keys (`w1`, `w2`, …).
- * It needs a seed, for virtual nodes, and only 32-bit multiplication, which JavaScript has in `Math.imul`. FNV-1a is
- * simpler, but the last input bytes barely affect its upper bits, so numbered names cluster on a ring. xxHash32 is as
- * good, but faster only above a few hundred bytes. MurmurHash3 doesn't resist an adversary: someone who chooses worker
- * ids can unbalance the placement, but do no other harm.
+ * This hash was chosen because it spreads short, similar keys such as `w1` and `w2` evenly. It also takes a seed, and
+ * needs only 32-bit multiplication (`Math.imul`). FNV-1a is simpler, but gives numbered names hashes that lie close
+ * together. xxHash32 is faster only for keys of several hundred bytes.
+ *
+ * The hash is not cryptographic. Someone who chooses worker ids could make the placement uneven, but do no other harm.
  */
 export function murmur3(text: string, seed: number): number {
   return murmur3Signed(text, seed) >>> 0;
 }
 
 /**
- * The same hash as a signed number, for callers that only use the bits. V8 allocates a return value of 2^31 or more on
- * the heap, unless it inlines the function.
+ * Like `murmur3`, but returns the hash as a signed 32-bit number. That is faster, because V8 may allocate a number of
+ * 2^31 or more on the heap.
  *
- * Reading characters takes nearly all the time. The code is one short loop, so that V8 inlines it into ring lookups.
+ * Keep this function short, so that V8 can inline it into its callers.
  */
 export function murmur3Signed(text: string, seed: number): number {
   const length = text.length;
@@ -34,7 +34,8 @@ export function murmur3Signed(text: string, seed: number): number {
       allCodes = first | second | third | fourth;
       block = first | (second << 8) | (third << 16) | (fourth << 24);
     } else if (left > 0) {
-      // Key lengths vary, so a loop over the remaining characters would often be mispredicted by the CPU.
+      // Read the last few characters without a loop. Their number varies, so the CPU would often mispredict a loop's
+      // end.
       const first = text.charCodeAt(at);
       const second = left > 1 ? text.charCodeAt(at + 1) : 0;
       const third = left > 2 ? text.charCodeAt(at + 2) : 0;
@@ -67,8 +68,8 @@ export function murmur3OfBytes(bytes: Uint8Array, seed: number): number {
 }
 
 /**
- * MurmurHash3's finalizer: a permutation of 32-bit numbers in which every output bit depends on every input bit.
- * Unsigned.
+ * MurmurHash3's final mixing step. It scrambles a 32-bit number so that every output bit depends on every input bit.
+ * Different inputs give different results. The result is unsigned.
  */
 export function avalanche(value: number): number {
   return avalancheSigned(value) >>> 0;
@@ -80,7 +81,7 @@ function avalancheSigned(value: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Mixes one 4-byte block. A zero block gives 0, so an empty tail leaves the hash unchanged. */
+/** Mixes one 4-byte block of the input. A block of zeros gives 0, so it is safe to call when no bytes are left over. */
 function scramble(block: number): number {
   const mixed = Math.imul(block, 0xcc9e2d51);
   return Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);

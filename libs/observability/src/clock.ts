@@ -10,7 +10,7 @@ export const systemClock: Clock = {
   wallMs: () => Date.now(),
 };
 
-/** `setTimeout` fires immediately if it is given a longer delay. */
+/** The longest delay that `setTimeout` supports. With a longer delay, it fires immediately. */
 const LONGEST_TIMEOUT_MS = 2_147_483_647;
 
 /** Real timers. They keep the process alive until cancelled. Delays may exceed Node's own limit. */

@@ -31,8 +31,9 @@ export function tokenIn(metadata: Metadata): string | undefined {
 }
 
 /**
- * The file that a caller creates to prove that it can write to a coordinator's directory. The name is a hash, so
- * listing the directory doesn't reveal the proof.
+ * Returns the path of the file that a caller creates to prove that it has write access to a coordinator's directory.
+ * The caller then presents the secret `proof` to the coordinator. The file name contains only a hash of that secret, so
+ * listing the directory doesn't reveal it.
  */
 export function bootstrapFile(directory: string, proof: string): string {
   return join(directory, `bootstrap-${createHash('sha256').update(proof).digest('hex')}`);

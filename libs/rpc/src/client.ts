@@ -31,13 +31,13 @@ import { toRpcError } from './status-details.js';
 
 export interface ConnectOptions {
   /**
-   * grpc-js lets all clients of one address share a connection. Heartbeats must not wait behind logs: with `true`, this
-   * client has a connection of its own. Default false.
+   * If true, this client opens its own connection. By default, grpc-js shares one connection among all clients of an
+   * address. Heartbeats use this option, so that they are not delayed behind large transfers of job output.
    */
   readonly ownConnection?: boolean;
   /**
-   * `false` turns off keepalive pings, and requires `ownConnection`. Heartbeats use it: missing acknowledgements reveal
-   * a dead server sooner, and pings would double their cost. Default true.
+   * Whether the client sends keepalive pings. Default true; `false` requires `ownConnection`. The connection for
+   * heartbeats turns pings off, because an unacknowledged heartbeat already reveals a dead server, and sooner.
    */
   readonly keepalive?: boolean;
 }
@@ -51,11 +51,12 @@ const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MAX_MS,
   'grpc.dns_min_time_between_resolutions_ms': RECONNECT_BACKOFF_MAX_MS,
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
-  // Only the caller knows which calls are safe to retry. Buffering messages for retries also costs time.
+  // Turn off gRPC's own retries: only the caller knows which calls are safe to repeat. This also avoids the cost of
+  // buffering messages for a retry.
   'grpc.enable_retries': 0,
-  // Names resolve to addresses only: no TXT look-ups for service configs.
+  // Don't look up gRPC service configs in DNS TXT records. Host names are resolved only to addresses.
   'grpc.service_config_disable_resolution': 1,
-  // Connect directly: an `http_proxy` meant for other programs must not cut the cluster off.
+  // Ignore `http_proxy`. It is usually set for other programs, and the proxy may be unable to reach the cluster.
   'grpc.enable_http_proxy': 0,
   'grpc.enable_channelz': 0,
 };

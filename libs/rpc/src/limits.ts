@@ -1,28 +1,30 @@
 const MIB = 1024 * 1024;
 
 /**
- * Largest message, in bytes, in both directions; both ends have to agree. A log entry may hold 4 MiB, and an `accept` or
- * `promised` message must carry one with room to spare.
+ * The size limit of a gRPC message, in bytes. Clients and servers must use the same limit. It is twice the 4 MiB limit
+ * of a log entry, so that a Paxos message can carry the largest entry with room to spare.
  */
 export const MAX_MESSAGE_BYTES = 8 * MIB;
 
 /**
- * HTTP/2 flow-control window of a connection and of a stream, in bytes. The default of 64 KiB would make a full-sized message
- * wait for 128 round trips of window updates; more than this only adds memory for a receiver that does not read.
+ * The HTTP/2 flow-control window of each connection and each stream, in bytes. With HTTP/2's default of 64 KiB, sending
+ * an 8 MiB message would take 128 round trips. A window above 1 MiB would only let more data pile up in memory when a
+ * receiver stops reading.
  */
 export const FLOW_CONTROL_WINDOW_BYTES = 1 * MIB;
 
 /**
- * While a call is open, a client pings its server at this interval and gives up after the timeout, so a dead host is
- * detected within 6 s. A shorter interval is costly with 2,000 agents. A timeout below the longest pause of a server's
- * event loop (1 to 2 s) would break connections that are only slow.
+ * While a call is open, the client pings the server every 3 s and waits up to 3 s for the reply. So it detects a dead
+ * host within 6 s. More frequent pings would be costly with 2,000 workers. A shorter timeout could drop healthy
+ * connections, because a busy server's event loop can stall for 1 to 2 s.
  */
 export const CLIENT_KEEPALIVE_TIME_MS = 3_000;
 export const CLIENT_KEEPALIVE_TIMEOUT_MS = 3_000;
 
 /**
- * The server's keepalive is slower, so that an agent that freezes for a few seconds keeps its connection; heartbeats
- * decide about its leases. A vanished peer is detected, and its state freed, within 10 s.
+ * The server pings each client every 5 s and waits up to 5 s for the reply, so it drops a vanished client within 10 s.
+ * These times are generous on purpose: a worker that freezes for a few seconds should keep its connection. Whether the
+ * worker loses its jobs depends on its heartbeats, not on these pings.
  */
 export const SERVER_KEEPALIVE_TIME_MS = 5_000;
 export const SERVER_KEEPALIVE_TIMEOUT_MS = 5_000;
@@ -38,9 +40,10 @@ export const RECONNECT_BACKOFF_MAX_MS = 1_000;
 export const CONNECT_TIMEOUT_MS = 2_000;
 
 /**
- * How long the TLS and HTTP/2 handshakes of a connection may take, and how long a stream waits for its connection, in
- * milliseconds. With a shorter limit, a server that thousands of workers connect to at once would see its handshakes abandoned
- * and started again. With a longer one, a client could not try a second coordinator within its default deadline of 30 s.
+ * The time limit for establishing a connection, including the TLS and HTTP/2 handshakes, in milliseconds. A stream
+ * waits this long for its connection. The limit must be long enough for a server to complete handshakes with thousands
+ * of workers at once. It must be short enough for a client to try a second coordinator within its default deadline of
+ * 30 s.
  */
 export const CONNECT_LIMIT_MS = 10_000;
 
@@ -50,7 +53,7 @@ export const DEFAULT_DEADLINE_MS = 10_000;
 /** The longest allowed deadline, in milliseconds. It is the longest delay that Node's timers support. */
 export const MAX_DEADLINE_MS = 2_147_483_647;
 
-/** The first and the longest backoff between two rounds over all addresses. See `withFailover`. */
+/** The initial and the maximum pause after a call has failed at every address, before all are tried again. */
 export const FAILOVER_BACKOFF_INITIAL_MS = 50;
 export const FAILOVER_BACKOFF_MAX_MS = 1_000;
 
@@ -58,7 +61,8 @@ export const FAILOVER_BACKOFF_MAX_MS = 1_000;
 export const MAX_QUEUED_MESSAGES = 256;
 
 /**
- * The size limit of an error's trailers, in bytes. gRPC's C core (Python, C++, Ruby, PHP) accepts 8 KiB of metadata and
- * fails larger calls without explanation. The rest is left for the status, content type and similar headers.
+ * The size limit of the error details that are sent in gRPC trailers, in bytes. Clients built on gRPC's C core (Python,
+ * C++, Ruby, PHP) fail without explanation if the trailers exceed 8 KiB in total. This limit is lower, to leave room
+ * for the status, the content type and similar headers.
  */
 export const MAX_ERROR_TRAILERS_BYTES = 7_500;

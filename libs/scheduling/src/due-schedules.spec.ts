@@ -129,8 +129,8 @@ describe('what is due', () => {
     due.changed(id);
     due.answered(id);
     due.settle(view, 20);
-    // The next run time is computed twice more: once to check whether the following run is also due, and once after the
-    // due run is applied.
+    // Starting one due run raised each count from 10,000 to 10,002. One lookup checked whether the schedule's following
+    // run was also due, and one found its next run time after the schedule changed.
     expect([computed, read]).toEqual([10_002, 10_002]);
   });
 

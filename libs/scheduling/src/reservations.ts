@@ -9,8 +9,8 @@ interface Reserved {
 }
 
 /**
- * Tracks proposed assignments that the log has not answered yet. Each reserves its job, capacity on its worker, and
- * room in its queue.
+ * Tracks the job assignments that have been proposed to the log but not yet committed or rejected. Each one reserves
+ * its job, capacity on its worker, and a place within its queue's limits, so that these aren't given out twice.
  */
 export class Reservations {
   private readonly byJob = new Map<JobId, Reserved>();
@@ -35,8 +35,8 @@ export class Reservations {
   }
 
   /**
-   * Releases the reservation of a proposed assignment. Does nothing unless exactly this proposal is outstanding,
-   * because it may have been made under an earlier leader.
+   * Releases what a proposed job assignment had reserved. Does nothing if the job's current reservation belongs to a
+   * different proposal. That happens when the result of a proposal from an earlier leadership arrives late.
    */
   free(settled: ProposedAssignment): void {
     const reserved = this.byJob.get(settled.jobId);
@@ -55,12 +55,12 @@ export class Reservations {
     else this.resources.set(workerId, held);
   }
 
-  /** Whether the worker has the `wanted` resources free, after those that are held or reserved. */
+  /** Whether the worker has the `wanted` resources free, counting both its active jobs and those proposed for it. */
   hasFree({ workerId, labels, heldResources }: WorkerRecord, wanted: Resources): boolean {
     return hasResources(labels, wanted, withResources(heldResources, this.resources.get(workerId), 1));
   }
 
-  /** The number of outstanding proposals for jobs in this queue. */
+  /** The number of this queue's jobs whose assignment to a worker is proposed but not yet committed. */
   ofQueue(queue: string): number {
     return this.byQueue.get(queue) ?? 0;
   }
@@ -72,12 +72,12 @@ export class Reservations {
     this.resources.clear();
   }
 
-  /** Yields the worker id of each outstanding proposal for this queue. */
+  /** Yields the worker id of each assignment in this queue that is proposed but not yet committed. */
   *workersOf(queue: string): IterableIterator<string> {
     for (const reserved of this.byJob.values()) if (reserved.queue === queue) yield reserved.proposed.workerId;
   }
 
-  /** The number of outstanding proposals for each worker id. */
+  /** For each worker id, the number of job assignments that are proposed but not yet committed. */
   counts(): ReadonlyMap<string, number> {
     return this.byWorker;
   }

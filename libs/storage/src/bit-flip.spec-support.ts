@@ -11,7 +11,10 @@ export const FLIP_SEED = 7;
 export const FLIP_BATCHES = 90;
 const FURTHER_BATCHES = 6;
 
-/** Creates the log whose bits are flipped. It has two-level trees, overflow pages, free pages and several commits. */
+/**
+ * Creates the log that the bit-flip tests corrupt. It is large enough to contain each kind of LMDB page: branch, leaf,
+ * overflow and free pages.
+ */
 export async function writeSubject(directory: string): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let number = 1; number <= FLIP_BATCHES; number++) await log.append(batchOf(FLIP_SEED, number));

@@ -21,7 +21,7 @@ export function readUint64(source: Buffer, offset: number): number | undefined {
   return Number.isSafeInteger(value) ? value : undefined;
 }
 
-/** The key of a slot or block: 64 bits, big-endian, so that keys sort as their numbers do. */
+/** Encodes a number as a database key: 64 bits, big-endian, so that the keys sort in numeric order. */
 export function uint64Key(value: number): Buffer {
   const key = Buffer.allocUnsafe(8);
   writeUint64(key, value, 0);

@@ -1,12 +1,14 @@
 /**
- * Only one process at a time may use a data directory. The lock must not outlive its holder, even after SIGKILL, pid
- * reuse, or when the holder ran in another container.
+ * A lock that lets only one process at a time use a data directory. It is released when its holder dies, even by
+ * SIGKILL.
  *
- * Node has no API for kernel locks. But a flock(2) lock belongs to the open file, not to the process. The `flock`
- * program (util-linux, BusyBox) locks a descriptor that it inherits from us and exits, and we hold the lock until our
- * descriptor is closed. Without that program (macOS), the record in the lock file decides: pid, process start time and
- * boot id. That fallback can't see into other containers, and two processes that find a dead holder's record at the
- * same instant may both take the lock.
+ * The lock is a kernel flock(2) lock, for which Node has no API. So this process opens the lock file and passes the
+ * descriptor to the `flock` program, which locks it and exits. The lock belongs to the open file, so it stays held
+ * until this process closes the descriptor.
+ *
+ * Where the `flock` program is missing (macOS), the lock file's contents identify the holder: its pid, start time and
+ * boot id. This fallback is weaker. It can't see a holder in another container, and two processes may both take over
+ * from a dead holder at the same instant.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -29,7 +31,7 @@ export interface DirectoryLock {
 }
 
 export interface LockDirectoryOptions {
-  /** Program that takes a kernel lock on an inherited descriptor. Default `flock`; tests name one that doesn't exist. */
+  /** The program that takes the kernel lock. Default: `flock`. Tests set a nonexistent one to simulate its absence. */
   readonly flockProgram?: string;
 }
 
@@ -38,7 +40,7 @@ interface Holder {
   /** Start time of the process in clock ticks since boot; empty where there is no /proc. */
   readonly startTime: string;
   readonly bootId: string;
-  /** Whether the holder also has a kernel lock. If so, this record only serves to name the holder. */
+  /** Whether the holder has a kernel (flock) lock. If so, this record is used only to tell others who the holder is. */
   readonly kernelLock: boolean;
 }
 
@@ -63,7 +65,7 @@ export function lockDirectory(directory: string, options: LockDirectoryOptions =
   try {
     writeHolder(descriptor, kernel === 'taken');
   } catch (error) {
-    // The write fails on a full disk. Close the descriptor, or its kernel lock could never be released.
+    // Writing the lock file can fail, for example on a full disk. Close the file, or it would stay locked.
     closeSync(descriptor);
     throw error;
   }

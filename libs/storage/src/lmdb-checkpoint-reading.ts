@@ -31,7 +31,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
     const { slot, stateHash, records } = manifest;
     this.state = { slot, stateHash, records };
     if (limitMs === Infinity) return;
-    // Use a timer, because the reader may be stuck in its own writes and never ask for another chunk.
+    // Enforce the time limit with a timer. A check on each read wouldn't work, because a stuck caller stops reading.
     this.#timer = setTimeout(() => this.#end(readingTooLong(limitMs)), limitMs).unref();
   }
 
@@ -44,7 +44,8 @@ export class LmdbCheckpointReading implements CheckpointReading {
   ): LmdbCheckpointReading | undefined {
     const reading = environment.openReading();
     try {
-      // Read the manifest in the same transaction as the records: the store's cached copy may be from another commit.
+      // Read the manifest (the checkpoint's summary) in the same transaction as the records, so that the two match. The
+      // copy that the store caches may come from a different commit.
       const manifest = decodeCheckpointManifest(reading.get(environment.trees.head, CHECKPOINT_MANIFEST_KEY));
       if (manifest?.phase === 'whole')
         return new LmdbCheckpointReading(environment, path, reading, manifest, limitMs, onEnd);

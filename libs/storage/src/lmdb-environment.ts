@@ -46,7 +46,7 @@ export interface TreeRecord {
 
 export interface Environment<Name extends string> {
   readonly trees: Readonly<Record<Name, Tree>>;
-  /** Runs `write` (puts and removes only) as one transaction; resolves after fdatasync and the write of the meta page. */
+  /** Runs `write`, which may only put and remove keys, as one transaction. Resolves when it is durable on disk. */
   commit(write: (sink: WriteSink) => void): Promise<void>;
   openReading(): EnvironmentReading;
   close(): Promise<void>;
@@ -69,9 +69,9 @@ export interface EnvironmentOptions<Name extends string> {
 }
 
 /**
- * Opens an LMDB environment with the only settings that we trust (see README.md). Overlapping sync is off, so a write
- * resolves only after its flush. Compression and automatic batching are off too. All trees are opened here, because
- * opening one later would commit half of a batch.
+ * Opens an LMDB environment with settings chosen for durability (see README.md). The `overlappingSync` option is off,
+ * so a write resolves only after it is flushed. Compression and automatic batching are off too. All trees (LMDB's named
+ * databases) are opened now, because opening one later could commit a half-finished transaction.
  */
 export function openEnvironment<Name extends string>(options: EnvironmentOptions<Name>): Environment<Name> {
   const file = join(options.path, 'data.mdb');

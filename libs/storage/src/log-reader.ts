@@ -10,8 +10,9 @@ import { blockOf, SLOT_HELD, SLOT_HOLE, SlotDigest } from './slot-digest.js';
 import { slotUnknown } from './storage-error.js';
 
 /**
- * Reads durable log entries, and checks them against their digest (the stored checksums of a block of slots). The last
- * digest is cached until the caller passes a new `commitSequence`.
+ * Reads log entries from disk and verifies their checksums. The checksums of a block of consecutive slots are stored
+ * together, in a "digest". The digest read last is cached. Callers pass `commitSequence`, a number that changes with
+ * every commit, to invalidate that cache.
  */
 export class LogReader {
   #last: { block: number; commitSequence: number; digest: SlotDigest | undefined } | undefined;
@@ -69,8 +70,8 @@ export class LogReader {
   }
 
   /**
-   * Reads the digest of a block of slots from disk. The writer's in-memory copy can't be used, because it is ahead of
-   * the disk during a commit.
+   * Reads from disk the stored checksums (the digest) of a block of slots. The log's writer has a copy in memory, but
+   * during a commit that copy describes entries that aren't on disk yet.
    */
   #digest(block: number, commitSequence: number): SlotDigest | undefined {
     if (this.#last?.block !== block || this.#last.commitSequence !== commitSequence) {

@@ -109,11 +109,11 @@ export class MemoryLogStore implements LogStore {
   #running: Pending[] = [];
   #isRunning = false;
   #promised: Ballot;
-  /** The last slot reported as chosen. Like the next two fields, it includes writes that are not yet flushed. */
+  /** The last slot reported as chosen, even if that report hasn't been flushed yet. */
   #hint: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** The slot through which `recover` found that the log must count as trimmed. The next flush stores it. */
+  /** If `recover` found a gap in the log, all slots up to this one count as trimmed. The next flush saves that. */
   #recoveredTrim: Slot = 0;
   #state: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
   #closed: Promise<void> | undefined;

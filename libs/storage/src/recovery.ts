@@ -9,8 +9,8 @@ export type SlotState = 'held' | 'hole' | 'unknown';
 export interface LogView {
   readonly promised: Ballot;
   /**
-   * The last slot that the log recorded as chosen. It is only a hint: slots below it may have been damaged or lost
-   * since.
+   * The highest slot that the log recorded as chosen. It doesn't guarantee that the entries up to this slot are
+   * readable: some may have been damaged or lost since.
    */
   readonly chosenThroughHint: Slot;
   readonly lastSlot: Slot;
@@ -21,12 +21,12 @@ export interface LogView {
 }
 
 /**
- * Reconciles the log with a checkpoint at `imageSlot`.
+ * Works out at startup which part of the log is usable, given a checkpoint of the state at `imageSlot`.
  *
- * Slots that the checkpoint covers are chosen, so a damaged record among them is harmless here. An empty slot among
- * them is not damage: a snapshot was installed, and the process died before it had durably trimmed the log. A peer
- * can't catch up from a log with such a gap, so all slots through the gap count as trimmed. That is safe because the
- * checkpoint covers them (I7).
+ * The checkpoint already includes the effect of all slots up to `imageSlot`, so damaged or missing entries among them
+ * lose no state. Entries can be missing if the process died after installing a snapshot but before trimming the log. A
+ * log with such a gap is useless to a lagging peer, so everything up to the end of the gap is treated as trimmed
+ * (invariant I7).
  */
 export function recoverLog(view: LogView, imageSlot: Slot): Omit<RecoveredLog, 'flushes' | 'heardFlushes'> {
   const trimmedThroughSlot = trimBelowImage(view, imageSlot);
@@ -69,7 +69,10 @@ function replayable(view: LogView, imageSlot: Slot): Slot {
   return slot;
 }
 
-/** Adds a peer to `known`, and returns true if it is new. A different storage id for a known node id violates I10. */
+/**
+ * Records a peer's storage id (the id of its disk) in `known`, and returns true if the peer is new. A known peer must
+ * keep the same storage id (invariant I10).
+ */
 export function notePeer(known: Map<NodeId, string>, nodeId: NodeId, storageId: string): boolean {
   const before = known.get(nodeId);
   assert(before === undefined || before === storageId, 'I10 one storage id per node id', () => nodeId);

@@ -16,12 +16,12 @@ export interface SnapshotDirectoryOptions {
   readonly groupId: number;
   readonly image: CheckpointStore;
   /**
-   * How long an existing snapshot is reused for further requests. A longer time saves work when several peers lag. But
-   * if the log is trimmed past the snapshot's slot in the meantime, the receiver needs a second snapshot. Default 5
-   * minutes.
+   * How long a snapshot file is reused for further peers before a new one is created. Default: 5 minutes. Reuse saves
+   * work when several peers lag. But a peer that receives an old snapshot may find that the log entries after it are
+   * already deleted, and must then download a second snapshot.
    */
   readonly reuseForMs?: number;
-  /** See {@link writeSnapshot}. */
+  /** The size of a snapshot's chunks, in bytes. See {@link writeSnapshot}. */
   readonly chunkBytes?: number;
   readonly maxDurationMs?: number;
   /** The clock for the age of snapshot files. Default `Date.now`. */
@@ -31,7 +31,10 @@ export interface SnapshotDirectoryOptions {
 export interface WantedSnapshot {
   /** The snapshot's slot must be above this slot. */
   readonly aboveSlot: Slot;
-  /** The snapshot that the receiver has partly downloaded. It is served regardless of its age, if it still exists. */
+  /**
+   * The id of a snapshot that the requesting peer has partly downloaded. If that snapshot still exists, it is served
+   * however old it is, so that the download can resume.
+   */
   readonly resumeId?: string | undefined;
 }
 
@@ -39,8 +42,9 @@ const OUTGOING = 'outgoing.snapshot';
 const RECEIVED = 'received.snapshot';
 
 /**
- * Manages a node's snapshot files: at most one outgoing, and at most one incoming or fully received. An open reader
- * keeps working after its file is replaced. Only one snapshot is created at a time.
+ * Manages a node's snapshot files. It keeps at most one snapshot to send to peers, and at most one that is being or has
+ * been downloaded from a peer. Only one snapshot is created at a time. Replacing a file doesn't disturb a reader that
+ * already has it open.
  */
 export class SnapshotDirectory {
   #outgoing: { readonly info: SnapshotInfo; readonly createdMs: number } | undefined;
@@ -54,8 +58,8 @@ export class SnapshotDirectory {
   ) {}
 
   /**
-   * Opens the directory. Removes leftovers of a crash, damaged files, and a received snapshot that the checkpoint
-   * already covers.
+   * Opens the snapshot directory and cleans it up. It deletes files left by a crash, damaged files, and a downloaded
+   * snapshot that is no newer than this node's checkpoint.
    */
   static async open(options: SnapshotDirectoryOptions): Promise<SnapshotDirectory> {
     const path = join(options.directory, 'snapshots');
@@ -82,8 +86,8 @@ export class SnapshotDirectory {
    * checkpoint is not above `aboveSlot`. Rejects like {@link writeSnapshot}.
    */
   async latest({ aboveSlot, resumeId }: WantedSnapshot): Promise<SnapshotReader | undefined> {
-    // Try twice. The first try may wait for a snapshot that another caller started, which can be too old for this
-    // request. The second try uses the latest checkpoint.
+    // Try twice. The first try may join a snapshot creation that another caller started earlier, and that snapshot may
+    // be too old for this request. The second try creates a snapshot from the latest checkpoint.
     for (let attempt = 0; attempt < 2; attempt++) {
       if (this.#isClosed) throw storeClosed();
       const found = this.#isReusable(aboveSlot, resumeId) ? await this.#openOutgoing() : undefined;
@@ -94,7 +98,7 @@ export class SnapshotDirectory {
     return (this.#outgoing?.info.slot ?? 0) > aboveSlot ? this.#openOutgoing() : undefined;
   }
 
-  /** Deletes the outgoing snapshot, after one of its chunks turned out to be damaged. */
+  /** Deletes the snapshot that is being served to peers. Called when one of its chunks turns out to be damaged. */
   async forgetOutgoing(snapshotId: string): Promise<void> {
     if (this.#outgoing?.info.snapshotId !== snapshotId) return;
     this.#outgoing = undefined;
@@ -134,7 +138,7 @@ export class SnapshotDirectory {
     }
   }
 
-  /** Waits for a snapshot that is being created. A partial download is kept, so that it can be resumed. */
+  /** Closes the directory, after any snapshot creation has ended. A partial download stays on disk, to be resumed. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#creating?.catch(() => undefined);
@@ -171,8 +175,9 @@ export class SnapshotDirectory {
   }
 
   /**
-   * If the fully received snapshot has this id, turns it back into a partial download, so that it is verified again on
-   * completion. If it has another id, deletes it.
+   * Prepares for downloading `snapshotId` when a completely downloaded snapshot may already exist. If that file is the
+   * same snapshot, it is renamed to the partial download `part`, so its chunks are reused and verified again. If it is
+   * a different snapshot, it is deleted.
    */
   async #reuseReceived(snapshotId: string, part: string): Promise<void> {
     const received = await this.#tryOpen(RECEIVED);

@@ -1,8 +1,9 @@
 /**
- * Settings for `jest.useFakeTimers`, for a test whose clients and servers talk over real sockets inside the test's own process.
+ * Settings for `jest.useFakeTimers` that keep timeouts from firing just because the machine is slow. They are for tests
+ * whose clients and servers run in the test's own process and talk over real sockets.
  *
- * The clock advances by itself, but by at most one millisecond per turn of the event loop, and it never catches up. A deadline of one
- * second therefore allows at least a thousand turns, however slow the machine is and however long the process stalls.
+ * The fake clock advances automatically, but by at most one millisecond per turn of the event loop. So a deadline of
+ * one second allows at least a thousand turns, however long they take in real time.
  *
  * Only the global timers and clocks are replaced. `node:timers`, socket timeouts and other processes stay on real time.
  */

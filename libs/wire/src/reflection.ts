@@ -1,7 +1,7 @@
 import type { PackageDefinition } from '@grpc/proto-loader';
 import { fileDescriptorSet } from './generated/file_descriptors.js';
 
-/** The tag of FileDescriptorSet's field 1, which is length-delimited. */
+/** The protobuf tag byte that precedes each file in an encoded FileDescriptorSet: field 1, length-delimited. */
 const FILE_TAG = 0x0a;
 
 /**

@@ -1,4 +1,4 @@
-// Controls: edits that don't change behaviour, so no test or simulation may kill them.
+// Control cases for mutation testing: code edits that don't change behaviour. All tests must still pass with them.
 import { consensus, control, edit } from '../mutant.mjs';
 
 export const CONTROLS = [

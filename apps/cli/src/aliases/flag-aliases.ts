@@ -26,8 +26,8 @@ const placeOfCommand = ({ registeredArguments }: Command): number =>
   registeredArguments.findIndex((argument) => argument.name() === 'command');
 
 /**
- * Returns the flags after the program to run if the user left out `--`, such as `-l` in `synod run ls -l`. They are
- * probably meant for that program, not for synod.
+ * Finds flags that are probably meant for the user's program and not for synod, such as `-l` in `synod run ls -l`.
+ * These are the flags that follow the program's name when the user has left out `--`.
  */
 function foreignFlags(root: Command, argv: readonly string[]): readonly string[] {
   const command = commandOf(root, argv);
@@ -48,8 +48,8 @@ export function refuseAmbiguousShortFlags(root: Command, argv: readonly string[]
 }
 
 /**
- * Adds a hint to an unknown-flag error: either synod's name for another tool's flag, or a reminder to put the user's
- * command after `--`.
+ * Adds a hint to an "unknown flag" error. If the flag is known from another tool, the hint names synod's equivalent. If
+ * the flag seems meant for the program that the user wants to run, the hint says to put `--` before that program.
  */
 export function withFlagAdvice(error: unknown, root: Command, argv: readonly string[]): unknown {
   if (!(error instanceof UsageError) || error.code !== 'unknownFlag') return error;

@@ -73,7 +73,7 @@ function transferText({ leaderId, outcome }: LeadershipTransfer): string {
   return outcome === 'alreadyLeader' ? `${leaderId} leads already\n` : `${leaderId} leads\n`;
 }
 
-/** The role to display. A reachable learner, which is still catching up, is shown as `joining`. */
+/** The role to display for a member. A reachable member that doesn't vote yet (a learner) is shown as `joining`. */
 function roleOf({ learner, role }: ClusterMember): string {
   return learner && role !== 'unreachable' ? 'joining' : role;
 }
@@ -87,8 +87,8 @@ function backupText({ madeAtMs, sizeBytes, nextAtMs, problem }: BackupStatus, pa
 
 function statusText(session: CliSession, status: ClusterStatus): string {
   const { paint } = session;
-  // A restored or recovered cluster numbers its log slots from `base`, so that they can't be confused with the slots of
-  // the cluster that it replaced. Subtract `base` for display.
+  // Display log slots relative to `base`, the slot at which this cluster's log began. A restored or recovered cluster
+  // starts at a high `base`, so that its slots differ from those of the cluster that it replaced.
   const since = (slot: number) => String(Math.max(0, slot - status.base));
   const columns = [
     { title: 'member', value: (member: ClusterMember) => member.id },

@@ -47,8 +47,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
           });
           return await reportScheduleChange(session, id, set, left, spec);
         } catch (error) {
-          // `aborted` means that the schedule was changed concurrently. Retry, applying the edits to the new
-          // revision.
+          // `aborted` means that someone else changed the schedule meanwhile. Read it again and reapply the edits.
           const isLate = error instanceof SynodClientError && error.code === 'aborted';
           if (!isLate || ifRevision !== undefined || triesLeft === 0) throw error;
         }

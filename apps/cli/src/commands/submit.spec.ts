@@ -195,7 +195,7 @@ describe('submit', () => {
     chmodSync(file, 0o755);
     await expect(run('submit', file)).resolves.toBe(0);
     expect(cluster.submitted).toMatchObject([{ exec: { command: 'sh' } }, { exec: { command: file } }]);
-    // A local script or a missing file is accepted, because it may exist as an executable on the workers.
+    // The CLI accepts a path even if no such executable exists locally, because one may exist on the workers.
     const script = join(directory, 'nightly.sh');
     writeFileSync(script, '#!/bin/sh\ntrue\n');
     const unknown = `${'x'.repeat(300)}.sh`;

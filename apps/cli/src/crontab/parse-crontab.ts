@@ -37,8 +37,8 @@ const SETTING = /^(?:([^\s="']+)|"([^"=]+)"|'([^'=]+)')\s*=\s*(.*)$/;
 const FIELDS = 5;
 
 /**
- * Parses a crontab according to Debian's crontab(5). Lines that can't be imported are returned in `problems`. Time
- * fields are only checked for syntax that no cron supports.
+ * Parses a crontab according to Debian's crontab(5). Lines that can't be imported are returned in `problems`. The five
+ * time fields are not fully validated here: only syntax from other schedulers, such as `15W`, is rejected.
  */
 export function parseCrontab(text: string, form: CrontabForm): Crontab {
   const entries: CrontabEntry[] = [];
@@ -69,8 +69,9 @@ function unquoted(value: string): string {
 }
 
 /**
- * These patterns detect a sixth time field (`*`, `1-5`, `mon-fri`) where the user or command belongs. A lone day name
- * such as `sat` could be a program, so it doesn't count.
+ * Patterns that detect a crontab line with six time fields instead of five. They match a word such as `*`, `1-5` or
+ * `mon-fri` in the place of the user or command. A single day name such as `sat` isn't treated as a time field, because
+ * it could be the name of a program.
  */
 const DAY = '(?:sun|mon|tue|wed|thu|fri|sat)';
 const TIMES = `(?:[*?]|\\d{1,2}|${DAY})(?:[-/](?:\\d{1,2}|${DAY}))*`;
@@ -110,9 +111,9 @@ function jobLine(
 }
 
 /**
- * Splits a line into its command and standard input. The first `%` ends the command, and later ones become newlines. A
- * backslash escapes `%`, and in the command also a backslash. This follows cron's do_command.c; crontab(5) documents
- * only part of it.
+ * Splits a crontab command into the shell command and its standard input. The first `%` ends the command, and each
+ * later `%` becomes a newline. `\%` is a literal `%`. In the command part, `\\` is a literal backslash. These rules
+ * come from cron's source (do_command.c), because crontab(5) documents only some of them.
  */
 function splitAtPercent(text: string): { readonly command: string; readonly stdin: string | undefined } {
   const end = /^(?:[^%\\]|\\.)*\\?/s.exec(text)?.[0].length ?? 0;

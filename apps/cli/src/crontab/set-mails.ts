@@ -4,8 +4,9 @@ import type { ImportedSchedule } from './crontab-schedules.js';
 import type { MailTo } from './mail-to.js';
 
 /**
- * Creates the notifications that implement MAILTO for the imported schedules. Earlier versions used an on-failure job
- * that ran sendmail instead. A schedule keeps that job if its notification can't send email.
+ * Creates the email notifications that replace a crontab's MAILTO setting for the imported schedules. A schedule may
+ * already have an on-failure job that runs sendmail, from a previous import. That job is kept if the notification can't
+ * send email, so that failures are still reported.
  */
 export async function setMails(
   client: SynodClient,
@@ -28,14 +29,14 @@ export async function setMails(
 }
 
 /**
- * Creates the notification, keeping the spec of an existing one. Returns the reason why it can't send email, or an
- * empty string if it can.
+ * Creates an email notification. If it already exists, its settings are kept. Returns the reason why the notification
+ * can't send email, or an empty string if it can.
  */
 async function setMail({ notifications }: SynodClient, { name, spec: fresh }: MailTo): Promise<string> {
   try {
     const { spec = fresh } = (await notifications.list()).find((known) => known.name === name) ?? {};
-    // Leave the notification alone if a user has added a URL as a receiver. `list` redacts URLs, so writing the spec
-    // back would corrupt it.
+    // If a user has added a URL as a receiver, don't write the notification back. `list` hides the secret part of each
+    // URL, so writing its result back would overwrite the real URL.
     if (!spec.to.every((to) => to.startsWith('mailto:'))) return '';
     return (await notifications.set(name, spec)).warnings.join('; ');
   } catch (error) {

@@ -43,7 +43,7 @@ const JOB_KEYS: readonly string[] = [
   ...STEP_KEYS,
 ];
 
-/** Top-level keys that apply to the whole workflow, when the file's `jobs` form one. */
+/** The top-level keys of a job file that configure the workflow as a whole, if the file's `jobs` are workflow steps. */
 const WORKFLOW_KEYS: readonly string[] = [
   'name',
   'queue',
@@ -57,7 +57,7 @@ const WORKFLOW_KEYS: readonly string[] = [
   'waitForWorker',
 ];
 
-/** A YAML document with any of these top-level keys is read as a file with sections, not as a single job. */
+/** The top-level keys that introduce a section of a job file. A document with none of them is read as a single job. */
 const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
 
 /** The parsed contents of a job file. */
@@ -136,7 +136,7 @@ export function parseJobFile(text: string, name: string): JobFile {
   };
 }
 
-/** Lists the jobs of a document without sections, which is either a list of jobs or a single job. */
+/** Lists the jobs of a YAML document that is just one job or a list of jobs, without a top-level key such as `jobs`. */
 function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
   return Array.isArray(value) ? listedJobs(value, place) : [{ fields: value, place }];
 }
@@ -159,7 +159,10 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
   return { ...parseOptions(job, place), ...parseTask(job, place) };
 }
 
-/** Parses everything in a job except its task. Outside a workflow, `name` becomes a label. */
+/**
+ * Parses all of a job's fields except `exec`, `http` and `handler`. `name` becomes a label, unless the job is a
+ * workflow step.
+ */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, ...options } = job;
   const own = { placementOptions, retry: retryOf, onFailure: parseJob, ...DEMAND_READERS };

@@ -89,8 +89,8 @@ export class CliSession {
     if (name === undefined) return plain;
     const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
     const merged = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map([...saved, ...ofConfig]) });
-    // Use the saved login (the context) only if every address to be called belongs to it, so that its token is never
-    // sent to another cluster.
+    // Use the saved login only if every address that this command will call is one of that login's addresses. Otherwise
+    // the saved token could be sent to a different cluster.
     const known = [saved.get('address')?.value].flat();
     if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
     if (plain.context === undefined) return plain;
@@ -191,8 +191,8 @@ export class CliSession {
   }
 
   /**
-   * Prints a command's result: as JSON or YAML, or else formatted by `text`, which receives the value with control
-   * characters replaced.
+   * Prints a command's result in the format chosen by `--output`. For the default format, `text` formats the value.
+   * Control characters in the value are replaced first, so that they can't affect the terminal.
    */
   async show<Value>(value: Value, text: (value: Value) => string): Promise<void> {
     await this.print(this.structured ? this.document(value) : text(printable(value)));

@@ -27,7 +27,8 @@ function originOf(httpAddress: string): string | undefined {
   const text = `${location.protocol}//${httpAddress}`;
   if (!URL.canParse(text)) return undefined;
   const url = new URL(text);
-  // In a remote browser a loopback address means the user's own machine, and a token must never be sent there.
+  // Ignore a coordinator's loopback address if this page was loaded from another host. The address would point to the
+  // user's own machine, and the access token must not be sent to whatever listens there.
   if (LOOPBACK.test(url.hostname) && !LOOPBACK.test(location.hostname)) return undefined;
   // Cookies are scoped by host name, so keep using `localhost` if the page was loaded from there.
   if (url.hostname === '127.0.0.1' && location.hostname === 'localhost') url.hostname = 'localhost';
@@ -59,8 +60,8 @@ async function choose(): Promise<void> {
 }
 
 /**
- * Checks one coordinator. `foreign` means that it is up but rejects this page's origin or cookie, so the browser must
- * load the console from there.
+ * Checks whether the coordinator at `origin` is usable. The answer `foreign` means that it is running, but rejects this
+ * page's origin or login cookie. To use such a coordinator, the browser has to reload the console from it.
  */
 async function probe(origin: string): Promise<{ origin: string; answer: 'ready' | 'unready' | 'foreign' | 'none' }> {
   const deadline = AbortSignal.timeout(PROBE_TIMEOUT_MS);

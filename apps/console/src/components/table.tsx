@@ -8,8 +8,8 @@ export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => Children;
   /**
-   * The column's style. On a phone, each table row becomes a block of lines. There, a `lead` column is the first line,
-   * a `bare` column is shown without its title, and an `extra` column is hidden.
+   * The column's style. Three styles matter on a phone, where each table row is shown as a stack of lines: `lead` makes
+   * the column the first line, `bare` omits the column's title, and `extra` hides the column.
    */
   readonly variant?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
 }

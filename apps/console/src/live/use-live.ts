@@ -14,8 +14,8 @@ export interface Live<Data> {
 
 interface Options<Data> extends Partial<Pace> {
   /**
-   * A custom loader for data that needs more than a single GET. The key must then include everything that the loader
-   * depends on.
+   * A custom loader, for data that needs more than a single GET. Changing the `key` passed to `useLive` is what
+   * triggers a reload with new inputs, so that key must include every input of the loader.
    */
   readonly load?: (stop: AbortSignal) => Promise<Data>;
 }

@@ -6,8 +6,9 @@ import { ownZone } from '../text/times.js';
 import { clockChanges } from './clock-changes.js';
 
 /**
- * How long before a daylight saving change the preview starts. A request returns only `ASKED` scheduled times, which
- * for a frequent schedule may all lie before the change. The next, shorter value is then tried.
+ * How long before a daylight saving change to start listing a schedule's run times. The values are tried in order until
+ * the list reaches past the change. The list is limited to `ASKED` times, so a schedule that runs often needs a start
+ * close to the change.
  */
 const LEADS_MS = [48 * HOUR_MS, HOUR_MS, 90_000];
 const ASKED = 100;
@@ -48,7 +49,8 @@ async function loadGroups(timing: Timing, stop: AbortSignal) {
     (await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, count, afterMs })).nominalMs.map(
       Number,
     );
-  // Ask the coordinator first, so that an invalid time zone produces its error message rather than the browser's.
+  // Ask the coordinator before using the time zone here. If the zone is invalid, the user then sees the coordinator's
+  // error message instead of a browser exception.
   const groups = [{ title: 'Next times', times: await ask(4) }];
   const timeZone = timing.cron ? timing.cron.timeZone || 'UTC' : ownZone();
   for (const { atMs, isForward } of timing.cron ? clockChanges(timeZone, Date.now()).slice(0, 2) : []) {

@@ -11,9 +11,9 @@ export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | '
 }
 
 /**
- * Turns an error into the status that the caller receives. If the cluster has no leader, errors such as "overloaded"
- * are only a symptom, and a longer timeout or less load would not help. The status then explains why there is no leader
- * instead.
+ * Turns an error into the status that the caller receives. While the cluster has no leader, errors such as "overloaded"
+ * are replaced by an explanation of why there is no leader. The original error would be misleading, because it is only
+ * a symptom.
  */
 export function describeRefusal(error: unknown, leadershipView: () => LeadershipView): StatusDescription | undefined {
   const described = describeError(error);
@@ -41,5 +41,5 @@ export function errorDescriber(kernel: Kernel): DescribeError {
 
 /** The error reasons that a missing leader can cause. */
 const LEADERLESS_REASONS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
-/** An election takes about half a second. */
+/** The "no leader" error. It tells callers to retry after half a second, which is about how long an election takes. */
 const NO_LEADER = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });

@@ -43,7 +43,7 @@ export interface Kernel {
   /** The applied state. It may lag behind the leader: await `reads.pass()` first for a linearizable read. */
   readonly view: JobsView;
   readonly reads: Pick<ReadGate, 'pass'>;
-  /** The finished jobs that have left the state. */
+  /** The store of finished jobs, which are moved there from the replicated state. */
   readonly history: History;
   /** Finds a job in the state or the history. While the local history is incomplete, it also asks other members. */
   readonly findJob: FindJob;
@@ -52,7 +52,7 @@ export interface Kernel {
 
   /** Proposes a command to whichever member leads, and resolves when this replica has applied it. */
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
-  /** For leader tasks: proposes in the current leadership only, and never sends the command again. */
+  /** Proposes a command only if this coordinator is the leader. Unlike `propose`, it never forwards or retries. */
   readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;
 
   /** Listeners run synchronously, in the order in which they were added. */
@@ -69,7 +69,7 @@ export interface Kernel {
   replicaStatus(): ReplicaStatus | undefined;
 
   readonly clock: Clock;
-  /** The clock that stamps log entries. Leader tasks use it to decide what is due. */
+  /** The clock that provides the timestamps of log entries. The leader also uses it to decide which work is due. */
   readonly stampClock: Clock;
   readonly timers: Timers;
   /** Makes long computations pause for more urgent work. */
@@ -77,7 +77,7 @@ export interface Kernel {
   readonly logger: Logger;
 }
 
-/** For the few features that operate on the replica itself, such as `peers`, `cluster` and `backup`. */
+/** Low-level access to the consensus replica, for the few features that need it: `peers`, `cluster` and `backup`. */
 export interface KernelInternals {
   readonly replication: Replication;
   readonly catchUp: CatchUp;

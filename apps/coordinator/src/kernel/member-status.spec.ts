@@ -4,7 +4,10 @@ import type { OwnStatus } from './member-status.js';
 
 const IDENTITY = { coordinatorId: 'c1', address: 'a:1', incarnation: 1, version: '1' };
 
-/** The status of a member with two peers. Each given clock offset makes one peer reachable. */
+/**
+ * Builds the status of a member with two peers. Each argument is the clock offset of one reachable peer. A peer without
+ * an argument is unreachable.
+ */
 function withPeerOffsets(...wallOffsetsMs: readonly number[]): OwnStatus {
   const peers = [0, 1].map((index) => {
     const wallOffsetMs = wallOffsetsMs[index];

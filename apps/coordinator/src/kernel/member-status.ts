@@ -17,8 +17,9 @@ export interface SnapshotProgress {
 }
 
 /**
- * Why a worker has seen a newer state than this cluster has: the cluster runs on old copies of its disks (`oldCopies`),
- * or a restored cluster has replaced it (`leftBehind`).
+ * The reason why this cluster is out of date, which shows when a worker has seen a newer state than the cluster has.
+ * `oldCopies`: the coordinators run on old copies of their disks. `leftBehind`: another cluster, restored from a
+ * backup, has replaced this one.
  */
 export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
@@ -37,7 +38,7 @@ export interface OwnStatus {
   readonly disk: DiskState;
   readonly diskFreeBytes: number;
   readonly snapshot: SnapshotProgress | undefined;
-  /** True while finished jobs that a snapshot skipped must still be fetched from other members. */
+  /** True while this coordinator is fetching finished jobs that it missed because it caught up from a snapshot. */
   readonly historyGap: boolean;
   readonly outdated: OutdatedCluster | undefined;
   /** The external stores that this coordinator uses. */
@@ -89,7 +90,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
-    // A certificate problem doesn't make the member unhealthy (`happy` ignores it): existing connections keep working.
+    // Report a certificate problem, but don't count the member as unhealthy for it: existing connections keep working.
     problem: problem || (own.certificate?.problem ?? ''),
     incarnation: String(identity.incarnation),
     version: identity.version,
@@ -134,8 +135,8 @@ function problemOf({ replica, snapshot, historyGap, outdated }: OwnStatus): stri
 }
 
 /**
- * Whether the reachable voters whose disks are not full, counting this one, are a majority. Without that, a leader
- * can't get any entry chosen.
+ * Whether a majority of the voting members is reachable and has free disk space. This member counts as reachable.
+ * Without such a majority, no log entry can be committed.
  */
 export function reachesMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 'nowMs'>): boolean {
   const voters = (replica?.peers ?? []).filter(({ learner }) => !learner);
@@ -144,8 +145,8 @@ export function reachesMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 
 }
 
 /**
- * Returns the local wall clock minus the median clock of the reachable voters, in milliseconds. Undefined if they are
- * not a majority.
+ * Returns how far this member's wall clock is ahead of the median clock of the reachable voting members, in
+ * milliseconds. Returns undefined if fewer than a majority of the voting members are reachable.
  */
 function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   if (replica === undefined) return undefined;

@@ -3,21 +3,23 @@ import type { CommandEnvelope } from '@synod/jobs';
 
 /** Paces one long computation that is split into short steps. */
 export interface Pacer {
-  /** Await this between two steps. */
+  /** Await this between two steps of the computation. It pauses to let other work run. */
   rest(): Promise<void>;
 }
 
 /**
- * The pause after a step is proportional to the step's duration, which is capped at this value. A step that took longer
- * was mostly waiting for the network or the CPU.
+ * The longest step duration that is used to calculate a pause. After each step, a long computation pauses in proportion
+ * to the step's duration. A step that took longer than this spent most of its time waiting rather than computing, so it
+ * doesn't earn a longer pause.
  */
 const MAX_SLICE_MS = 15;
-/** After this long without other clients' commands, long computations run at full speed. */
+/** If no other client's command has been applied for this long, long computations stop pausing between steps. */
 const QUIET_AFTER_MS = 1_000;
 
 /**
- * Slows long computations down while other clients use the cluster. Just yielding to the event loop between steps is
- * not enough: answering a request takes a dozen turns of the loop, and each turn would also run a step.
+ * Makes long computations pause between their steps while other clients use the cluster. Merely yielding to the event
+ * loop would not be enough. A client's request needs about a dozen event loop turns, so it would be delayed by a dozen
+ * steps of the computation.
  */
 export class Pacing {
   private othersSeenMs = -Infinity;
@@ -33,8 +35,8 @@ export class Pacing {
   }
 
   /**
-   * Creates a pacer for a computation that starts now. `share` is the fraction of time it may use while others are
-   * active.
+   * Creates a pacer for a long computation that starts now. `share` returns the fraction of time that the computation
+   * may run while other clients are using the cluster. It pauses for the rest of the time.
    */
   begin(share: () => number = () => 1 / 3): Pacer {
     const { clock, timers } = this.time;

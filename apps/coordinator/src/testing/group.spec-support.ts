@@ -170,7 +170,10 @@ function newDisk(): NodeDisk {
   };
 }
 
-/** An in-memory Forward stream from a follower to the leader. Messages are serialized, as on a real connection. */
+/**
+ * An in-memory version of the gRPC stream on which a follower forwards commands to the leader. Messages are serialized,
+ * as on a real connection.
+ */
 class MemoryForward extends EventEmitter {
   private open = true;
 

@@ -47,8 +47,8 @@ export class WorkflowChecker {
   }
 
   /**
-   * Whether the job can fail without a failed process of its own. A parent job fails when its children fail. A
-   * broadcast's child job fails when the worker that it is pinned to leaves.
+   * Whether the job can fail even though none of its own processes failed. There are two such cases. A workflow or
+   * array fails when its child jobs fail. A job that is pinned to one worker fails when that worker leaves.
    */
   mayFailWithoutProcess(jobId: string): boolean {
     return this.parents.has(jobId) || this.pinned.has(jobId);
@@ -99,7 +99,8 @@ export class WorkflowChecker {
     if (part === undefined || parent === undefined) return;
     parent.known.set(childName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
     parent.live -= 1;
-    // Record skipped steps now, so that a later cancellation doesn't turn them into cancelled steps.
+    // Mark the steps that this outcome causes to be skipped right away. If the workflow were cancelled first, the model
+    // would wrongly expect those steps to be cancelled.
     if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(childName(part));
   }
 
@@ -124,7 +125,7 @@ export class WorkflowChecker {
   private assigned(jobId: string, workerId: string, attempt: number): void {
     const { expect, event } = this.modules;
     const { resources, constraints } = this.specs.get(jobId) ?? {};
-    // Workers with odd numbers are in zone a.
+    // In this simulation, a job with constraints must run in zone `a`, which consists of the odd-numbered workers.
     expect(
       constraints === undefined || Number(workerId.slice(1)) % 2 === 1,
       'constraints are met',

@@ -5,9 +5,9 @@ import type { AttemptEnding, AttemptProcess, StopOrder } from '../guard/guard-pr
 import type { AssignedSpec } from './assigned-spec.js';
 
 /**
- * The phase of an attempt that this agent is responsible for.
+ * The phase of a job attempt on this agent. The guard is the agent's helper process, which starts and stops jobs.
  *
- *   waiting   assigned, but waiting for a lease, for free capacity or for a guard
+ *   waiting   assigned, but waiting for a lease, for free capacity or for the guard to be available
  *   ordered   sent to the guard
  *   running   the guard has started its process
  *   ended     finished; its report waits for a coordinator's acknowledgement
@@ -17,18 +17,24 @@ export type Phase = 'waiting' | 'ordered' | 'running' | 'ended';
 export interface HeldAttempt {
   readonly key: string;
   readonly ref: AttemptRef;
-  /** Duration of the worker lease, counted from when the last acknowledged heartbeat was sent. 0 means no lease. */
+  /**
+   * How long the attempt may keep running without contact with a coordinator, or 0 for no limit. The time counts from
+   * the sending of the last heartbeat that was acknowledged.
+   */
   readonly leaseMs: number;
-  /** A drain lets an at-most-once attempt finish, because a stopped attempt could never be retried. */
+  /** True if the job must never run twice. Draining the worker lets such an attempt finish instead of stopping it. */
   readonly atMostOnce: boolean;
   phase: Phase;
-  /** The job to run. Cleared once the attempt is sent to the guard. */
+  /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
   spec: AssignedSpec | undefined;
-  /** The attempt's process, once the guard has started it. */
+  /** The attempt's process, or null if it hasn't been started yet. */
   process: AttemptProcess | null;
   /** True if the cluster no longer considers this attempt current. It is then stopped, and its end is not reported. */
   outdated: boolean;
-  /** The stop order already sent, kept so that it can be resent after the guard reconnects. */
+  /**
+   * The request to stop this attempt, if one was sent to the helper process that runs jobs (the guard). It is kept so
+   * that it can be sent again if the connection to that process breaks.
+   */
   stop: StopOrder | undefined;
 }
 
@@ -56,7 +62,10 @@ export function heldAttempt(
   };
 }
 
-/** Builds the ending for an attempt that no guard will report: it never started, or its guard died. */
+/**
+ * Builds the outcome of an attempt when the helper process that runs jobs (the guard) won't report one: either the
+ * attempt never started, or the helper process died.
+ */
 export function endingWithoutGuard(
   outcome: AttemptEnding['outcome'],
   message: string,

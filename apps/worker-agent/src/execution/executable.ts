@@ -22,8 +22,9 @@ function isExecutable(file: string): boolean {
 }
 
 /**
- * Whether the file is in the allow list. Symlinked directories (`/bin` to `/usr/bin`) are resolved. A symlink in the
- * file name itself is not, because one program can have many names and behave differently under each.
+ * Whether the executable is in the allow list. Symlinks among its directories are resolved, so `/bin/ls` matches
+ * `/usr/bin/ls` if `/bin` links to `/usr/bin`. If the file itself is a symlink, it is not resolved, because a program
+ * such as BusyBox behaves differently depending on the name by which it is run.
  */
 export function isAllowed(file: string, allowed: readonly string[]): boolean {
   return allowed.some((it) => it === file || inRealDirectory(it) === inRealDirectory(file));
@@ -59,7 +60,7 @@ function beginningOf(file: string): string {
       closeSync(fd);
     }
   } catch {
-    // An executable file need not be readable.
+    // The file can't be read. That is not an error, because a file can be executable without being readable.
     return '';
   }
 }

@@ -49,7 +49,7 @@ afterAll(() => {
 
 let count = 0;
 
-/** An order for a request to a new path, which the test server answers with `answer`. */
+/** Builds the instruction to run an HTTP job against a new path. The test server answers that path with `answer`. */
 function requestOrder(answer: Answer, changes: Partial<RequestOrder> = {}, rest: Partial<StartOrder> = {}): StartOrder {
   count += 1;
   const path = `/${count}`;
@@ -78,7 +78,7 @@ function resultOf({ result = '' }: AttemptEnding): Record<string, unknown> {
   return JSON.parse(Buffer.from(result, 'base64').toString()) as Record<string, unknown>;
 }
 
-/** The request of this order, if the server has received it. */
+/** Returns the HTTP request that the test server received from this job, if any. */
 function received(order: StartOrder): (typeof seen)[number] | undefined {
   return seen.find((it) => origin + it.request.url === order.request?.url);
 }
@@ -137,7 +137,8 @@ describe('an http attempt under the guard', () => {
   });
 
   test('fails when the connection is refused, and times out when the response is late', async () => {
-    // Use a client socket's local port: it is reserved, but nothing listens on it.
+    // To get a port that refuses connections, use a client socket's local port: it is in use, but nothing listens on
+    // it.
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
     await new Promise((resolve) => client.once('connect', resolve));
     const refused = await run(requestOrder(ok, { url: `http://127.0.0.1:${client.localPort}/` }));

@@ -10,13 +10,14 @@ export interface PipeEnds {
   readonly writeFd: number;
 }
 
-/** Pipes created per run of `mkfifo`: enough for 32 attempts, since each run costs a process start. */
+/** How many named pipes one run of `mkfifo` creates. Creating many at once avoids starting a process per job. */
 const BATCH = 64;
 
 /**
- * Provides real pipes for the commands' output. Node gives its children unix sockets instead, and a socket can't be
- * opened by name, so `echo oops > /dev/stderr` would fail in every job. Node can't create pipes itself, so `mkfifo`
- * creates named pipes in batches. Each name is removed as soon as both ends are open.
+ * Provides real pipes for the stdout and stderr of jobs. By default, Node connects a child process through Unix
+ * sockets. A socket can't be reopened by path, so `echo oops > /dev/stderr` would fail in every job. Node has no API to
+ * create a pipe, so this class runs `mkfifo` to create named pipes in batches. It unlinks each named pipe as soon as
+ * both ends are open.
  */
 export class FifoPool {
   #names: string[] = [];
@@ -76,9 +77,13 @@ export class FifoPool {
     });
   }
 
-  /** Returns the resource shortage that made `mkfifo` fail, or undefined if `mkfifo` or named pipes are unsupported. */
+  /**
+   * Finds out why `mkfifo` failed. Returns an error if the host is out of a resource, such as disk space. Returns
+   * undefined if the host simply has no `mkfifo` or doesn't support named pipes.
+   */
   #shortage(error: Error): Error | undefined {
-    // A failed spawn has an errno. A failed run doesn't, so write a probe file, which fails for the same reason.
+    // If `mkfifo` couldn't be started, the error code says why. If it started and then failed, there is no error code.
+    // To get one, try creating a file in the same directory.
     if (errnoOf(error) !== '') return errnoOf(error) === 'ENOENT' ? undefined : error;
     const name = join(this.directory, `probe.${process.pid}`);
     try {

@@ -4,8 +4,8 @@ import { VirtualClock } from '@synod/testkit';
 import { drainPipe } from './pipe-drain.js';
 
 /**
- * A fake pipe that a daemon holds open. It has no descriptor for `cat` to take over, so draining just closes it, as on
- * a host that is out of memory.
+ * A fake output pipe that a job's background process keeps open. Normally such a pipe is handed to a `cat` process that
+ * discards its data. This fake has no file descriptor to hand over, so the code under test closes it instead.
  */
 class HeldPipe {
   readonly source = new PassThrough();

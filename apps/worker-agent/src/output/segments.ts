@@ -2,7 +2,9 @@ import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { errnoOf } from '../platform/platform.js';
 
-/** A piece of an output stream on disk: `stdout.<position of its first byte>`. */
+/**
+ * One file of a job's stored output. It is named after the stream and its starting byte offset, as in `stdout.4096`.
+ */
 export interface Segment {
   readonly path: string;
   readonly position: number;
@@ -12,7 +14,9 @@ export function segmentPath(base: string, position: number): string {
   return `${base}.${position}`;
 }
 
-/** The segments of a stream that are still there, in order. `base` is `…/stdout`. */
+/**
+ * Lists the files that hold an output stream, in order. `base` is their path without the offset, such as `…/stdout`.
+ */
 export function listSegments(base: string): Segment[] {
   const prefix = `${basename(base)}.`;
   return namesIn(dirname(base))
@@ -37,8 +41,8 @@ export interface StreamPiece {
 }
 
 /**
- * Reads up to `maxBytes` from `position`. Empty data means that nothing is there yet. Dropped or lost ranges are
- * skipped, including a gap at the end.
+ * Reads up to `maxBytes` of a job's output, starting at the byte offset `position`. If the bytes there were deleted or
+ * lost, it skips past them. Returns empty data if there is nothing more to read yet.
  */
 export function readStream(base: string, position: number, maxBytes: number): StreamPiece {
   for (let from = position; ;) {
@@ -49,7 +53,7 @@ export function readStream(base: string, position: number, maxBytes: number): St
     const next = segments[index + 1];
     if (segment === undefined) return { position, data: Buffer.alloc(0) };
     const data = readAt(segment.path, at - segment.position, maxBytes);
-    // The segment was dropped between listing and reading, so list again.
+    // The file was deleted after the files were listed, so list them again.
     if (data === undefined) continue;
     if (data.length > 0 || next === undefined) return { position: at, data };
     from = next.position;

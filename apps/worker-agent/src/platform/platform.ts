@@ -2,9 +2,10 @@ import { openSync, readSync } from 'node:fs';
 import type { Clock, LogFields, Logger, Timers } from '@synod/base';
 
 /**
- * Builds a clock that keeps counting while the host is suspended, as leases do. `awakeMs` is precise but pauses during
- * a suspend. `uptimeMs` keeps counting but is coarse, and returns undefined if unavailable. It is read first, so that a
- * delay between the two reads isn't mistaken for a suspend.
+ * Builds a monotonic clock that keeps counting while the host is suspended, so that job leases expire on time. It
+ * combines two clocks. `awakeMs` is precise, but stops during a suspend. `uptimeMs` keeps counting, but is coarse and
+ * may be unavailable (undefined). When `uptimeMs` gets ahead of `awakeMs`, the difference is time spent suspended.
+ * `uptimeMs` is read first, so that a delay between the two reads doesn't look like a suspend.
  */
 export function suspendAwareClock(awakeMs: () => number, uptimeMs: () => number | undefined): () => number {
   let sleptMs = 0;
@@ -31,15 +32,16 @@ function uptimeMs(): number | undefined {
 }
 
 /**
- * The guard has its own clock, timers and logger, so that it stays small and loads no logging or metrics library.
- * `monotonicMs` is the time since boot, so an agent and its guard can compare their readings.
+ * The host's clock. `monotonicMs` is the time since boot, so its readings can be compared between processes. It is
+ * defined here, not in a shared library, to keep the agent's small helper process (the guard) free of logging and
+ * metrics dependencies.
  */
 export const hostClock: Clock = {
   monotonicMs: suspendAwareClock(() => Number(process.hrtime.bigint() / 1_000n) / 1_000, uptimeMs),
   wallMs: () => Date.now(),
 };
 
-/** Node fires a timer with a longer delay immediately. Waits beyond this limit are split up. */
+/** The longest delay that `setTimeout` supports; a longer one fires immediately. Longer waits use several timers. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 export const hostTimers: Timers = {
@@ -75,7 +77,7 @@ export function jsonLogger(write: (line: string) => void, bindings: LogFields = 
 
 /** The `code` of a system error (`ENOENT`), or an empty string. */
 export function errnoOf(error: unknown): string {
-  // Avoid `instanceof`: under some test runners, Node's own errors come from another realm.
+  // Avoid `instanceof Error`: test runners such as jest use a VM context whose `Error` class differs from Node's.
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   return typeof code === 'string' ? code : '';
 }

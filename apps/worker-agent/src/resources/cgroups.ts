@@ -9,11 +9,11 @@ import { GuardError } from '../guard/errors.js';
 const POLL_MS = 20;
 const CPU_PERIOD_US = 100_000;
 /**
- * The subgroup in which systemd should start the agent (`DelegateSubgroup=`). The agent needs a subgroup, because a
- * control group that enables controllers for its children can't hold processes itself.
+ * The name of the control group in which systemd should start the agent (`DelegateSubgroup=`). The agent can't run
+ * directly in its service's group: Linux forbids processes in a group that sets limits for its child groups.
  */
 const AGENT_SUBGROUP = 'agent';
-/** The group for daemons that outlived their attempt. It is a sibling of the attempts' groups. */
+/** The name of the control group that receives background processes which are still running when their job ends. */
 const DAEMONS = 'daemons';
 const CONTROLLERS = ['memory', 'cpu', 'pids'] as const;
 
@@ -37,8 +37,9 @@ export class Cgroups {
   ) {}
 
   /**
-   * `setting` is the directory of a delegated group, or `auto` for the agent's own group (or its parent, if the agent's
-   * group is named `agent`). Kills any attempts that an earlier guard left there. Throws `cgroupUnusable`.
+   * Opens the control group under which jobs will run, and kills any jobs left in it by an earlier run. `setting` is
+   * the directory of that group, or `auto`. `auto` means the agent's own group or, if that group is named `agent`, its
+   * parent. Throws `cgroupUnusable`.
    */
   static open(setting: string, data: string, modules: { readonly timers: Timers; readonly log: Logger }): Cgroups {
     const base = setting === 'auto' ? ownCgroup() : setting;
@@ -74,7 +75,7 @@ export class Cgroups {
     mkdirSync(path, { recursive: true });
     const missing = cgroupLimits(limits).flatMap(({ name, file, value }) => {
       try {
-        // Check first: writing to a missing file could create a plain file, which would limit nothing.
+        // Check that the limit's file exists. Otherwise the write could create an ordinary file that enforces nothing.
         if (!existsSync(join(path, file))) return [name];
         writeFileSync(join(path, file), value);
         if (name === 'memory') forbidSwap(path);
@@ -97,7 +98,7 @@ export class Cgroups {
     };
   }
 
-  /** Retries emptying and removing a group until it is gone, because its processes may keep forking. */
+  /** Empties a control group and removes it. Retries until that works, because the processes in it may keep forking. */
   #remove(path: string, empty: () => void): Promise<void> {
     return new Promise((resolve) => {
       const tryRemove = (): void => {
@@ -133,7 +134,10 @@ function membersOf(path: string): string[] {
   return readFileSync(join(path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
 }
 
-/** Disables swap, so that it can't be used to exceed the memory limit. Without swap accounting the file is missing. */
+/**
+ * Disables swap for the group, so that a job can't exceed its memory limit by swapping. Does nothing on a kernel
+ * without swap accounting.
+ */
 function forbidSwap(path: string): void {
   const file = join(path, 'memory.swap.max');
   if (existsSync(file)) writeFileSync(file, '0');

@@ -19,13 +19,16 @@ export interface PrunerModules {
   readonly log: Logger;
   readonly directory: DataDirectory;
   readonly files: AttemptFiles;
-  /** Whether the attempt is running or its end is unacknowledged. Such attempts are never pruned. */
+  /** Whether the attempt's directory must be kept: it is running, or no coordinator has acknowledged its end yet. */
   isHeld(key: string): boolean;
 }
 
 const INTERVAL_MS = 60_000;
 
-/** Prune early after this many attempts have ended, since short jobs can pile up within one interval. */
+/**
+ * After this many attempts have ended, their directories are pruned without waiting for the next periodic run.
+ * Otherwise many short jobs could fill the disk between two runs.
+ */
 const ENDINGS = 500;
 
 /** Removes the directories of finished attempts, oldest first, to stay within the limits. */
@@ -90,9 +93,9 @@ export class Pruner {
 }
 
 /**
- * Renames the directory before removing it, so that no reader mistakes half-deleted output for complete output.
- * Leftovers from a crash are pruned like any attempt. If the rename fails on a full disk, the directory is removed in
- * place.
+ * Deletes an attempt's directory. It is renamed first, so that nobody reads half-deleted output and takes it for
+ * complete. If the process crashes after the rename, a later pruning run deletes the renamed directory. If the rename
+ * fails because the disk is full, the directory is deleted under its original name.
  */
 async function removeAtOnce(directory: string): Promise<void> {
   const aside = `${directory}.removed`;

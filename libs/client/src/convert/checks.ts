@@ -68,9 +68,7 @@ function checkOf(message: string, field: FieldShape): Check {
   };
 }
 
-/**
- * Accepts any value. The protobuf library converts values to strings where needed, and rejects what it can't encode.
- */
+/** A check that accepts any value. It is for fields that the protobuf library converts or rejects by itself. */
 const anything: Check = () => undefined;
 
 function checkOfItem({ kind, type }: FieldShape): Check {

@@ -40,8 +40,9 @@ export interface HandlerContext {
   /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
   readonly gpus: readonly number[];
   /**
-   * Aborts when the job is cancelled, times out or may be running elsewhere, or when the worker stops. The handler's
-   * result is then ignored, except that a handler which still returns after a cancellation is reported as successful.
+   * Aborts when the handler should stop: the job was cancelled, timed out or may be running elsewhere, or the worker is
+   * stopping. After a cancellation, a handler that returns normally still counts as successful. In the other cases its
+   * result is ignored.
    */
   readonly signal: AbortSignal;
   /**
@@ -65,8 +66,8 @@ export class HeldAttempt implements HandlerContext {
   readonly fencingToken: string;
   readonly payload: Uint8Array;
   /**
-   * The lease duration, counted from when the last acknowledged heartbeat was sent. Infinity for an at-least-once
-   * attempt, which keeps running without a coordinator.
+   * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
+   * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
    */
   readonly leaseMs: number;
   readonly timeoutMs: number;

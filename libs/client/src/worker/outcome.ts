@@ -20,7 +20,8 @@ function failed(message: string): WireAttemptEndInput {
 
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
-  // A result is ignored after a timeout or an expired lease, because the job may have continued without it.
+  // If the attempt was asked to stop for any reason but cancellation, such as a timeout, discard the handler's result.
+  // The cluster may already have given the job to another attempt.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
   try {
     const bytes = encodeResult(result);
@@ -41,19 +42,22 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (!isError(error)) return failed(String(error));
   return {
     ...failed(error.message || error.name),
-    // Retry policies match on this name, so a handler can use its own error class for permanent failures.
+    // A retry policy can list error names that must not be retried. It compares them with this field.
     errorType: error.name.slice(0, ERROR_TYPE_MAX_CHARACTERS),
     // The stack goes to stderr, as it would for a process that dies of an uncaught error.
     stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
   };
 }
 
-/** Also recognizes errors from another realm, such as Node's own errors under jest. */
+/** Whether the value is an Error. Unlike `instanceof`, this also recognizes errors created in another VM context. */
 function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value);
 }
 
-/** Kept below 4 KiB, because readers assume that an output tail of that length was truncated. */
+/**
+ * The size limit of a reported stack trace. It is below 4 KiB, because clients treat 4 KiB of reported output as a sign
+ * that the output was truncated.
+ */
 const STACK_MAX_BYTES = 4_000;
 const MAX_CAUSES = 3;
 
@@ -89,7 +93,8 @@ export function startReport(attempt: HeldAttempt): WireAttemptReportInput {
 }
 
 /**
- * Builds an attempt's final report, which includes its start time. Coordinators ignore a start that they already know.
+ * Builds the report that an attempt has ended. It repeats the start time, in case the start was never reported.
+ * Repeating it is harmless: a coordinator ignores a start that it has already recorded.
  */
 export function endReport(
   attempt: HeldAttempt,

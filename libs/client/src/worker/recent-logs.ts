@@ -5,7 +5,8 @@ const MAX_LOGS = 1_000;
 const MAX_BYTES = 4 * 1024 * 1024;
 
 /**
- * Keeps the logs of recently finished attempts for late readers. The job's record keeps each log's tail permanently.
+ * Keeps the logs of recently finished attempts in memory, so that clients can still read them for a while. Once a log
+ * is evicted, only its last bytes remain available, in the job's record.
  */
 export class RecentLogs {
   private readonly logs = new Map<string, AttemptLog>();

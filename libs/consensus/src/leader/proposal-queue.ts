@@ -27,7 +27,7 @@ export class ProposalQueue {
     return this.waitingBytes;
   }
 
-  /** Queues proposals until one doesn't fit. Returns the ids of that proposal and of all later ones. */
+  /** Queues proposals in order until the queue is full. Returns the ids of the proposals that were not queued. */
   push(proposals: readonly Proposal[]): number[] {
     const { maxQueuedProposals, maxQueuedBytes } = this.options;
     for (const [index, proposal] of proposals.entries()) {
@@ -67,7 +67,7 @@ export class ProposalQueue {
     return { entry: { kind: 'commands', commands }, proposalIds, sizeBytes };
   }
 
-  /** Empties the queue and returns the ids of the proposals, none of which was proposed. */
+  /** Empties the queue, and returns the ids of the removed proposals. None of them has been written to the log. */
   drain(): number[] {
     this.waitingBytes = 0;
     return this.waiting.drain().map(({ proposalId }) => proposalId);

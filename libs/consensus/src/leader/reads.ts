@@ -16,22 +16,26 @@ interface ConfirmedReads {
 }
 
 /**
- * Linearizable reads by read-index (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4, for ballots).
+ * Decides when the leader may answer a linearizable read. This is the read-index method from Ongaro, "Consensus:
+ * Bridging Theory and Practice", section 6.4.
  *
  * A read waits for three conditions:
  *
- * 1. Every entry recovered in phase 1 is chosen at this ballot, so this leader knows all slots chosen before it led.
- * The ballot's first slot isn't enough, because values acknowledged by the previous leader may lie above it.
- * 2. A phase-2 quorum confirms, in a round sent after the read arrived, that it has promised no higher ballot. Then no
- * later leader had finished phase 1 when the read arrived, and this leader has missed no chosen slot (P7).
- * 3. Every slot that was chosen at the start of that round is applied locally.
+ * 1. The leader has finished re-proposing all entries that it found in Paxos phase 1, and they are chosen. Any of them
+ *    may be a write that the previous leader acknowledged.
+ * 2. After the read arrived, the leader sent a round of messages, and a phase-2 quorum replied that it has promised no
+ *    higher ballot. So no newer leader can have chosen an entry before the read arrived (invariant P7).
+ * 3. The leader has applied every slot that was chosen when that round started.
  *
- * Round numbers are never reused. One round runs at a time, and covers all reads that queued up before it. A read that
- * arrives already confirmed by a quorum needs no round.
+ * One round runs at a time, and serves all reads that arrived before it started. Round numbers are never reused. A read
+ * skips the round if it arrives with proof that a quorum has already confirmed this leader.
  */
 export class Reads {
   private waiting: number[] = [];
-  /** Reads that a quorum has already confirmed, but that still wait for the recovered entries to be chosen. */
+  /**
+   * Reads for which a quorum has already confirmed this leader. They still wait until the entries that this leader took
+   * over from earlier leaders are chosen.
+   */
   private waitingConfirmed: number[] = [];
   private round: ConfirmRound | undefined;
   private readonly confirmed: ConfirmedReads[] = [];
@@ -64,7 +68,10 @@ export class Reads {
     if (index !== undefined && this.round?.number === confirmRound) this.vote(this.round, index);
   }
 
-  /** Starts the next confirmation round if possible, and releases the reads whose read index is applied. */
+  /**
+   * Advances the waiting reads. Starts the next round of leadership confirmation if possible, and releases each
+   * confirmed read once the slot that it waits for has been applied.
+   */
   settle(everythingRecoveredIsChosen: boolean, chosenThroughSlot: Slot, appliedSlot: Slot): void {
     if (everythingRecoveredIsChosen) {
       if (this.waitingConfirmed.length > 0) this.confirm(this.waitingConfirmed, chosenThroughSlot);
@@ -87,7 +94,10 @@ export class Reads {
     this.ask(this.round);
   }
 
-  /** Abandons the running round after a membership change. Its reads wait for a new round with the new members. */
+  /**
+   * Abandons the current round of leadership confirmation, because the group's members have changed. The reads that
+   * waited for it are queued for a new round with the new members.
+   */
   restart(): void {
     this.waiting = [...(this.round?.readIds ?? []), ...this.waiting];
     this.round = undefined;
@@ -113,7 +123,7 @@ export class Reads {
     const sentAtMs = this.env.nowMs;
     this.round = { number: this.rounds, readIds, readIndex: chosenThroughSlot, votes: 0, voters: 0, sentAtMs };
     this.ask(this.round);
-    // The leader votes for itself: had its acceptor promised a higher ballot, it would have stepped down.
+    // Count the leader's own confirmation. It can't have promised a higher ballot, or it would have stepped down.
     this.vote(this.round, this.env.membership.selfIndex);
   }
 

@@ -13,8 +13,8 @@ export interface ConsulNodeStoreOptions extends ConsulOptions {
   /** The prefix of Consul service names. The default, `synod`, gives names such as `synod-worker`. */
   readonly prefix?: string | undefined;
   /**
-   * How long a blocking query waits for a change, and so how long it takes to notice a frozen Consul. Default 10,000
-   * ms, range 100 to 600,000.
+   * How long a Consul blocking query (a long poll) waits for a change. It also determines how long it takes to notice
+   * that Consul hangs. Default 10,000 ms, range 100 to 600,000.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -35,17 +35,17 @@ const DEFAULT_DEREGISTER_AFTER_MS = 60_000;
 const DEFAULT_VERIFY_INTERVAL_MS = 60_000;
 
 /**
- * Creates a store that registers nodes as services with TTL checks at this host's Consul agent. A node is a member
- * while its check passes. Only the kinds of node that are being watched are queried, so 2,000 agents don't each follow
- * 2,000 workers.
+ * Creates a node store backed by this host's Consul agent. Each node is registered as a Consul service with a TTL
+ * health check, and is listed while that check passes. The store queries Consul only for the kinds of node that a
+ * caller watches. That spares each of thousands of workers from tracking all the other workers.
  */
 export function createConsulNodeStore(options: ConsulNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('consul', modules, (context) => new ConsulDriver(options, context));
 }
 
 /**
- * A node that this process registered, and when it last checked whether another host has registered a newer instance of
- * the node.
+ * A node that this process registered in Consul, and the time of the last check for a newer instance of that node on
+ * another host.
  */
 interface Registered {
   readonly node: NodeRecord;
@@ -53,8 +53,8 @@ interface Registered {
 }
 
 /**
- * The most registrations to remember, since a registry relays for many hosts. A forgotten node is simply registered
- * again.
+ * The most registrations that this store remembers. A limit is needed because a registry server registers nodes on
+ * behalf of many hosts. Forgetting a node is harmless: its next renewal registers it again.
  */
 const MAX_REGISTERED = 20_000;
 
@@ -120,8 +120,9 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Throws `incarnationOutdated` if a newer incarnation is registered, either at the local Consul agent (which is
-   * always up to date) or elsewhere. Returns the service ids of older incarnations at the local agent.
+   * Checks that the node isn't already registered with a higher incarnation (restart number), at this host's Consul
+   * agent or on another host. Throws `incarnationOutdated` if it is. Returns the service ids under which older
+   * incarnations of the node are still registered at this host's Consul agent.
    */
   private async verify(node: NodeRecord): Promise<readonly string[]> {
     const name = serviceName(this.prefix, node.kind);
@@ -139,8 +140,8 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Returns the node's highest incarnation (restart number) that is healthy in Consul, or 0 if there is none. If this
-   * kind of node is being watched, no request is needed.
+   * Returns the node's highest incarnation (restart number) that is healthy in Consul, or 0 if there is none. If an
+   * up-to-date watch already covers this kind of node, the answer comes from its data without asking Consul.
    */
   private async newestAnywhere({ kind, nodeId }: NodeRecord): Promise<number> {
     if (this.watches.get(kind)?.isCurrent === true) return this.context.membership.find(nodeId)?.incarnation ?? 0;

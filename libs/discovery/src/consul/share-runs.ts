@@ -1,6 +1,6 @@
 /**
- * Wraps `run` so that only one run is in progress at a time. Callers that arrive during a run share the next run, so a
- * result is never older than the call that asked for it.
+ * Wraps the async function `run` so that its executions never overlap. All callers that arrive during one execution
+ * wait for the next execution and share its result. So each caller gets a result that was computed after it called.
  */
 export function shareRuns<T>(run: () => Promise<T>): () => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();

@@ -43,7 +43,7 @@ function richState(): Driver {
   driver.command({ type: 'closeWorker', workerId: 'w3', incarnation: 1, cause: 'left' });
   driver.command({ type: 'registerNode', node: aNode('n1', { labels }) });
   driver.command({ type: 'registerNode', node: aNode('n2', { kind: 'registry' }) });
-  // Leave stored replies of each kind in the client sessions.
+  // Run several kinds of command, so that the state includes each kind of reply that is stored for deduplication.
   const generator = new CommandGenerator(driver.machine, ['c8', 'c9']);
   const kinds = ['cancel', 'assign', 'report', 'lose', 'level', 'deregister', 'close', 'open', 'register'] as const;
   for (const [at, kind] of [...kinds, ...kinds].entries()) {
@@ -165,8 +165,8 @@ describe('a damaged checkpoint', () => {
     let turn = 0;
     for (const [at, { key, value }] of records().entries()) {
       for (const path of pathsOf(value)) {
-        // To save time, try only every sixth bad value on each field. The start rotates, so that across all records
-        // each kind of field gets every bad value.
+        // To save time, try only every sixth bad value on each field. Each field starts at a different offset in the
+        // list, so all the bad values are still used across the records.
         turn += 1;
         for (let pick = turn % 6; pick < strangeValues.length; pick += 6) {
           const strange = strangeValues[pick];
@@ -178,7 +178,7 @@ describe('a damaged checkpoint', () => {
       }
     }
     expect(found).toBeGreaterThan(600);
-    // The few corruptions that go undetected wrote the original value, or an equivalent encoding of it.
+    // Some changes go undetected because the "bad" value equals the original, or decodes to it. They must be rare.
     expect(passed / found).toBeLessThan(0.1);
   });
 

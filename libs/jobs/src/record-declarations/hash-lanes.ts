@@ -1,9 +1,9 @@
 /**
- * The hash of one record: two lanes of 32 bits, mixed word by word as MurmurHash3 (x86, 32 and 128 bits) mixes its blocks.
+ * Computes a 64-bit hash of one record, as two 32-bit halves (lanes) that are mixed as in MurmurHash3.
  *
- * The hash detects replicas that diverged through a fault. It does not resist an adversary, and never decides what a
- * command does unless a full comparison follows. Values are added in a fixed order, each with its length or a tag, so
- * that two different records never produce the same input.
+ * The hash is used to detect replicas whose states differ because of a fault. It is not cryptographic, so code that
+ * acts on equal hashes must also compare the values. Each value is hashed with its length or a type tag, so that two
+ * different records never feed the same sequence into the hash.
  */
 export class HashLanes {
   a = 0;

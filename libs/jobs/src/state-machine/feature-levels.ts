@@ -4,7 +4,10 @@ import type { JobSpec } from '../features/jobs/job.js';
 import { isParent } from '../features/workflows/children-entry.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
 
-/** A set of new behaviours. A level is enabled through the log, so it takes effect at the same slot on all replicas. */
+/**
+ * A numbered set of new state machine behaviours. A log command enables the level, so all replicas switch to the new
+ * behaviour at the same log position.
+ */
 export interface FeatureLevel {
   readonly level: number;
   /** Describes the behaviour that this level enables. */
@@ -36,31 +39,34 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 9, starts: 'a large submission goes through the log in slices' },
 ];
 
-/** The level of a new group, before any `setFeatureLevel` command. */
+/** The feature level of a new cluster, before any `setFeatureLevel` command. */
 export const FIRST_FEATURE_LEVEL = 3;
 
-/**
- * From this level, a job moves from the replicated state to history as soon as it finishes, unless it may still be
- * needed.
- */
+/** The feature level from which a finished job normally moves from the replicated state to the history at once. */
 export const SETTLED_JOBS_LEAVE_LEVEL = 4;
 
-/** From this level, a log entry may change the members of the group. */
+/** The feature level from which coordinators can join and leave a running cluster. */
 export const MEMBERS_CHANGE_LEVEL = 5;
 
-/** From this level, repeated lost attempts back off, and attempts that never started are treated separately. */
+/**
+ * The feature level that adds two rules for lost attempts. A job that keeps losing attempts waits before each retry. A
+ * job whose lost attempt never started may always run again.
+ */
 export const LOSS_BACK_OFF_LEVEL = 6;
 
-/** From this level, queue revisions come from the state's global counter, as schedule revisions do. */
+/**
+ * The feature level from which a queue's revision number comes from a cluster-wide counter. A queue that is reset then
+ * never reuses one of its earlier revision numbers.
+ */
 export const REVISIONS_RISE_LEVEL = 7;
 
-/** From this level, a lost worker's record keeps the time of the loss and the number of jobs that moved. */
+/** The feature level from which a lost worker's record says when it was lost and how many jobs it lost. */
 export const WORKER_LOSS_LEVEL = 7;
 
-/** From this level, a submission may name its submitter and job file. */
+/** The feature level from which a submission may name its submitter and job file. */
 export const JOB_SOURCE_LEVEL = 7;
 
-/** From this level, access tokens exist and commands record their caller. */
+/** The feature level from which access tokens exist and commands record their caller. */
 export const ACCESS_LEVEL = 7;
 
 const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
@@ -70,16 +76,16 @@ const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
   'noteRequest',
 ]);
 
-/** From this level, a job may name secret files and mark values as secret. */
+/** The feature level from which a job may name secret files and mark values as secret. */
 const SECRETS_LEVEL = 7;
 
-/** From this level, notifications exist and schedules keep their last result. */
+/** The feature level from which notifications exist and schedules keep their last result. */
 export const NOTIFICATIONS_LEVEL = 8;
 
-/** From this level, a job may have children (steps or array tasks), resources and constraints. */
+/** The feature level from which a job may have children (steps or array tasks), resources and constraints. */
 const WORKFLOWS_LEVEL = 8;
 
-/** From this level, a large submission may be uploaded in several commands. */
+/** The feature level from which a large submission may be written to the log as several commands. */
 export const STAGING_LEVEL = 9;
 
 function needsWorkflowsLevel(spec: JobSpec): boolean {
@@ -106,5 +112,5 @@ export function neededFeatureLevel(command: Command): number {
   return command.type === 'retryJob' && command.ended !== undefined ? SETTLED_JOBS_LEAVE_LEVEL : FIRST_FEATURE_LEVEL;
 }
 
-/** The highest level that this program supports. */
+/** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 9;

@@ -5,8 +5,8 @@ const MAX_BATCH_REPORTS = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
 /**
- * The most unacknowledged batches. Further reports wait, so a slow coordinator gets larger batches instead of more
- * batches.
+ * The most batches of reports that may await acknowledgement. At this limit, new reports accumulate and are sent later
+ * as one larger batch, which is cheaper for a coordinator that is already slow.
  */
 const MAX_UNDER_WAY = 16;
 
@@ -18,9 +18,9 @@ export interface ReportBatch {
 type Reports = Map<string, WireAttemptReportInput>;
 
 /**
- * Holds attempt reports until a coordinator acknowledges them. An end report includes the start, so only the latest
- * report of each attempt is needed. Sequence numbers increase over the worker's whole life; a new session resends all
- * unacknowledged reports under new numbers.
+ * Holds a worker's reports about job attempts until a coordinator acknowledges them. Only the latest report of each
+ * attempt is kept, because the report of its end also includes its start. Reports are sent in numbered batches. After a
+ * reconnect, unacknowledged reports are sent again in batches with new numbers.
  */
 export class ReportOutbox {
   /** Reports not yet sent, in order. */
@@ -68,7 +68,8 @@ export class ReportOutbox {
   }
 
   /**
-   * Allocates a sequence number for an empty batch. Its acknowledgement shows that all earlier messages were handled.
+   * Returns the sequence number for an empty batch of reports. The coordinator handles messages in order, so its
+   * acknowledgement of this batch proves that it has handled everything sent before.
    */
   barrier(): number {
     return this.#send(new Map());

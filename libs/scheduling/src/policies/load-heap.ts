@@ -2,11 +2,11 @@ import { hasRoom, relativeLoad } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 
 /**
- * A min-heap of the workers of one pool, ordered by relative load.
+ * A min-heap that finds the least loaded worker in a set of workers.
  *
- * A worker may be in several heaps, and an assignment through one heap raises its load in all of them. The other heaps
- * need no notification: loads only rise within a plan, so a stale entry reaches the top too early and is corrected
- * then.
+ * A worker can be in several heaps. When a job is assigned through one heap, the other heaps keep the worker's old,
+ * lower load. That is safe, because loads only rise while assignments are being planned. An outdated entry can only be
+ * too near the top, and `top` corrects it before returning a worker.
  */
 export class LoadHeap {
   private size = 0;
@@ -31,8 +31,8 @@ export class LoadHeap {
   }
 
   /**
-   * The index of the least loaded worker that is eligible and has room, if any. Full and ineligible workers are removed
-   * on the way.
+   * Returns the index of the least loaded worker that can take a job, if any. Workers that turn out to be full or
+   * ineligible are removed from the heap.
    */
   top(): number | undefined {
     const { round } = this;

@@ -4,9 +4,9 @@ import { crc32 } from 'node:zlib';
 import { flushDirectory } from '../durable-file.js';
 import { openEnvironment } from '../lmdb-environment.js';
 
-// Reads finished jobs in the format of version 0.1: one record per job, in an environment directly in `history/`.
+// Reads finished jobs that Synod 0.1 stored. That version kept one record per job, in an LMDB database in `history/`.
 
-/** Field sizes in bytes: checksum (of the key and the rest) 4, version 1, finish time 8. */
+/** The size of a record's header: a 4-byte checksum, a 1-byte version and an 8-byte finish time. */
 const HEAD_BYTES = 13;
 const TIME_BYTES = 8;
 const MAX_PORTION_BYTES = 4 * 2 ** 20;

@@ -12,7 +12,7 @@ describe('the ring of memcached servers', () => {
   });
 
   it('has each key where libmemcached finds it', () => {
-    // Recorded from pylibmc with `ketama_weighted`, using three servers on 127.0.0.1.
+    // Each digit is the index of the server that pylibmc chose for one key, with its `ketama_weighted` option.
     const found = '011102121210022011120122022221020001121011000222122222122102';
     const ring = new KetamaRing([28_111, 28_112, 28_113].map((port) => ({ host: '127.0.0.1', port })));
     expect(

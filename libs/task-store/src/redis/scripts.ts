@@ -29,9 +29,9 @@ put(ARGV[1], ARGV[2])
 `;
 
 /**
- * Stores records and advances the marker of how far the store has been filled (its position). Writes only if the stored
- * position is the expected one, and returns the stored position afterwards. KEYS: the position's key. ARGV: key prefix,
- * expected position, new position, packed records.
+ * Stores a batch of job records, and updates the stored position, which says how far jobs have been copied to this
+ * store. Writes nothing unless the stored position equals the expected one. Returns the position that is stored
+ * afterwards. KEYS: the position's key. ARGV: key prefix, expected position, new position, packed records.
  */
 export const FEED = `${PUT}
 local position = redis.call('GET', KEYS[1]) or ''

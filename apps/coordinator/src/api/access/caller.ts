@@ -14,8 +14,8 @@ export interface Caller extends CommandCaller {
   /** The queues that the caller may see. Empty means all queues. */
   readonly queues: readonly string[];
   /**
-   * Whether the caller may forward calls on behalf of clients. True for a coordinator, and for any caller that this
-   * cluster can't tell apart from a coordinator.
+   * Whether the caller may forward calls on behalf of clients. True for a coordinator. Also true if the cluster's
+   * security settings give it no way to tell whether the caller is a coordinator.
    */
   readonly mayRelay: boolean;
   /**
@@ -50,14 +50,14 @@ export function checkQueue(call: CallContext, queue: string): void {
 }
 
 /**
- * Whether the caller may see a job. A workflow reveals its steps, so the caller needs access to the queues of all
- * steps.
+ * Whether the caller may see a job. A workflow's spec includes the specs of its steps, so for a workflow the caller
+ * also needs access to the queue of every step.
  */
 export function maySeeSpec(call: CallContext, spec: JobSpec): boolean {
   return queuesOf(call).length === 0 || queuesOfSpec(spec).every((queue) => maySee(call, queue));
 }
 
-/** Throws `wrongQueue` unless {@link maySeeSpec}. */
+/** Throws `wrongQueue` if the job, or one of its workflow steps, is in a queue that the caller may not see. */
 export function checkSpec(call: CallContext, spec: JobSpec): void {
   if (queuesOf(call).length > 0) for (const queue of queuesOfSpec(spec)) checkQueue(call, queue);
 }

@@ -18,7 +18,7 @@ import type { TokenDigest } from './token-secrets.js';
 
 export interface GateModules {
   readonly access: Pick<AccessView, 'mode' | 'token'>;
-  /** Whether tokens are required, for as long as the replicated state has no access mode yet. */
+  /** The access mode (tokens required or not) to use until a mode has been set in the replicated state. */
   readonly firstMode: AccessMode;
   readonly security: RpcSecurity;
   readonly reads: Pick<ReadGate, 'pass'>;
@@ -32,8 +32,8 @@ const SWEEP_MS = 500;
 /** How often this coordinator confirms with the leader that it has applied all token revocations. */
 const CONFIRM_EVERY_MS = 2_000;
 /**
- * How long this coordinator keeps accepting tokens after it last confirmed with the leader that it knows of all
- * revocations.
+ * How long this coordinator keeps accepting access tokens without contact with the leader. After that it refuses them,
+ * because it may have missed a token's revocation.
  */
 const MAX_UNCONFIRMED_MS = 10_000;
 
@@ -49,17 +49,22 @@ interface GatedCall extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
 /**
  * Authorizes every gRPC and HTTP call before its handler runs.
  *
- * Tokens are looked up in this replica's state, which may lag behind the leader's. That is safe: a change is authorized
- * again when it is applied, and a read waits until this replica has applied everything that was acknowledged before the
- * read arrived. Applying a revocation ends all calls that use the token, including such a waiting read.
+ * Tokens are looked up in this replica's state, which may not show a recent revocation yet. That is safe for writes,
+ * because the state machine authorizes each write again when applying it. It is safe for reads, because a read first
+ * waits for this replica to catch up. If catching up applies a revocation, all calls with that token are ended,
+ * including the waiting read.
  */
 export class Gate {
-  /** Reads and streams in progress, except those of the cluster's own processes. */
+  /**
+   * The reads and streams in progress, tracked so that they can be ended if their token is revoked. Calls from the
+   * cluster's own processes are not tracked.
+   */
   private readonly open = new Set<GatedCall>();
   private confirmedAtMs = -Infinity;
   /**
-   * The last time at which the cluster didn't require tokens. Revocations aren't checked with the leader in that mode.
-   * After a switch to tokens, running streams therefore get a grace period of `MAX_UNCONFIRMED_MS` from this time.
+   * The last time at which the cluster didn't require access tokens. Once tokens become required, this coordinator has
+   * `MAX_UNCONFIRMED_MS` from this time to check with the leader for revoked tokens. If it can't, it ends the calls in
+   * progress.
    */
   private lastOpenAtMs = -Infinity;
   private readonly allowsUnidentified: boolean;
@@ -90,8 +95,8 @@ export class Gate {
       };
     }
     const key = clusterKeyIn(this.modules.security);
-    // Internal RPCs share the clients' port and can forward any command, so they are restricted even if the cluster
-    // doesn't require tokens.
+    // Restrict internal RPCs to the cluster's own processes, even if the cluster doesn't require access tokens. Any
+    // client can reach these RPCs, since they use the same port, and they can submit any command.
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
@@ -112,8 +117,8 @@ export class Gate {
   }
 
   /**
-   * Records a failed call if it was denied access. Called for every failure, because handlers also deny calls, for
-   * example when the caller uses a forbidden queue or another node's name.
+   * Called for every failed call. Records the failure if its cause was denied access. This catches denials by the
+   * call's handler, for example because the caller used a queue that it may not access.
    */
   failed(call: CallContext, { status, reason }: Pick<StatusDescription, 'status' | 'reason'>): void {
     const caller = callerOf(call);
@@ -142,7 +147,7 @@ export class Gate {
     }
   }
 
-  /** The calls in progress that would be ended if tokens were required. */
+  /** Returns the calls in progress that are allowed only because the cluster doesn't require access tokens yet. */
   tolerated(): readonly { readonly caller: Caller; readonly reason: string }[] {
     return [...this.open]
       .map((gated) => this.judge(gated))
@@ -158,8 +163,9 @@ export class Gate {
   }
 
   /**
-   * Whether this coordinator must catch up with the leader before it authorizes the call. An unknown token may have
-   * been created a moment ago, and a known token may have been revoked while this coordinator was partitioned.
+   * Whether this coordinator must catch up with the leader before it authorizes the call. It must if it doesn't know
+   * the call's token, which may have just been created. It also must if it hasn't heard from the leader recently,
+   * because the token may have been revoked since.
    */
   private needsConfirmation(gated: GatedCall): boolean {
     const { digest, permission } = gated;
@@ -188,7 +194,9 @@ export class Gate {
     call.onEnd(() => this.open.delete(gated));
   }
 
-  /** Decides on a call, and attaches the caller to the call's context for the handler. */
+  /**
+   * Decides whether a call is allowed, and stores the caller's identity with the call so that its handler can read it.
+   */
   private judge(gated: GatedCall): { readonly caller: Caller; readonly denial: Denial | undefined } {
     const { call, method, address, permission, identity } = gated;
     const credentials = this.credentialsOf(gated);

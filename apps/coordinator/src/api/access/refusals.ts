@@ -16,16 +16,16 @@ export interface RefusedCaller extends Refusal {
 
 export const REFUSALS_FILE = 'refusals.log';
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-/** The most lines that may wait to be written. Further lines are only counted. */
+/** The most log lines about refused calls that may wait for the disk. Further refusals are counted but not logged. */
 const MAX_UNWRITTEN = 1_000;
 const MAX_CALLERS = 1_000;
 
 /**
- * Records the calls that this coordinator refused. Anyone can cause a refusal, so refusals are not replicated, and
- * their memory and disk use is bounded.
+ * Records the calls that this coordinator refused. Even an unauthenticated caller can cause any number of refusals. So
+ * the records stay on this coordinator instead of being replicated, and their memory and disk use is bounded.
  */
 export class Refusals {
-  /** Ordered by the time of each caller's last call, oldest first. */
+  /** The callers that were refused, ordered by the time of their last call, oldest first. */
   private readonly callers = new Map<string, RefusedCaller>();
   private readonly file: string;
   private unwritten: object[] = [];
@@ -42,8 +42,8 @@ export class Refusals {
   }
 
   /**
-   * Counts a refusal for the access report, without writing it to the log file. Used for calls that were allowed only
-   * because the cluster doesn't require tokens.
+   * Adds a refusal to the per-caller counts, without writing it to the log file. This is also used for calls that were
+   * let through, but would have been refused if the cluster required access tokens.
    */
   count({ principal, address, method }: Omit<Refusal, 'reason'>, reason: string, calls = 1): void {
     const key = `${principal}\n${address}\n${reason}`;

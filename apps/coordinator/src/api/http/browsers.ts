@@ -21,7 +21,7 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
   app.addHook('onRequest', async ({ method, headers: { host, origin } }, reply) => {
-    // Stops other pages from running job output that looks like a script.
+    // Forbid content sniffing. Otherwise another site could load a job's output in a script tag and execute it.
     reply.header('x-content-type-options', 'nosniff');
     const isConsole = origin !== undefined && origins.known().includes(origin);
     checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);
@@ -36,20 +36,21 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
 }
 
 /**
- * Makes a TLS server with a certificate authority require client certificates whenever the cluster doesn't require
- * tokens. While tokens are required, the server asks for no certificate, because browsers have none.
+ * Makes the HTTPS server ask for client certificates only while the cluster doesn't require access tokens. Without
+ * tokens, a certificate is the only way to authenticate a caller. With tokens, no certificate is requested, so that
+ * browsers can connect.
  */
 export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
   const server = app.server as unknown as Server & { requestCert: boolean };
   server.prependListener('connection', () => {
     if (server.requestCert !== needsTokens()) return;
     server.requestCert = !needsTokens();
-    // Invalidate TLS sessions. A session that started without a certificate could otherwise resume and count as
-    // authorized.
+    // Replace the ticket keys, so that no earlier TLS session can be resumed. A session that began without a client
+    // certificate could otherwise be resumed and count as authorized.
     server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
-  // Check each request too: its connection may have been opened without a certificate, while tokens were still
-  // required.
+  // Also check for a client certificate on every request. The request may arrive on an old connection, opened at a time
+  // when the cluster used access tokens and asked for no certificate.
   app.addHook('onRequest', async ({ socket }, reply) => {
     const peer = socket as TLSSocket;
     if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;

@@ -74,7 +74,7 @@ export function buildDocument(
     servers: [{ url: '/' }],
     tags: [...new Set(routes.map(({ tag }) => tag))].map((name) => ({ name })),
     paths,
-    // The empty alternative makes the token optional, because a cluster may not require tokens.
+    // In OpenAPI, `{}` in this list means "no authentication". It is allowed because a cluster may not require tokens.
     security: [{ token: [] }, {}],
     components: {
       schemas: { ...sorted(schemas), Problem: PROBLEM_SCHEMA },

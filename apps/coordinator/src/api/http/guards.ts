@@ -9,10 +9,12 @@ export interface Origin {
 }
 
 /**
- * Stops web sites from calling a coordinator through a user's browser, which can reach loopback addresses without
- * credentials. Requests that change something are refused if they come from a page of another origin. With
- * `loopbackOnly` (the server listens on loopback without TLS), the `Host` header must also name loopback, which
- * prevents DNS rebinding. Throws an HttpError with status 403.
+ * Stops malicious web sites from calling a coordinator through a visitor's browser. Throws an HttpError with status
+ * 403.
+ *
+ * A request that changes something is refused if it comes from a page of another origin. `loopbackOnly` means that the
+ * server listens on loopback without TLS. The `Host` header must then name a loopback host too, which prevents DNS
+ * rebinding.
  */
 export function checkOrigin({ method, host, origin }: Origin, loopbackOnly: boolean): void {
   if (loopbackOnly && !isLocalName(host)) {

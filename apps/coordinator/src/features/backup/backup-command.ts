@@ -27,10 +27,14 @@ exit "$status"
 `;
 
 /**
- * Time between SIGTERM and SIGKILL. A new leader waits 5 s before its first backup, so two commands never run at once.
+ * How long a backup command has to exit after SIGTERM before it gets SIGKILL. This must stay below the 5 s that a new
+ * leader waits before its first backup, so that the old and the new leader's commands never overlap.
  */
 const KILL_GRACE_MS = 2_000;
-/** How long to wait for stderr to close. A process that has left the process group could keep it open forever. */
+/**
+ * How long to wait for the backup command's stderr to close after the command exits. The wait needs a limit, because a
+ * background process that the command started could keep stderr open forever.
+ */
 const CLOSE_TIMEOUT_MS = 500;
 /** How much of the command's stderr is kept for the error message. */
 const STDERR_TAIL_CHARACTERS = 1_000;
@@ -62,7 +66,7 @@ export class BackupCommand implements BackupStore {
 
   async store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     signal.throwIfAborted();
-    // The command only stores the backup, so it doesn't get the passphrase.
+    // Keep the backup's encryption passphrase out of the command's environment. Storing a backup doesn't need it.
     const { SYNOD_BACKUP_KEY: _key, SYNOD_BACKUP_KEY_FILE: _file, ...env } = process.env;
     const child = spawn('/bin/sh', ['-c', SCRIPT, 'sh', this.command], {
       detached: true,
@@ -106,8 +110,8 @@ export class BackupCommand implements BackupStore {
 }
 
 /**
- * Writes the chunks to the command's stdin and returns the byte count. Only the exit status tells whether they were
- * stored.
+ * Writes the chunks of a backup to the command's stdin, and returns the byte count. Success here doesn't mean that the
+ * backup was stored: the caller must also check the command's exit status.
  */
 async function feed(child: ChildProcess, chunks: AsyncIterable<Uint8Array>): Promise<number> {
   const { stdin } = child;

@@ -22,7 +22,7 @@ export interface BackupModules {
   readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
-/** The pause between chunks. Each chunk takes a few milliseconds of CPU, and this process may be the busy leader. */
+/** The pause between two chunks of a backup. It leaves CPU time for requests, since this process may be the leader. */
 const PAUSE_MS = 5;
 
 /**

@@ -42,9 +42,9 @@ interface RecoverModules {
 const ANSWER_DEADLINE_MS = 2_000;
 
 /**
- * Creates a new group with this surviving member as its only member. Every entry that any survivor accepted is kept,
- * because it may have been acknowledged. The new group gets a new cluster id and starts above every slot that the old
- * group used, so the two can't be confused.
+ * Recovers from the loss of a majority of the coordinators, by creating a new group with this coordinator as its only
+ * member. Every log entry found on a surviving member is kept, because a client may have been told that it succeeded.
+ * The new group gets a new cluster id and higher slot numbers, so it can't be mistaken for the old one.
  */
 export async function recoverGroup(options: RecoverOptions, modules: RecoverModules): Promise<Durable> {
   const { directory } = options;
@@ -139,8 +139,8 @@ async function readFormerState(
 }
 
 /**
- * Throws if a majority of the group still responds. Such a group needs no recovery, and a recovered group beside it
- * would shut down its members and lose their data.
+ * Throws if a majority of the old group's members still responds, because that group is working and must not be
+ * recovered. Recovering anyway would create a second group, which would shut down the old members and lose their data.
  */
 async function checkMajorityLost(
   { nodeId, clusterId }: LogIdentity,

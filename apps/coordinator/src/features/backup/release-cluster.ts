@@ -13,7 +13,10 @@ export interface ReleaseModules {
 /** How many jobs are scanned before yielding to the event loop. */
 const PAGE_SIZE = 500;
 
-/** Releases a restored cluster so that it starts jobs again. A dry run only reports what a release would do. */
+/**
+ * Ends the pause of a cluster that was restored from a backup, so that it starts jobs again. A dry run only reports
+ * what would happen.
+ */
 export async function releaseCluster(
   modules: ReleaseModules,
   dryRun: boolean,
@@ -30,7 +33,7 @@ export async function releaseCluster(
   }
   const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
   const { failedJobs, schedules } = expectReply(reply, 'released');
-  // Releasing the cluster has already marked the at-most-once jobs as failed, so the ready count excludes them.
+  // The command above has already failed the at-most-once jobs that may have run, so `readyJobs` excludes them.
   return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };
 }
 
@@ -42,8 +45,8 @@ export function wireHold(hold: Hold | undefined): WireHoldInput | null {
 }
 
 /**
- * Counts the at-most-once jobs that were waiting or ready in the backup. They may have run after the backup was taken,
- * so `synod cluster release` marks them as failed.
+ * Counts the at-most-once jobs that had not started when the backup was taken. The original cluster may have run them
+ * afterwards, so the restored cluster must not. `synod cluster release` marks them as failed.
  */
 async function countMaybeStarted(
   view: ReleaseModules['view'],

@@ -20,9 +20,9 @@ export interface Survivor {
 }
 
 /**
- * Opens the survivors' logs for the duration of `use`. Opening a log writes to it, so this works on temporary copies
- * inside the `own` directory and leaves the originals unchanged. The temporary folder gets a unique name, because the
- * survivors' directories may themselves be inside `own`.
+ * Opens the logs of the surviving members, calls `use` with them, and closes them. Opening a log modifies it, so
+ * temporary copies are opened instead of the originals. The copies go into a folder inside the directory `own`. That
+ * folder gets a unique name, so that it can't collide with anything that the operator has put there.
  */
 export async function withSurvivors<T>(
   directories: readonly string[],
@@ -75,8 +75,8 @@ async function openCopy(
 }
 
 /**
- * Rewords a storage error. The original message names the temporary copy, and its advice is meant for a member that
- * keeps running.
+ * Describes why a surviving member's log couldn't be opened. A storage error's own message would mislead here: it names
+ * a temporary copy of the log, and gives advice that doesn't apply during a recovery.
  */
 function reasonOf(error: unknown): string {
   const facts = error instanceof StorageError ? error.facts : undefined;
@@ -92,10 +92,10 @@ function refuse(directory: string, reason: string, cause?: unknown): UsageError 
 }
 
 /**
- * Sorts the other surviving members so that their logs can be replayed after the log of `own` without a gap. Throws
- * UsageError if they aren't distinct members of one cluster, or if no order avoids a gap. Unless `acceptLoss` is set,
- * also throws if an accepted log entry is unreadable: it may have been acknowledged, so its slot must not be treated as
- * empty.
+ * Sorts the other surviving members so that their logs can be replayed after the log of `own` without a gap.
+ *
+ * Throws UsageError if they aren't distinct members of one cluster, or if every order leaves a gap. Unless `acceptLoss`
+ * is set, it also throws if a log entry is unreadable, because skipping that entry could lose an acknowledged write.
  */
 export function orderSurvivors(
   own: Survivor,

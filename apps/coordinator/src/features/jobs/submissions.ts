@@ -23,20 +23,20 @@ export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
 export type Submitted = Extract<CommandReply, { readonly type: 'jobsSubmitted' }>;
 
 /**
- * A submission with more jobs than this is staged: written to the log in several batches, and then submitted by a final
- * command. A smaller submission is a single command, which is faster.
+ * The most jobs that are submitted as a single log command, which is the fastest way. A larger submission is "staged":
+ * its jobs are written to the log in several batches, and one more command then submits them all.
  */
 export const MAX_UNSTAGED_JOBS = 1_000;
 /**
- * How many jobs of a large submission go into one log command. Applying such a command delays other commands by a few
- * milliseconds.
+ * The number of jobs in each batch when a large submission is written to the log in batches. Applying a batch of this
+ * size delays other commands by only a few milliseconds.
  */
 const SLICE_JOBS = 250;
-/** How many large submissions this coordinator writes to the log in batches at the same time. Further ones wait. */
+/** The most large submissions that this coordinator writes to the log concurrently. Additional submissions wait. */
 const MAX_STAGING = 2;
 /**
- * The timeout for writing all batches of a large submission to the log. It is well below the time after which the state
- * machine discards the batches of an unfinished submission.
+ * The timeout for writing all batches of a large submission to the log. The state machine discards the batches of a
+ * submission that stays incomplete for a minute, so this timeout must be well below a minute.
  */
 const STAGING_LIMIT_MS = 30_000;
 
@@ -63,16 +63,16 @@ export class Submissions {
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { timers } = this.modules;
-    // Check permissions for all jobs before writing any batch. Each batch is checked again, but if one were refused,
-    // the earlier batches would take up space in the state for a minute.
+    // Check the caller's permissions for all jobs before writing any batch of them to the log. Otherwise a later batch
+    // could be refused, and the batches already written would waste space until they expire a minute later.
     for (const spec of submission.specs) checkSpec(call, spec);
     const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
     if (release === undefined) throw overloaded();
     try {
       const reply = await this.stage(submission, call, endMs);
-      // If this replica knows the idempotency key, the submission looks like a duplicate, so its batches of jobs are
-      // not written. But the key may turn out to have expired when the final command is applied, because replicated
-      // time doesn't advance while the log is idle. The jobs are then missing, so write the submission again.
+      // `stage` skips writing the batches of jobs if the idempotency key is already known, because it expects the
+      // submission to be answered as a duplicate. But the key can expire just as the submit command is applied. The
+      // command then needs the skipped batches and is refused with `stagedJobsLost`. In that case, start over.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
       return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
@@ -81,11 +81,12 @@ export class Submissions {
   }
 
   /**
-   * Writes a large submission to the log: first its jobs in batches, then the final command that submits them.
+   * Writes a large submission to the log: first its jobs in batches, then one `submitJobs` command that submits them
+   * all.
    *
-   * With an idempotency key, writing continues once a batch is in the log, even if the caller stops waiting. Clients
-   * retry after a second with the same key, so a slow submission would never finish if each retry started over. Without
-   * a key, no retry could find the submission, so writing stops when the call ends.
+   * Without an idempotency key, writing stops when the call ends. With a key, writing continues even if the caller
+   * stops waiting, provided that one batch is already in the log. The reason is that a client times out after a second
+   * and retries with the same key. If each timeout stopped the writing, a slow submission would never finish.
    */
   private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
@@ -96,8 +97,8 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
-    // Propose the batches one at a time, because concurrent proposals would be merged into one large log entry. The
-    // first batch is skipped here: it is sent with the final command.
+    // Propose the batches of jobs one at a time, because concurrent proposals would be merged into one large log entry.
+    // The loop starts at the second batch: the first batch travels in the submit command after the loop.
     for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
       const slice = specs.slice(from, from + SLICE_JOBS);
       expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
@@ -109,8 +110,8 @@ export class Submissions {
   }
 
   /**
-   * Waits until a job of a large submission exists in the state. Such jobs are created gradually, and the caller must
-   * never receive an id that it can't look up yet.
+   * Waits until the given job of a large submission has been created. The state machine creates the jobs of a large
+   * submission gradually. Without this wait, the caller could receive a job id that it can't look up yet.
    */
   private async untilCreated(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
     const { view, clock, jobChanges } = this.modules;

@@ -8,7 +8,7 @@ import { renameDurably } from '@synod/storage';
 /** What a join token entitles its holder to. */
 export interface Grant {
   readonly role: ProcessRole;
-  /** The name that the certificate may have. Empty allows any name in the role. */
+  /** The name for which the token's holder may get a certificate. Empty allows any name. */
   readonly name: string;
   /** How many more times the token can be used. */
   readonly uses: number;
@@ -25,8 +25,8 @@ const FORMAT_VERSION = 1;
 const MAX_VALID_JOIN_TOKENS = 10_000;
 
 /**
- * Stores hashes of the join tokens that this coordinator issued. They are in a local file that is not backed up, so a
- * restore never revives a used token.
+ * Stores hashes of the join tokens that this coordinator issued. They are kept in a local file that backups leave out.
+ * So restoring a backup can't make an already used token valid again.
  */
 export class JoinTokenStore {
   private readonly file: string;

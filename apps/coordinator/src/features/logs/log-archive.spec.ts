@@ -128,7 +128,7 @@ describe('log archive', () => {
       const found = await Promise.all(['j1', 'j2', 'j3', 'j4', 'j5', 'j6'].map((jobId) => read(jobId)));
       return found.map(({ complete }) => complete);
     };
-    // The limit is 40 MiB. With their overhead, only four of the six 8 MiB logs fit.
+    // The archive's limit is 40 MiB. Each of the six logs takes slightly more than 8 MiB, so only the newest four fit.
     expect(await left()).toEqual([false, false, true, true, true, true]);
     clock.advance(3_600_000 - 500);
     await archive.prune();

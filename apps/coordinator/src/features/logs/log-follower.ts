@@ -45,7 +45,7 @@ export class LogFollower {
   constructor(
     private readonly jobId: string,
     from: LogCursor,
-    /** If `attempt` is set, only that attempt is read. Otherwise reading continues with later attempts. */
+    /** If `attempt` is set, only that attempt's output is read. Otherwise the job's later attempts are read too. */
     private readonly wanted: Pick<JobLogsQuery, 'attempt' | 'lossless'>,
     private readonly modules: LogFollowerModules,
   ) {
@@ -58,7 +58,7 @@ export class LogFollower {
       const isComplete = yield* this.readToEnd(signal);
       if (signal.aborted) return;
       let outcome = isComplete ? this.nextStep(await this.job()) : 'retry';
-      // The next attempt may be a long way off, so poll only the job record and not the worker.
+      // Wait for the job's next attempt. That can take a long time, so poll only the job record, not the worker.
       while (outcome === 'wait' && !signal.aborted) {
         await this.pause(signal);
         outcome = this.nextStep(await this.job());
@@ -98,7 +98,10 @@ export class LogFollower {
     }
   }
 
-  /** Moves the cursor to the attempt to read, skipping attempts that the job record has dropped. */
+  /**
+   * Points the cursor at the attempt whose output is read next. A job record keeps only its most recent attempts, so
+   * older attempts are skipped.
+   */
   private selectAttempt({ attempts }: JobRecord): void {
     const { attempt } = this.cursor;
     const first = attempts[0]?.attempt ?? 1;
@@ -109,7 +112,7 @@ export class LogFollower {
   /** Decides what to do after a read has ended. Moves the cursor to the next attempt if there is one to read. */
   private nextStep(job: JobRecord): 'done' | 'next' | 'retry' | 'wait' {
     const record = job.attempts.find(({ attempt }) => attempt === this.cursor.attempt);
-    // This replica may not have learned yet that the attempt has ended.
+    // The output has ended, but this replica's job record may lag and still show the attempt as running. If so, retry.
     if (record !== undefined && record.finishedAtMs === undefined) return isFinal(job) ? 'done' : 'retry';
     if (this.wanted.attempt !== undefined) return 'done';
     const later = job.attempts.find(({ attempt }) => attempt > this.cursor.attempt);
@@ -167,7 +170,7 @@ export function cursorToId({ attempt, stdout, stderr }: LogCursor): string {
   return `${String(attempt)}-${String(stdout)}-${String(stderr)}`;
 }
 
-/** Parses an event id. Returns undefined if the id is not a valid cursor. */
+/** Parses the id of a server-sent event back into a position in a job's output. Undefined if the id is invalid. */
 export function cursorFromId(id: string): LogCursor | undefined {
   const match = CURSOR_ID.exec(id);
   if (match === null) return undefined;

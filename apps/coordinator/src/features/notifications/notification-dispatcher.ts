@@ -10,7 +10,7 @@ import type { Send } from './send.js';
 export interface NotificationDispatcherModules extends MessageSource {
   readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
   readonly send: Send;
-  /** Proposes a command through the current leader, even if this coordinator has lost leadership. */
+  /** Proposes a command to the current leader. It still works after this coordinator has lost leadership. */
   readonly propose: (command: Command) => Promise<unknown>;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -21,13 +21,13 @@ export interface NotificationDispatcherModules extends MessageSource {
 const BATCH_DELAY_MS = 100;
 const POLL_INTERVAL_MS = 1_000;
 const MAX_IN_FLIGHT = 128;
-/** Keeps a receiver that hangs from blocking deliveries to the other receivers. */
+/** The most concurrent deliveries to one receiver. The limit keeps a hanging receiver from blocking all others. */
 const MAX_IN_FLIGHT_PER_RECEIVER = 4;
 
 /**
- * Runs on the leader. Sends the messages in the outbox, and records each outcome in the log. If the leader dies between
- * the two steps, the next leader resends the message with the same id. The messages of one incident reach a receiver in
- * order.
+ * Runs on the leader and delivers the queued notification messages. After sending a message, it records the outcome in
+ * the replicated log. If the leader dies before recording it, the next leader sends the message again with the same id.
+ * Each receiver gets the messages about one incident in order.
  */
 export class NotificationDispatcher implements LeaderTask {
   private readonly loop: LeaderLoop;

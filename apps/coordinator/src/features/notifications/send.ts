@@ -20,12 +20,12 @@ export const NO_MAIL_SERVER = 'no mail server is set: start every coordinator wi
 const TIMEOUT_MS = 10_000;
 const DELIVERED: Outcome = { error: '', isRefused: false };
 /**
- * HTTP statuses after which a delivery is not retried. 401, 403 and 404 are deliberately not listed, because proxies
- * also return them while the receiver is being deployed.
+ * The HTTP statuses that mean a webhook delivery has failed for good and is not retried. 401, 403 and 404 are left out
+ * on purpose: a proxy may return them temporarily while the service behind it is being redeployed.
  */
 const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
 const MAX_ERROR_CHARACTERS = 300;
-/** Slack allows 3,000 characters in a block. */
+/** The most characters of text in one block of a Slack message. It leaves a margin below Slack's limit of 3,000. */
 const MAX_SLACK_CHARACTERS = 2_900;
 
 export function sender(smtp: NotifySettings['smtp'], wallMs: () => number): Send {
@@ -54,7 +54,7 @@ interface SendError extends Error {
 function failure({ name, message, cause, responseCode = 0, code }: SendError): Outcome {
   const reason =
     name === 'TimeoutError' ? `no answer within ${TIMEOUT_MS / 1_000} s` : cause?.message || cause?.code || message;
-  // A wrong SMTP password is a configuration problem and not the message's fault, so the message is retried.
+  // SMTP codes from 500 up are permanent failures, except a failed login: an operator can fix the password.
   return { error: (reason || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
 }
 
@@ -69,8 +69,8 @@ function signature(id: string, body: string, signingKey: string, nowMs: number):
 }
 
 /**
- * Posts to a webhook. The response body is never read and redirects are not followed, so that notifications can't be
- * used to read from the coordinators' network.
+ * Posts to a webhook. It never reads the response body or follows redirects. Otherwise a user could point a webhook at
+ * an internal service, and use the coordinator to read data from that service.
  */
 async function post(url: URL, body: string, headers: Record<string, string>): Promise<Outcome> {
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64');
@@ -136,8 +136,8 @@ async function mail(smtp: NotifySettings['smtp'], address: string, message: Mess
     secure,
     port: Number(port) || (secure ? 465 : 25),
     ...(auth && { auth }),
-    // Skip TLS for a local relay, whose certificate is usually self-signed. Require TLS before sending a password to
-    // another host.
+    // Use no TLS with a mail server on this host, because its certificate is usually self-signed. With a mail server on
+    // another host, require TLS if a password will be sent.
     ...(isLoopback(host) ? { ignoreTLS: true } : { requireTLS: auth !== undefined }),
     dnsTimeout: TIMEOUT_MS,
     connectionTimeout: TIMEOUT_MS,

@@ -58,8 +58,8 @@ describe('forwarded requests at the leader', () => {
   it('P8: heartbeats are recorded on arrival, and confirmed by a round that starts afterwards', async () => {
     const { ask, order, reads } = setUp();
     const answer = ask(relayed);
-    // The disconnect is handled first, so a worker with a disconnect and a heartbeat in one message counts as
-    // connected.
+    // One message reports both a disconnect and a heartbeat of worker w1. The disconnect must be handled first, so that
+    // w1 ends up counted as connected.
     expect(order).toEqual(['gone w1', 'heard w1', 'renewed n1', 'round']);
     reads[0]?.resolve(1);
     expect(await answer).toMatchObject({ heartbeatsConfirmed: { heartbeats: [beat('w1')], leader: { round: 3 } } });

@@ -16,8 +16,8 @@ export class ScheduleTimes {
   private readonly kept = new KeptTimes();
 
   /**
-   * Returns the times at which the schedule is due, between its start and end. There are none if a newer version wrote
-   * a timing that this version can't parse.
+   * Returns the times at which the schedule is due, between its start and end. Returns no times if the schedule's
+   * timing can't be parsed, which happens if a newer version of Synod wrote it.
    */
   of({ spec: { timing, startAtMs = 0, endAtMs = Infinity } }: ScheduleRecord): NominalTimes {
     try {
@@ -35,8 +35,9 @@ export class ScheduleTimes {
   }
 
   /**
-   * Returns the next scheduled time that needs a successful job, and the deadline for that job. Returns undefined if
-   * the schedule can't be late. A paused schedule can be late, so that a forgotten pause is noticed.
+   * Returns the schedule's next run time whose job has yet to succeed, and the deadline after which the schedule counts
+   * as late. Returns undefined if the schedule can't become late. Paused schedules are included, so that users get an
+   * alert if they forget to resume one.
    */
   owed(record: ScheduleRecord): OwedSuccess | undefined {
     const { lateMs } = record.spec;

@@ -13,8 +13,8 @@ export interface SetScheduleModules {
 }
 
 /**
- * Creates or replaces a schedule. Where the request's job has a masked placeholder instead of a secret, the secret of
- * the existing schedule is kept.
+ * Creates or replaces a schedule. Clients see a schedule's secrets only as masked placeholders. If the request contains
+ * such a placeholder, the existing schedule's secret is kept in its place.
  */
 export async function setSchedule(
   { view, readPoint, propose }: SetScheduleModules,
@@ -25,8 +25,8 @@ export async function setSchedule(
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
-  // Fail if the schedule has changed since its secrets were read above. Otherwise this could overwrite a secret that
-  // someone has just replaced with its old value.
+  // The new spec contains secrets copied from the existing schedule. `ifRevision` makes the command fail if that
+  // schedule has changed since. Otherwise the command could undo someone's concurrent update of a secret.
   return propose({ ifRevision: kept?.revision ?? 0, ...commandOf(view, { ...request, spec: { ...spec, job } }) });
 }
 

@@ -13,11 +13,14 @@ export interface JobStatsModules {
 }
 
 const MINUTE_MS = 60_000;
-/** Keep 24 hours, plus one hour because a query's first time bucket may start before the 24-hour window. */
+/**
+ * How many minutes of statistics are kept: 24 hours, plus one hour. The extra hour is needed because the first time
+ * bucket of a 24-hour query can start earlier than 24 hours ago.
+ */
 const KEPT_MINUTES = 25 * 60;
 /**
- * The most per-queue, per-minute tallies to keep, at about 1 KB each. Above this limit, the oldest minutes keep only
- * the total over all queues.
+ * The most per-queue statistics records to keep. There is one record per queue and minute, of about 1 KB. Above this
+ * limit, the oldest minutes lose their per-queue records and keep only the total over all queues.
  */
 const MAX_QUEUE_TALLIES = 50_000;
 
@@ -27,14 +30,14 @@ interface Minute {
 }
 
 /**
- * Per-minute statistics of the jobs that ended in the last day. Jobs are counted as log entries are applied. Jobs that
- * ended before this coordinator loaded its state from a checkpoint or snapshot are read from the history on the first
- * request.
+ * Per-minute statistics of the jobs that ended in the last day. A job is counted when the log entry that ends it is
+ * applied. That misses the jobs that ended before this coordinator started or installed a snapshot. Those jobs are read
+ * from the job history when statistics are first requested.
  */
 export class JobStats {
   private minutes = new Map<number, Minute>();
   private queueTallies = 0;
-  /** Set until the jobs that ended before the state was loaded have been read from the history. */
+  /** The pending task of counting jobs that ended before this coordinator loaded its state. Undefined once done. */
   private earlier: { isStarted: boolean } | undefined;
   private earlierThroughMs = 0;
 

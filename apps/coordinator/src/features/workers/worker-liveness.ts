@@ -3,8 +3,8 @@ import { LOST_AFTER_DEFAULT_MS, LOST_AFTER_MIN_MS, type WorkerLoad } from '@syno
 import type { AttemptRef, JobsView } from '@synod/jobs';
 
 /**
- * A worker gets no new work after this much silence. With a longer limit, it could be reassigned the jobs that it just
- * lost.
+ * A worker gets no new jobs after this long without a heartbeat. The value equals the shortest silence after which a
+ * job can be taken from a worker. If it were longer, such a job could go straight back to the same silent worker.
  */
 const INELIGIBLE_AFTER_MS = LOST_AFTER_MIN_MS;
 
@@ -23,14 +23,15 @@ interface LivenessRecord {
 /** A gap of at least this length between two ticks means that the leader itself was paused. */
 const PAUSE_THRESHOLD_MS = 1_000;
 /**
- * Records of workers that aren't online are dropped once the records outnumber the online workers by more than this.
+ * How many heartbeat records may exist in excess of the number of online workers. Above this limit, the records of
+ * workers that aren't online are deleted.
  */
 const MAX_REMEMBERED_BEYOND_ONLINE = 1_000;
 
 /**
- * The leader's record of each worker's last heartbeat. It is not replicated: a new leader measures every worker's
- * silence from the completion of its Paxos phase 1. Time during which the leader itself was paused doesn't count as
- * silence.
+ * Tracks when the leader last received a heartbeat from each worker. These times are not replicated, so a new leader
+ * counts every worker as last heard at the moment of its election. Time during which the leader's own process was
+ * paused isn't held against the workers.
  */
 export class WorkerLiveness {
   private readonly records = new Map<string, LivenessRecord>();
@@ -94,16 +95,17 @@ export class WorkerLiveness {
   }
 
   /**
-   * The time since the worker's last heartbeat. If none has arrived, this is the time since this node became leader. In
-   * a restored cluster that an operator hasn't released yet, it is the time since this node started.
+   * The time since the worker's last heartbeat. If none has arrived, this is the time since this node became leader. A
+   * cluster that is still paused after a restore from backup counts from this node's start instead.
    */
   silentForMs(workerId: string): number {
     return this.clock.monotonicMs() - (this.records.get(workerId)?.atMs ?? this.leadingSinceMs);
   }
 
   /**
-   * The leader must call this at regular intervals. A long gap between calls means that this process was paused and
-   * heartbeats may be waiting unread, so the gap is deducted from every worker's silence.
+   * Call this at regular intervals on the leader. It detects pauses of this process, which show as a long gap between
+   * two calls. Heartbeats couldn't be received during such a pause, so its length is subtracted from each worker's time
+   * without a heartbeat.
    */
   tick(view: JobsView): void {
     const now = this.clock.monotonicMs();
@@ -116,7 +118,10 @@ export class WorkerLiveness {
     if (this.records.size > this.forgetAbove) this.forgetOffline(view);
   }
 
-  /** Returns the attempts whose worker has been silent for their `lostAfterMs`, and the workers to close as lost. */
+  /**
+   * Returns the attempts and workers to declare lost. An attempt is lost when its worker has sent no heartbeat for the
+   * job's `lostAfterMs`. A worker is lost when all its attempts are, but not before `LOST_AFTER_DEFAULT_MS`.
+   */
   findLost(view: JobsView): LostFindings {
     const attempts: AttemptRef[] = [];
     const workers: { workerId: string; incarnation: number }[] = [];
@@ -143,8 +148,8 @@ export class WorkerLiveness {
   /** Drops the records of workers that are no longer online, and of ids that never registered. */
   private forgetOffline(view: JobsView): void {
     const online = new Set(view.workers().flatMap(({ workerId, state }) => (state === 'online' ? [workerId] : [])));
-    // Raise the threshold so that this doesn't run on every tick (five per second): it is expensive with thousands of
-    // workers.
+    // Set the number of records at which this cleanup runs next. The margin keeps it from running on every tick, which
+    // would be expensive with thousands of workers.
     this.forgetAbove = online.size + MAX_REMEMBERED_BEYOND_ONLINE;
     if (this.records.size <= this.forgetAbove) return;
     for (const workerId of this.records.keys()) if (!online.has(workerId)) this.records.delete(workerId);

@@ -2,7 +2,7 @@ import type { LeaderLink } from '../leadership/leader-link.js';
 import type { CommandRoute } from './command-route.js';
 import type { LeaderProposals } from './leader-proposals.js';
 
-/** The leader's route: commands go straight into the local log. */
+/** Returns the way to propose commands while this node is the leader: directly to its own log. */
 export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
   return {
     send: (commands, onOutcome) => {
@@ -11,10 +11,10 @@ export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
   };
 }
 
-/** The gRPC status with which an overloaded leader reports that it proposed no command of a batch. */
+/** The gRPC status code with which an overloaded leader refuses a whole batch of forwarded commands. */
 export const RESOURCE_EXHAUSTED = 8;
 
-/** A follower's route: commands are forwarded to the leader. */
+/** Returns the way to propose commands while this node is a follower: by forwarding them to the leader. */
 export function leaderLinkRoute(link: LeaderLink): CommandRoute {
   return {
     send: (commands, onOutcome) => {

@@ -2,8 +2,8 @@ import type { JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey } from '@synod/storage';
 
 /**
- * The cache size in encoded bytes; decoded blocks take several times as much. The newest block is kept whatever its
- * size.
+ * The size limit of the cache, measured by the blocks' size on disk. Decoded blocks use several times as much memory.
+ * The most recently added block is kept even if it alone exceeds the limit.
  */
 const MAX_BYTES = 2 * 2 ** 20;
 

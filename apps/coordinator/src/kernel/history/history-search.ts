@@ -4,8 +4,8 @@ import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage'
 import { termsOfFilter } from './history-terms.js';
 
 /**
- * The most records scanned for one page when the index can't narrow the filter. The page is then short and has a
- * cursor.
+ * The most job records scanned for one page of results when no index applies to the filter. At this limit the search
+ * returns the matches found so far, with a cursor from which to continue.
  */
 const MAX_SCANNED_PER_PAGE = 10_000;
 const LISTED_AT_ONCE = 500;
@@ -17,7 +17,10 @@ const SCANNED_AT_ONCE = 100;
 export interface SearchedHistory {
   readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed'>;
   readonly idOf: (place: JobPlace) => JobId;
-  /** Returns the job's latest final record. Passing its `block`, if known, saves a lookup. */
+  /**
+   * Returns the record of a finished job; the latest one if the job finished more than once. `block` is the storage
+   * block that holds the record. Passing it, if known, saves a lookup.
+   */
   readonly recordOf: (jobId: JobId, block: BlockKey | undefined) => JobRecord | undefined;
 }
 
@@ -61,7 +64,8 @@ export async function searchHistory(
 /** Yields all finished jobs that match the filter, newest first, in batches that may be empty. */
 export async function* scanHistory(history: SearchedHistory, filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
   const { store, idOf, recordOf } = history;
-  // The index is faster for a few matches, and a sequential scan for many. Start with the index.
+  // Find the first matches through the index, which is fastest when few jobs match. If there are more, switch to a
+  // sequential scan, which is fastest when many jobs match.
   const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
@@ -82,8 +86,8 @@ async function* allPlaces(
   store: SearchedHistory['store'],
   below: JobPlace | undefined,
 ): AsyncGenerator<FoundPlace, void, undefined> {
-  // Each `jobsBelow` call sorts all jobs of several slots, however few it returns. To need fewer calls, the batch size
-  // grows as the caller keeps reading.
+  // Ask for a larger batch each time, to keep the number of `jobsBelow` calls low. Each call is expensive even for a
+  // small batch, because it sorts all jobs of several log slots.
   for (let from = below, size = LISTED_AT_ONCE; ; size = Math.min(8 * size, MAX_LISTED_AT_ONCE)) {
     const listed = store.jobsBelow(from, size);
     yield* listed;
@@ -92,7 +96,10 @@ async function* allPlaces(
   }
 }
 
-/** Yields the positions of the jobs that the index lists under these terms. Hash collisions may add false matches. */
+/**
+ * Yields the positions of the jobs that the search index finds for `terms`. The index stores hashes, so some results
+ * may be false matches that the caller must filter out.
+ */
 async function* placesWith(
   store: SearchedHistory['store'],
   terms: JobTerms,
@@ -118,8 +125,8 @@ async function belowTime(
 ): Promise<JobPlace | undefined> {
   const [newest] = store.jobsBelow(before, 1);
   if (newest === undefined) return before;
-  // Invariant: all jobs in slots below `low` were submitted before `timeMs`; the newest job through slot `high` was
-  // not.
+  // Binary search over log slots. All jobs in slots below `low` were submitted before `timeMs`. Once `high` has moved,
+  // slot `high` contains a job that was submitted at or after `timeMs`.
   let low = 0;
   let high = newest.slot + 1;
   while (low < high) {

@@ -6,7 +6,7 @@ export interface ReadGateModules {
   readonly timers: Timers;
   /** Returns the reason to refuse reads immediately, or undefined if this node can serve them. */
   readonly refusal: () => 'diskFull' | 'catchingUp' | 'shuttingDown' | undefined;
-  /** True while this node is the serving leader. */
+  /** True while this node is the leader and has applied all entries from earlier leaders. */
   readonly serving: () => boolean;
   /** On the leader: confirms its leadership with a quorum, and returns the slot that a read must wait for. */
   readonly readHere: () => Promise<Slot>;
@@ -29,14 +29,14 @@ const MAX_WAITING = 50_000;
 const RETRY_AFTER_MS = 500;
 
 /**
- * Provides linearizable reads on any coordinator. After a read arrives, the leader is asked for its applied slot (the
- * read point), and the read waits until this replica has applied that slot too (P7). Only one request to the leader is
- * in flight at a time. Reads that arrive meanwhile share the next request.
+ * Provides linearizable reads on any coordinator. When a read arrives, this class asks the leader how far it has
+ * applied the log. The read then waits until this replica has applied the log equally far (invariant P7). Only one
+ * request to the leader is in flight at a time. Reads that arrive meanwhile share the next request.
  */
 export class ReadGate {
-  /** The reads that the request in flight will serve. All of them arrived before it was sent. */
+  /** The reads that wait for the current request to the leader. All of them arrived before that request was sent. */
   private currentBatch = new Set<Waiter>();
-  /** The reads that arrived after that request was sent, and wait for the next one. */
+  /** The reads that arrived too late for the current request to the leader, and wait for the next request. */
   private nextBatch = new Set<Waiter>();
   private running = false;
   private stopped = false;
@@ -98,7 +98,7 @@ export class ReadGate {
    */
   private async awaitReadPoint(): Promise<void> {
     do {
-      // A retry is a new request, so it can also serve the reads that arrived since the last one.
+      // Each retry sends a new request to the leader, so reads that arrived after the previous request can share it.
       for (const waiter of this.nextBatch) this.currentBatch.add(waiter);
       this.nextBatch.clear();
       try {

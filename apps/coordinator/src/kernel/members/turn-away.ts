@@ -5,9 +5,9 @@ import type { RosterMember } from './roster.js';
 type Progress = Pick<ReplicaStatus, 'leader' | 'needsSnapshot' | 'appliedSlot' | 'highestKnownChosenSlot'>;
 
 /**
- * Returns why this member refuses requests, or undefined if it serves them. A member answers a request only after
- * applying it. That can take a minute on a joining member and never happens on a removed one, so both refuse at once
- * and callers try another member.
+ * Returns why this member refuses requests, or undefined if it serves them. A member can answer a request only when its
+ * own copy of the log is up to date. A joining member may need a minute for that, and a removed member never gets
+ * there. So such members refuse at once, and the caller tries another member.
  */
 export function rejectionReason(
   self: Pick<RosterMember, 'votes'> | undefined,
@@ -16,7 +16,7 @@ export function rejectionReason(
   if (self === undefined) return 'shuttingDown';
   if (self.votes) return undefined;
   const now = progress();
-  // Without a known leader, a learner can't tell how far behind it is.
+  // A joining member learns from the leader how far behind it is. Without a leader, assume that it is still behind.
   if (now === undefined || now.needsSnapshot || now.leader === undefined) return 'catchingUp';
   return now.highestKnownChosenSlot - now.appliedSlot > CAUGHT_UP_SLOTS ? 'catchingUp' : undefined;
 }

@@ -75,7 +75,7 @@ export async function recoverState(modules: RecoverModules): Promise<RecoveredLo
       ? await loadState(checkpoint, { clock, begin, decode, logger })
       : { machine: checkpointed, imageSlot: checkpointed.appliedSlot };
   if (machine !== undefined) state.replace(machine);
-  // Without a checkpoint, the state is empty and starts at the group's base slot.
+  // Without a checkpoint, replay starts from an empty state, at the slot where this cluster's log begins (`base`).
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;
   const recovered = log.recover(imageSlot);
   const { chosenThroughSlot, trimmedThroughSlot } = recovered;

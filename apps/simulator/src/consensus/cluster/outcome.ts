@@ -6,7 +6,7 @@ import type { Group } from './group.js';
 import { commandName, decodeCommand, KEY_VALUE_MODEL, KeyValueMachine } from './key-value.js';
 
 const COMMANDS_PER_SLOT = 100_000;
-/** The step limit of the linearizability check. The check is given the log order as a hint, so it rarely backtracks. */
+/** The most search steps that the linearizability check may take before it gives up. */
 const MAX_SEARCH_STEPS = 300_000;
 
 /** A reference replica that has executed the chosen commands in order, without faults. */
@@ -15,8 +15,8 @@ export interface TrueReplica {
 }
 
 /**
- * The final checks for a group: no acknowledged command is lost, the log holds only commands that a client sent, and
- * the clients' history is linearizable.
+ * Checks a consensus group at the end of a simulation: no acknowledged command is lost, the log holds only commands
+ * that a client sent, and the operations that the clients observed are linearizable.
  */
 export function checkOutcome({ origin, startsAfter, checker }: Group, clients: Clients): TrueReplica {
   const machine = copyOf(origin.truth);

@@ -1,4 +1,4 @@
-/** Fields by position, as the first release wrote them. */
+/** A record as Synod 0.1 stored it: an array of field values, identified by their position. */
 export type Fields = readonly unknown[];
 
 export function fieldsOf(value: unknown): Fields {

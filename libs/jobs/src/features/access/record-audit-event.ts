@@ -17,8 +17,8 @@ export function recordAuditEvent(
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
-  // After a restore from backup, the state's clock is frozen until an operator releases the cluster. The command's
-  // timestamp may therefore be later.
+  // Use the command's timestamp if it is later than the state machine's time. That happens while a cluster is paused
+  // after a restore from backup, because the state machine's time stands still then.
   const atMs = Math.max(state.timeMs, stampMs);
   state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
   return reply;

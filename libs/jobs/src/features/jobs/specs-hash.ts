@@ -3,8 +3,8 @@ import type { JobSpec } from './job.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
 /**
- * The hash of a submission, as two numbers, stored with its idempotency key. Both numbers are 0 for keys from before
- * feature level 4, whose hash is unknown.
+ * A 64-bit hash of a submission's job specs, as two 32-bit numbers. It is stored with the idempotency key, to detect
+ * reuse of the key for different jobs. Both numbers are 0 if the key was stored before feature level 4.
  */
 export interface SpecsHash {
   readonly specsHashA: number;

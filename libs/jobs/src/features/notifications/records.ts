@@ -26,8 +26,8 @@ export const notificationSpec = record({
   schedule: text,
   labels,
   /**
-   * The key that signs webhook requests. Absent if no receiver is a URL, and empty if the only URLs are Slack's.
-   * Because this field is marked secret, the receivers' URLs are also kept out of unencrypted backups.
+   * The key that signs webhook requests. It is absent if no receiver is a URL, and empty if all URL receivers are Slack
+   * webhooks. The empty value still marks the whole record as secret, which keeps the URLs out of unencrypted backups.
    */
   signingKey: optional(secretMark(text)),
 });
@@ -57,14 +57,14 @@ const failedJob = record({
   stderrTail: text,
 });
 /**
- * The details of a failed job for a message. They are copied, because the job may be retried before the message is
- * sent.
+ * The details of a failed job, for use in an alert message. They are a copy, because a retry may change the job's own
+ * record before the message is sent.
  */
 export type FailedJob = ValueOf<typeof failedJob>;
 
 const subject = record({
   trouble: alert,
-  /** `others` collects the alerts that got no incident of their own because the incident limit was reached. */
+  /** The kind of thing that the alert is about. `others` is a catch-all, used once too many incidents are open. */
   kind: word('schedule', 'queue', 'workers', 'member', 'others'),
   /** The id of the schedule, queue or member. */
   id: text,
@@ -75,7 +75,7 @@ export type Subject = ValueOf<typeof subject>;
 const facts = record({
   /** The job that failed most recently. */
   job: optional(failedJob),
-  /** For a late schedule: the scheduled time since which none of its jobs has succeeded. */
+  /** For an alert about a late schedule: the earliest scheduled run time that is still waiting for a successful job. */
   nominalMs: optional(integer),
   /** The lost workers that have not come back. */
   workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
@@ -100,19 +100,21 @@ export const incidentRecord = record({
   sinceMs: count,
   lastAtMs: count,
   count,
-  /** When the incident's last message was created, and the value of `count` at that time. */
+  /** `toldAtMs` is when the last message about this incident was created. `toldCount` is `count` at that moment. */
   toldAtMs: count,
   toldCount: count,
   /** How long after the alert's last occurrence the incident stays open, even if the problem has gone away. */
   calmMs: count,
   /** When and why the incident will end, unless the alert occurs again first. */
   ends: orUndefined(record({ atMs: count, ending })),
-  /** True once the incident has ended. The record is kept for a while to detect flapping. */
+  /**
+   * True once the incident has ended. The record is kept for a while, to notice if the same problem keeps returning.
+   */
   isOver: flag,
 });
 /**
- * One alert about one thing, such as a schedule or a queue. A notification tracks it from the first occurrence to the
- * end.
+ * An incident: one ongoing problem with one subject, such as a late schedule. Repeated occurrences of the problem are
+ * counted in the same incident until it ends.
  */
 export type IncidentRecord = ValueOf<typeof incidentRecord>;
 

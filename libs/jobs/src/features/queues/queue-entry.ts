@@ -9,7 +9,7 @@ import type { QueueSetup } from './queue-setup.js';
 /** A queue: its job counts and its settings, if it has any. */
 export class QueueEntry {
   setup: QueueSetup | undefined = undefined;
-  /** Set while the queue has a per-key limit. */
+  /** The queue's jobs, grouped by `limitKey`. Set only while the queue limits the running jobs per key. */
   keys: KeyGroups | undefined = undefined;
   readonly counts: Record<JobState, number> = {
     waiting: 0,
@@ -27,7 +27,7 @@ export class QueueEntry {
     private readonly ready: ReadyJobs,
   ) {}
 
-  /** The number of active attempts. Each counts against the limits of its queue and key until it finishes. */
+  /** The number of assigned or running jobs. These count against the queue's concurrency limits. */
   get running(): number {
     return this.counts.assigned + this.counts.running;
   }
@@ -63,8 +63,8 @@ export class QueueEntry {
   }
 
   /**
-   * Rebuilds the key groups for a new per-key limit (0 for none). `jobs` must be all of the queue's ready and active
-   * jobs that have a key.
+   * Rebuilds the grouping of jobs by `limitKey`, after the limit on running jobs per key has changed. A `limit` of
+   * 0 means no limit. `jobs` must be all of the queue's ready, assigned and running jobs that have a key.
    */
   regroup(limit: number, jobs: Iterable<JobEntry>): void {
     const { keys: before } = this;
@@ -116,8 +116,8 @@ export class QueueEntry {
 }
 
 /**
- * Returns the state under which a queue counts a job. A running parent job (such as a workflow) uses none of the
- * queue's limits, so it counts as waiting.
+ * Returns the state under which a job appears in its queue's counts. A running workflow or array is counted as waiting,
+ * because only its child jobs occupy workers and count against the queue's limits.
  */
 export function stateInQueue(job: JobEntry, state: JobState): JobState {
   return state === 'running' && job.parts !== undefined ? 'waiting' : state;

@@ -17,17 +17,17 @@ const queueRow = record({
   settings: queueSettings,
   bucket: record({ units: count, atMs: count }),
 });
-/** The replicated data of a queue. The number of running jobs is derived from the jobs instead. */
+/** The stored form of a queue. It omits the number of running jobs, which is computed from the jobs themselves. */
 export type QueueRow = ValueOf<typeof queueRow>;
 
 const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
 
-/** A queue's settings and pause state, and the level of its token bucket. */
+/** A queue's settings, whether it is paused, and the state of the token bucket that enforces its rate limit. */
 export class QueueSetup extends Row implements Timed {
   paused = false;
   pauseReason = '';
   revision = 0;
-  /** The level of the token bucket. Unused if the queue has no rate limit. */
+  /** How full the token bucket of the queue's rate limit is. Unused if the queue has no rate limit. */
   bucket = EMPTY;
   dueMs = 0;
   timerPlace = -1;
@@ -46,7 +46,10 @@ export class QueueSetup extends Row implements Timed {
     return this.queue < other.queue;
   }
 
-  /** Replaces the settings. A new token bucket starts full, and a bucket whose rate changes keeps its whole tokens. */
+  /**
+   * Replaces the queue's settings. If this adds a rate limit, its token bucket starts full. If it changes the rate
+   * limit, the bucket keeps its tokens, rounded down to a whole number.
+   */
   set(settings: QueueSettings, timeMs: number): void {
     const before = this.settings.rate;
     const after = settings.rate;

@@ -13,8 +13,8 @@ import { OrderedSequence } from '../../collections/ordered-sequence.js';
  */
 class ReadyClassEntry implements ReadyClass, ReadyOrder {
   /**
-   * The priority, slot and index of the first job here, by which `ReadyIndex` sorts these entries. They may change only
-   * while the entry is out of that sorted list.
+   * `priority`, `slot` and `index` are copied from the first job of this group of ready jobs. `ReadyIndex` sorts the
+   * groups by these fields, so remove the group from that sorted list before changing them.
    */
   priority = 0;
   slot = 0;
@@ -54,7 +54,7 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
 function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
   const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
-  // Fast path: most jobs have none of the optional fields, and there may be a million jobs.
+  // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
   if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');
   return {
@@ -66,14 +66,16 @@ function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
 }
 
 /**
- * The ready jobs, grouped into classes of jobs with the same queue and worker requirements. Jobs that a per-key limit
- * holds back are left out. The index is derived from the jobs' states, and not stored.
+ * An index of the jobs that are ready to run, grouped by queue and worker requirements. It leaves out jobs that must
+ * wait because too many jobs with the same `limitKey` are running. The index isn't persisted: it is rebuilt from
+ * the jobs' states.
  */
 export class ReadyIndex {
   /** The non-empty groups of jobs, by a key that encodes their queue and worker requirements. */
   private readonly byKey = new Map<string, ReadyClassEntry>();
   /**
-   * The same groups, sorted by their first jobs. The planner can then take the next few without scanning all of them.
+   * The groups of ready jobs, sorted by when each group's first job is due to be assigned. This lets the planner find
+   * the next jobs to assign without scanning all groups.
    */
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
@@ -110,8 +112,8 @@ export class ReadyIndex {
   }
 
   /**
-   * Inserts a group of jobs into the sorted list, at the position of its first job. That job's spec is deserialized
-   * now, because the planner reads it repeatedly.
+   * Inserts a group of ready jobs into the sorted list of groups, using the group's first job as the sort key. Also
+   * deserializes that job's spec, because the planner will read it repeatedly.
    */
   private file(readyClass: ReadyClassEntry, first: JobEntry): void {
     first.unpack();

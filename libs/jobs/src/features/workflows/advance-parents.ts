@@ -8,8 +8,9 @@ import type { ChildrenEntry } from './children-entry.js';
 
 /**
  * Advances each workflow or array (a "parent") that the last command changed. The parent creates its next child jobs,
- * cancels its remaining ones, or finishes. Running once per command means that a thousand reports about children
- * advance their parent only once. If that changes another parent, the same loop picks it up, so no recursion is needed.
+ * cancels its remaining ones, or finishes. This runs once after each command, so a command that finishes a thousand
+ * children advances their parent only once. If advancing a parent changes another parent, the loop handles that one
+ * too.
  */
 export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;
@@ -34,8 +35,8 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
     if (parts.live.size > 0) emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
-  // If no child failed or was cancelled, the cancellation or timeout came too late. The parent succeeds, so that a
-  // retry doesn't mistake it for unfinished work.
+  // If no child job failed or was cancelled, all the work is done. The workflow or array then succeeds, even if it was
+  // cancelled or timed out at the last moment. Otherwise a user might retry work that is already complete.
   if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
   else if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
   if (failed + cancelled > 0) parts.failure ||= failureOf(parts);

@@ -19,7 +19,7 @@ export function decideStep(parts: ChildrenEntry, index: number): StepDecision {
   return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
 }
 
-/** Returns the total length of the results that the step's `when` and `forEach` read. */
+/** Returns the total length of the earlier steps' results that this step's `when` and `forEach` settings refer to. */
 export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   const { when, forEach } = parts.steps[index] as Step;
   const lengthOf = (path: ResultPath | undefined): number =>
@@ -27,7 +27,10 @@ export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   return (when ? lengthOf(parseCondition(when)) : 0) + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
 }
 
-/** Checks the outcomes of the step's dependencies. Cancelling the step takes precedence over skipping it. */
+/**
+ * Decides from the outcomes of a step's dependencies whether the step is cancelled or skipped. If both apply, it is
+ * cancelled. Returns undefined if the dependencies allow the step to run.
+ */
 function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
   let skipped: NotRun | undefined;
   for (const needed of graphOf(steps).before[index] ?? []) {

@@ -12,9 +12,9 @@ export async function isReleasedCheckpoint(checkpoint: Pick<CheckpointStore, 're
 }
 
 /**
- * Loads a checkpoint that version 0.1 wrote, and rewrites it in the current format. The old checkpoint stays until the
- * new one is durable. Its state hash uses another algorithm and can't be verified, so only the store's checksums
- * protect it.
+ * Loads a checkpoint that version 0.1 wrote, and rewrites it in the current format. The old checkpoint is kept until
+ * the new one is durable. Version 0.1 hashed its state with a different algorithm, so the old state hash isn't
+ * verified. Only the storage checksums detect damage here.
  */
 export async function migrateCheckpoint(
   checkpoint: Pick<CheckpointStore, 'records' | 'replace'>,

@@ -35,20 +35,21 @@ class JobsByWord {
 }
 
 const MAX_SCANNED_FOR_READY = 2_000;
-/** Deserializing one batch of specs (see `SpecPacker`) takes as long as scanning this many jobs. */
+/** The cost of deserializing one batch of job specs during a search, expressed as a number of scanned jobs. */
 const UNPACK_SCAN_COST = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
 /**
- * Secondary indexes that answer job listings without a full scan. They are derived from the jobs and never affect what
- * a command does. Most jobs of a large backlog are only in their queue's list, at one pointer each.
+ * Indexes of jobs by queue, schedule and worker, so that listing jobs needs no full scan. They are derived from the
+ * jobs and never affect what a command does. They need little memory: a job that is waiting to run usually costs just
+ * one pointer, in the list for its queue.
  */
 export class JobIndex {
   readonly queues = new JobsByWord();
   readonly schedules = new JobsByWord();
-  /** Indexes each job under the workers of its kept attempts. */
+  /** For each worker id, the jobs whose record lists an attempt on that worker. */
   readonly workers = new JobsByWord();
-  /** The jobs that are neither waiting nor ready. */
+  /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun = new OrderedJobs<JobEntry>();
 
   constructor(private readonly all: OrderedJobs<JobEntry>) {}
@@ -114,7 +115,8 @@ export class JobIndex {
   }
 
   /**
-   * Returns the exclusive upper bound of the scan. `untilMs` can serve as a bound because later jobs have higher ids.
+   * Returns the position below which a newest-first search starts. It is the older of `before` and the first job
+   * submitted at or after `untilMs`. This works because jobs are ordered by id, and ids grow with submission time.
    */
   private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
     const end = untilMs === undefined ? undefined : this.all.firstThat((job) => job.submittedAtMs >= untilMs);
@@ -123,8 +125,9 @@ export class JobIndex {
 }
 
 /**
- * Whether the job is in the indexes. Tasks of very large arrays (`quiet`) are normally found through their parent
- * instead. They are indexed only once they have finished, and only if they keep a record of their own.
+ * Whether the job belongs in the indexes. Every job does, except the tasks of very large arrays (marked `quiet`), which
+ * are looked up through their array instead. Such a task is indexed only if it has finished and its record is being
+ * kept.
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);

@@ -7,24 +7,27 @@ import { hashSpec } from '../specs-hash.js';
 /** A job spec with values derived from it. Jobs with equal specs share one object when the cache finds the match. */
 export interface SharedSpec {
   readonly spec: JobSpec;
-  /** Encodes the job's queue and everything that decides which workers can run the job. */
+  /** A key that is equal for jobs with the same queue and the same requirements for a worker. */
   readonly classKey: string;
-  /** Hash of the whole spec. */
+  /** `hashA` and `hashB` are the two 32-bit halves of the hash of the whole spec. */
   readonly hashA: number;
   readonly hashB: number;
-  /** True if the spec is short and was seen only once, so that storing it serialized saves memory. */
+  /** Whether the spec may be stored in serialized form to save memory. True if it is short and was seen only once. */
   isPackable: boolean;
 }
 
 const CACHE_SIZE = 4_096;
-/** Longer specs are not cached, which limits the cache to 16 Mi UTF-16 units. */
+/** A job spec is cached only if its strings total at most this many UTF-16 code units. This bounds the cache's size. */
 const MAX_CACHED_TEXT_UNITS = 4_096;
-/** Longer specs are not stored serialized: that would save little memory, and they would be slow to read. */
+/**
+ * A job spec is stored in serialized form only if its strings total at most this many UTF-16 code units. Serializing a
+ * longer spec would save little memory and make it slow to read.
+ */
 const MAX_PACKED_TEXT_UNITS = 512;
 
 /**
- * Interns recently seen specs, so that a million equal jobs submitted one by one share one spec. Equal specs within one
- * command are already shared by the decoder. This is only a cache: its contents affect memory use, never a result.
+ * A cache of recently seen job specs, which lets jobs with equal specs share one spec object. That saves memory when a
+ * million equal jobs are submitted one by one. The cache's contents never affect the result of a command.
  */
 export class SharedSpecs {
   private readonly specs: (SharedSpec | undefined)[] = new Array<undefined>(CACHE_SIZE).fill(undefined);
@@ -51,8 +54,9 @@ export class SharedSpecs {
   }
 
   /**
-   * Builds a key that is equal for jobs with the same queue and worker requirements. Strings are prefixed with their
-   * length to keep keys unambiguous. There are few distinct keys, so they are interned.
+   * Builds a key that is equal for jobs with the same queue and the same requirements for a worker. Each string in the
+   * key is prefixed with its length, so different jobs can't produce the same key by accident. Equal keys share one
+   * string object, to save memory.
    */
   private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
