@@ -1,5 +1,5 @@
-// node tools/proto-baseline.mjs: a release step that writes the release's schema to proto/baseline.binpb. `npm test`
-// then has buf reject any change that would break a client built for that schema.
+// Run `node tools/proto-baseline.mjs` for each release. It saves the current protobuf schema as proto/baseline.binpb.
+// `npm test` compares against that file with buf, and rejects any change that would break a client of that release.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from './lib/workspace.mjs';

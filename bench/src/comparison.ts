@@ -8,9 +8,9 @@ export type Figures = Readonly<Record<string, number>>;
 export type Rounds = ReadonlyMap<string, readonly Figures[]>;
 
 /**
- * Measures every contender in each round, so that a temporary slowdown of the machine affects all of them. Every second
- * round reverses the order, so that one contender's after-effects don't always hit the same neighbour. Results are
- * logged to stderr as they come.
+ * Benchmarks several contenders in rounds. Each round measures all of them, so that a temporary slowdown of the machine
+ * affects them alike. Every second round reverses their order, because one measurement can slow down the next. Results
+ * are logged to stderr as they come.
  */
 export async function takeTurns<C extends { readonly name: string }>(
   scenario: string,
@@ -32,9 +32,9 @@ export async function takeTurns<C extends { readonly name: string }>(
 }
 
 /**
- * Returns a row per contender with its median of one metric and its ratio to the first contender. The ratio is the
- * median of the per-round ratios, not the ratio of the medians, which makes it more robust when the machine's speed
- * varies.
+ * Returns one result row per contender, with its median value of `metric` and its ratio to the first contender. The
+ * ratio is computed within each round, and the median of those ratios is reported. That cancels out changes in the
+ * machine's speed between rounds.
  */
 export function comparedRows(scenario: string, metric: string, unit: string, rounds: Rounds): Row[] {
   const [baseline = []] = rounds.values();

@@ -59,7 +59,8 @@ describe('synod dev', () => {
     await until('the job runs', async () => (await client.get(lost.jobId)).state === 'running' || undefined);
     expect((await first.end('SIGKILL')).signal).toBe('SIGKILL');
 
-    // An immediate restart works, because the processes and jobs of the killed `synod dev` exit with it.
+    // Start again right away. This must work, because killing `synod dev` also ends all the processes and jobs that it
+    // started.
     const second = startDev(data);
     await second.line('ready');
     expect((await client.get(jobId)).state).toBe('succeeded');

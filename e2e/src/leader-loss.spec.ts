@@ -3,7 +3,10 @@ import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 const ROUNDS = 3;
 
-/** These tests check safety only. `npm run bench -- failover` measures how long a failover takes. */
+/**
+ * These tests check that losing the leader causes no incorrect behaviour. They don't check how fast failover is: `npm
+ * run bench -- failover` measures that.
+ */
 describe('cluster (3 coordinators) under load whose leader is lost again and again', () => {
   let cluster: LocalCluster;
 

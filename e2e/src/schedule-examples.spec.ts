@@ -66,7 +66,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const times = numbers('even');
     expect(times.map((at) => at % (2 * SECOND))).toEqual(times.map(() => 0));
     expect(new Set(times).size).toBe(times.length);
-    // Half past nine in Kolkata is four o'clock in UTC, from Monday to Friday: 1 May 2026 is a Friday.
+    // The schedule runs on weekdays at 09:30 in Kolkata, which is 04:00 UTC. The range from Friday 1 May to Tuesday 5
+    // May 2026 has three weekdays.
     const span = { fromMs: Date.UTC(2026, 4, 1), toMs: Date.UTC(2026, 4, 5, 23) };
     expect(await cluster.client.schedules.backfill('workdays', span)).toEqual({ fired: 3, skipped: 0 });
     await untilLines('workdays', 3);
@@ -107,7 +108,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const { ledger } = await show('jitter');
     const delays = timed(ledger).map(({ fromMs, decidedAtMs }) => decidedAtMs - fromMs);
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
-    // Jitter is uniform up to 700 ms. The chance that six or more delays are all under 100 ms is about one in 100,000.
+    // Each run is delayed by a random jitter of up to 700 ms. This check fails by chance about once in 100,000 runs,
+    // when all six or more delays are under 100 ms.
     expect(Math.max(...delays)).toBeGreaterThan(100);
     const preview = await cluster.cli(['schedule', 'preview', 'bounded', '-n', '1', '--output', 'json']);
     expect(JSON.parse(preview.stdout)).toMatchObject([{ time: '2099-01-01T00:00:00.000Z' }]);
@@ -126,7 +128,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       await untilLines(id, 1);
       expect(await trigger(id)).toBe('endsOthers');
     }
-    // A cancelled job prints "good-bye" before the next job starts. A terminated job gets no chance to.
+    // Each job prints "+" when it starts. A cancelled job has time to print "good-bye" before the next job starts,
+    // but a terminated job doesn't.
     expect(await untilLines('overlap-cancelOther', 3)).toEqual(['+', 'good-bye', '+']);
     expect(await untilLines('overlap-terminateOther', 2)).toEqual(['+', '+']);
     expect(await untilLines('overlap-allowAll', 3)).toEqual(['+', '+', '+']);
@@ -164,9 +167,10 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 
   /**
-   * Submits catch-up.yaml, which has one schedule per catch-up policy. The schedule with the policy `latest` is changed
-   * to fire every second and to end in `leadMs`. Resolves when that schedule has fired twice and still has several runs
-   * ahead. If the machine was too slow for that, starts over with new schedules and twice the `leadMs`.
+   * Submits catch-up.yaml, which has one schedule for each policy on missed runs. The schedule with the policy `latest`
+   * is changed to fire every second and to end `leadMs` from now. Resolves when that schedule has fired twice and still
+   * has several runs ahead. If the machine was too slow for that, starts over with new schedules and twice the
+   * `leadMs`.
    */
   async function startCatchUp(prefix: string, leadMs: number): Promise<{ policies: string[]; untilMs: number }> {
     const untilMs = Date.now() + leadMs;
@@ -188,8 +192,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const ids = cluster.coordinatorIds();
     const killedAtMs = Date.now();
     await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
-    // Keep the cluster down until all remaining runs of the schedule `latest` are late. By then, some runs of the
-    // schedule `window` are too old to be caught up.
+    // Keep the coordinators down until the schedule with the catch-up policy `latest` has ended, and even its last run
+    // is overdue. The outage is then also longer than the catch-up window of the schedule with the policy `window`.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();
@@ -210,8 +214,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(outcomes(window)).toEqual(['caughtUp due', 'fired due', 'missed outsideWindow']);
     const [caughtUpFiring] = timed(latest?.ledger ?? []).filter(({ outcome }) => outcome === 'caughtUp');
     expect(caughtUpFiring?.fromMs).toBe(Math.floor(untilMs / SECOND) * SECOND);
-    // Each time that a schedule fired, its job ran exactly once. `ledger` lists only the most recent runs, whereas
-    // `counts` covers all of them.
+    // Check that each schedule's job ran exactly once per firing. The number of firings comes from `counts`, because
+    // `ledger` lists only the most recent ones.
     for (const id of policies) {
       const { ledger, counts } = await show(id);
       const firings = counts.fired + counts.caughtUp;
@@ -223,7 +227,10 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 });
 
-/** Filters a schedule's history down to the runs that its timer triggered, leaving out the outcome `notTaken`. */
+/**
+ * Returns the entries of a schedule's history that its timer triggered. Entries for periods that the schedule skipped
+ * entirely (`notTaken`) are left out.
+ */
 function timed(ledger: readonly FiringDecision[]): readonly FiringDecision[] {
   return ledger.filter(({ origin, outcome }) => origin === 'timer' && outcome !== 'notTaken');
 }

@@ -1,4 +1,4 @@
-// Builds and runs the simulator with a mutant applied.
+// Builds and runs the simulator with a mutant (a deliberately injected bug) applied.
 import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,10 @@ import { build } from 'esbuild';
 import { NATIVE_PACKAGES } from '../lib/bundle-assets.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 
-/** A seed normally takes a fraction of a second. One that exceeds this timeout is assumed to loop forever. */
+/**
+ * How long the simulation of one random seed may take. It normally takes a fraction of a second, so a run this slow is
+ * assumed to loop forever.
+ */
 const SEED_TIMEOUT_MS = 120_000;
 
 /**
@@ -52,9 +55,9 @@ function replaceFiles(files, loaded) {
 }
 
 /**
- * Runs seeds `first` to `last` of a bundle until one fails. Resolves with `{ seeds, failure }`, where `seeds` is how
- * many ran and `failure` is undefined or `{ seed, invariant, detail }`. A seed that hangs or crashes the process also
- * counts as failed.
+ * Runs a bundled simulator once for each random seed from `first` to `last`, and stops at the first failure. A run that
+ * hangs or crashes counts as failed. Resolves with `{ seeds, failure }`: `seeds` is how many runs were made, and
+ * `failure` is undefined or `{ seed, invariant, detail }`.
  */
 export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs = SEED_TIMEOUT_MS }) {
   return new Promise((resolve, reject) => {

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../lib/workspace.mjs';
 
 /**
- * How many lines of a test's error the summary repeats. It repeats them because people and CI systems often keep only
+ * How many lines of a failed test's error are printed again in the final summary. People and CI systems often keep only
  * the end of a long run's output.
  */
 const ERROR_LINES = 12;

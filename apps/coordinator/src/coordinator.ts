@@ -119,7 +119,10 @@ export class Coordinator {
     return this.boundHttp;
   }
 
-  /** Resolves with the bound gRPC address when the server listens; a leader is elected later. If it rejects, call `stop`. */
+  /**
+   * Starts the coordinator, and resolves with the bound gRPC address once it listens. There may be no leader yet. If
+   * this rejects, call `stop`.
+   */
   async start(listen: string): Promise<string> {
     const { kernel, http } = this;
     const { durable, address, die, logger } = this.options;

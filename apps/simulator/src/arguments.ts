@@ -92,7 +92,10 @@ export function parseArguments(argv: readonly string[]): SimulatorArguments {
   };
 }
 
-/** True if any flag restricts the plan. A restricted campaign doesn't have to meet the coverage targets. */
+/**
+ * True if any flag overrides the randomly generated test plan. Such a series of runs isn't required to reach the
+ * coverage targets.
+ */
 export function isRestricted({ overrides }: SimulatorArguments): boolean {
   return Object.values(overrides).some((value) => value !== undefined);
 }

@@ -3,7 +3,10 @@ import { TypedError } from '@synod/base';
 export type AgentFacts =
   /** A newer agent process has registered with this worker id: two agents share the id, or this agent was replaced. */
   | { readonly code: 'incarnationOutdated'; readonly workerId: string }
-  /** The guard could not be started, or speaks another version of the protocol. */
+  /**
+   * The guard (the helper process that runs jobs) could not be started, or uses a different protocol version than the
+   * agent.
+   */
   | { readonly code: 'guardUnusable'; readonly reason: string }
   /** The data directory belongs to an agent of another id. */
   | { readonly code: 'workerIdChanged'; readonly workerId: string; readonly previous: string };

@@ -33,7 +33,8 @@ export async function measureCpu(
     return { cluster: after.cluster - before.cluster, browser: after.browser - before.browser };
   };
   const results = [];
-  // The job history grows with each run and affects its cost, so alternate which of the two variants runs first.
+  // Each run adds to the job history, which changes the cost of later runs. To be fair, alternate whether the run with
+  // consoles or the run without them goes first.
   for (let round = 0; round < rounds; round += 1)
     results.push(
       round % 2 === 0

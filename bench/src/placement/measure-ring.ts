@@ -14,14 +14,11 @@ export interface RingFigures {
   readonly workers: number;
   readonly lookupsPerSecond: number;
   readonly buildMs: number;
-  /** The time to add a worker and do the next lookup. `removeMs` is the same for removing it. */
+  /** The time to add a worker to the ring and do the next lookup. */
   readonly addMs: number;
   readonly removeMs: number;
   readonly memoryBytes: number;
-  /**
-   * The relative standard deviation of the workers' shares of the key space. `worst` is the largest share over the
-   * mean.
-   */
+  /** How unevenly the keys are spread: the standard deviation of the workers' shares, divided by the mean share. */
   readonly deviation: number;
   readonly worst: number;
 }
@@ -62,9 +59,9 @@ export type KeyKind = 'ids' | 'numbered names';
 export const KEY_KINDS: readonly KeyKind[] = ['ids', 'numbered names'];
 
 /**
- * Returns keys as they would arrive in requests: shuffled, and as flat strings. Sequential keys would let a weak hash
- * walk the ring in order, which flatters CPU caches. Freshly concatenated strings are ropes in V8, which slow all
- * hashes equally.
+ * Returns keys that resemble those of real requests. They are shuffled, because a weak hash maps sequential keys to
+ * nearby memory, which makes it look unrealistically fast. They are also flattened, because V8 stores a newly
+ * concatenated string in pieces, which slows down every hash.
  */
 export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[] {
   const random = new SeededRandom(7);
@@ -83,8 +80,8 @@ export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[
 export type LookUpAll = (keys: readonly string[]) => unknown;
 
 /**
- * Compiles a separate lookup loop for each library. In a shared loop V8 could inline none of them, and would optimize
- * for whichever ran first.
+ * Compiles a new lookup loop for one hashing library. If all libraries shared one loop, V8 would optimize it for
+ * whichever ran first, and the comparison would be unfair.
  */
 export function loopOver(placement: { readonly owner: (key: string) => unknown }): LookUpAll {
   const source = 'let owner; for (const key of keys) owner = placement.owner(key); return owner;';
@@ -93,8 +90,8 @@ export function loopOver(placement: { readonly owner: (key: string) => unknown }
 }
 
 /**
- * Repeats passes over all keys for `measureMs`, and returns the lookups per second of the fastest. Other load may have
- * interrupted the slower passes.
+ * Looks up all keys repeatedly for `measureMs`, and returns the lookups per second of the fastest pass. Slower passes
+ * are ignored, because other load on the machine may have interrupted them.
  */
 export function lookupRate(lookUpAll: LookUpAll, keys: readonly string[], measureMs = MEASURE_MS): number {
   let fastestMs = Infinity;
@@ -137,7 +134,8 @@ function usedRing(nodes: readonly WeightedNode[]): Ring {
 }
 
 /**
- * The memory of one ring. Small rings are built many times over, so that other allocations don't swamp the measurement.
+ * Measures the memory of one ring, in bytes. A small ring is built many times and averaged, so that unrelated
+ * allocations don't distort the result.
  */
 function bytesOf(nodes: readonly WeightedNode[]): number {
   const copies = nodes.length < 1_000 ? 50 : 2;

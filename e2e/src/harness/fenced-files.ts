@@ -98,8 +98,8 @@ export class FencedFiles {
   }
 
   /**
-   * Returns the files among `names` that an attempt wrote, or tried to write, after a later attempt's first write. Such
-   * a write means that two attempts of the job ran at the same time.
+   * Returns those of `names` for which two attempts of a job ran at the same time. The evidence is that an attempt
+   * wrote the file, or tried to, after a later attempt had already written it.
    */
   overlaps(names: readonly string[]): string[] {
     const highest = new Map<string, bigint>();

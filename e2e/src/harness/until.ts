@@ -1,7 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 
-/** The pause between polls. A slow poll indicates a busy machine, so the pause grows with the poll's duration. */
+/**
+ * The pause between polls is `perMsOfPoll` times the last poll's duration, kept between `least` and `most` ms. Slow
+ * polls indicate a busy machine, which is then polled less often.
+ */
 const PAUSE_MS = { least: 50, most: 300, perMsOfPoll: 4 };
 
 type Poll<T> = () => Promise<T | undefined> | T | undefined;
@@ -22,7 +25,10 @@ export async function untilPasses(what: string, assertions: () => Promise<void> 
   });
 }
 
-/** Like `until`, but with a custom timeout. It is for benchmarks and chaos runs: tests don't choose timeouts. */
+/**
+ * Like `until`, but with a custom timeout. Use it only in benchmarks and chaos runs. Ordinary tests all share the
+ * timeout of `until`.
+ */
 export async function untilWithin<T>(what: string, poll: Poll<T>, limitMs: number): Promise<T> {
   const deadline = Date.now() + limitMs;
   let cause: unknown;

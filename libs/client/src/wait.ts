@@ -9,11 +9,15 @@ import { getJob } from './jobs.js';
 import { isFinal } from './types.js';
 
 /**
- * The duration of the initial long poll. Most awaited jobs finish quickly, so one call is enough. The value is well
- * below the timeout of a first try.
+ * A wait for a job begins with one request that the coordinator holds open for up to this long. Most awaited jobs
+ * finish quickly, so that one request is usually enough. The value must stay well below the client's timeout for a
+ * request.
  */
 const SHORT_WAIT_MS = 500;
-/** The maximum number of concurrent long polls. With thousands of waits, the polls would only delay other calls. */
+/**
+ * The maximum number of long-poll requests for jobs at one time. Further waits use the event stream instead, because
+ * thousands of open polls would delay the client's other calls.
+ */
 const MAX_CONCURRENT_SHORT_WAITS = 32;
 /** The maximum number of concurrent job fetches, apart from long polls. */
 const MAX_CONCURRENT_FETCHES = 64;
@@ -75,8 +79,8 @@ export class JobWaits {
   }
 
   /**
-   * Waits for a child job, such as a workflow step, by polling. Events can't be used: they don't identify a job by a
-   * name like `ID.load`, and some child jobs finish without an event.
+   * Waits for a child job, such as a workflow step, by polling. The event stream can't be used, for two reasons. Events
+   * don't carry a child's name (`PARENT_ID.STEP`), and some child jobs finish without an event.
    */
   private async pollChildJob(name: string, signal: AbortSignal): Promise<Job> {
     for (;;) {
@@ -102,7 +106,10 @@ export class JobWaits {
     return getJob(this.calls, jobId, { deadlineMs: Infinity, signal }).finally(leave);
   }
 
-  /** Waits on the event stream until the job finishes. Returns early if the job turns out to be a child job. */
+  /**
+   * Waits on the event stream until the job finishes. If the job turns out to be a child job, such as a workflow step,
+   * returns it unfinished, and the caller polls it instead.
+   */
   private async end(jobId: string, signal: AbortSignal): Promise<Job> {
     let leave: (() => void) | undefined;
     try {

@@ -6,9 +6,9 @@ import { UsageError } from './usage-error.js';
 export const MAX_TEXT_BYTES = 64 * 1024 * 1024;
 
 /**
- * Decodes UTF-8, or UTF-16 with a byte-order mark. Strips the mark and normalizes line endings to \n. Any other
- * encoding is refused with a line number, because a misread job file could run the wrong command. `name` labels the
- * input in errors. @throws UsageError `notText`
+ * Decodes UTF-8, or UTF-16 with a byte-order mark. Strips the mark and normalizes line endings to \n. `name` labels the
+ * input in errors. Any other encoding throws UsageError `notText` with the line number. Guessing the encoding would be
+ * unsafe, because a misread job file could run the wrong command.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
   const [first, second, third] = bytes;

@@ -14,7 +14,7 @@ function started(size: number): { cluster: TestCluster; leader: TestNode; others
   return { cluster, leader, others: cluster.ids.filter((id) => id !== leader.nodeId) };
 }
 
-/** Cuts every link but those with the hub. */
+/** Cuts every network link except the links to and from the node `hub`. */
 function onlyHub(cluster: TestCluster, hub: NodeId): void {
   for (const left of cluster.ids) {
     for (const right of cluster.ids) if (left < right && left !== hub && right !== hub) cluster.cutLink(left, right);
@@ -151,7 +151,8 @@ describe('election, stability', () => {
     cluster.run(10_000);
     expect(elections(cluster)).toBe(before);
     const perSecond = (cluster.delivered - delivered) / 10;
-    // In four out of five rounds, each follower polls only its leader.
+    // The limit assumes 10 election rounds per second, and two messages per poll. In 80 % of the rounds each follower
+    // polls only the leader, and in the rest every node polls every other node.
     expect(perSecond).toBeLessThanOrEqual(10 * (0.8 * 2 * (size - 1) + 0.2 * 2 * size * (size - 1)));
   });
 

@@ -1,14 +1,18 @@
 import { equalMembers } from './membership.js';
 import type { Entry } from './types.js';
 
-/** The entry that fills a hole in the log. A new leader also proposes it to get a slot chosen at its own ballot. */
+/**
+ * A log entry that does nothing. A new leader uses it to fill holes in the log, and to get a first slot chosen under
+ * its own ballot.
+ */
 export const NOOP: Entry = Object.freeze({ kind: 'noop' });
 
 /**
- * The bytes that an entry or command is assumed to take beyond its payload. This is an estimate for flow control, not
- * the encoded size.
+ * The estimated size of a log entry apart from its commands. It is used for flow control, and need not match the
+ * encoding.
  */
 export const ENTRY_OVERHEAD_BYTES = 32;
+/** The estimated size of a command apart from its payload. */
 export const COMMAND_OVERHEAD_BYTES = 8;
 const MEMBER_BYTES = 128;
 

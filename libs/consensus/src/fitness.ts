@@ -19,11 +19,12 @@ interface ClockSample {
 }
 
 /**
- * Decides whether this node is fit to lead, from the host's health, free disk space, and clock skew against its peers.
+ * Decides whether this node is fit to lead. That depends on the host's health, its free disk space, and its clock.
  *
- * The leader stamps log entries with its wall clock, so a skewed clock shifts all due times. No node knows the true
- * time, so the reference is the median of a quorum. With an even number of clocks, any time between the two middle
- * clocks is accepted. Otherwise two survivors whose clocks differ would both refuse to lead forever.
+ * The clock matters because the leader stamps log entries with its wall clock, so a wrong clock shifts all due times.
+ * No node knows the true time, so each compares its clock with the median of at least a quorum of clocks. With an even
+ * number of clocks, any time between the two middle clocks counts as correct. Otherwise, if only two nodes were left
+ * and their clocks differed, both would refuse to lead forever.
  */
 export class Fitness {
   private health: HostHealth = { happy: true, reason: '' };
@@ -38,8 +39,8 @@ export class Fitness {
   }
 
   /**
-   * True if this node is fit, or if no peer is healthy either: when all hosts are overloaded or low on disk space, one
-   * of them still has to lead. A full disk or a skewed clock always disqualifies the node.
+   * Whether this node may lead. A fit node always may. An unhealthy node may too if no peer is healthy, because some
+   * node has to lead even when all hosts are overloaded. A node with a full disk or a skewed clock never may.
    */
   get fitEnough(): boolean {
     if (this.fit) return true;
@@ -57,7 +58,7 @@ export class Fitness {
     return this.reports.get(peer);
   }
 
-  /** True if `peer` recently reported that it is healthy and happy, meaning that it leads or has a working leader. */
+  /** True if `peer` recently reported both that it is healthy and that it leads or has a working leader (`happy`). */
   isFit(peer: NodeId): boolean {
     return this.isHealthy(peer) && this.reports.get(peer)?.happy === true;
   }
@@ -78,8 +79,9 @@ export class Fitness {
   }
 
   /**
-   * Records a peer's status. `roundTripMs` is given only for replies to the current round; in other reports the age of
-   * the clock reading is unknown.
+   * Records a peer's status, which includes a reading of its clock. Pass `roundTripMs` only if the report answers the
+   * current election round. Without it, the age of the reading is unknown, so the reading isn't used to detect clock
+   * skew.
    */
   onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { nowMs, wallMs, options, membership } = this.env;
@@ -91,7 +93,8 @@ export class Fitness {
       unfitReason,
       featureLevel,
     });
-    // The offset can be wrong by half a round trip, which may be seconds after this process was paused.
+    // Estimate the offset of the peer's clock from ours. The estimate can be wrong by half the round trip, so skip slow
+    // round trips. They can take seconds if this process was paused.
     if (roundTripMs === undefined || roundTripMs > options.maxClockSkewMs || !membership.isVoter(from)) return;
     this.samples.set(from, { offsetMs: report.wallMs + roundTripMs / 2 - wallMs, takenAtMs: nowMs });
   }
@@ -114,8 +117,8 @@ export class Fitness {
 }
 
 /**
- * Returns the distance of this node's offset (0) from the median. With an even number of offsets, the distance is 0
- * anywhere between the two middle values.
+ * Returns how far this node's clock is from the median clock. `offsets` are relative to this node's clock, so its own
+ * offset is 0. With an even number of offsets, any value between the two middle ones counts as the median.
  */
 function distanceFromMedianMs(offsets: readonly number[]): number {
   const sorted = [...offsets].sort((left, right) => left - right);

@@ -1,7 +1,10 @@
 import type { AcceptedEntry, Ballot, MemberSet, SlotEntry, Entry, NodeId, Slot } from './types.js';
 import type { Message } from './messages.js';
 
-/** A record that the host must make durable, in order. All writes of one `persist` effect are one atomic write. */
+/**
+ * A record that the host process must write to disk, in order. All records of one `persist` effect must be written
+ * atomically.
+ */
 export type LogWrite =
   | { readonly kind: 'promised'; readonly ballot: Ballot }
   | { readonly kind: 'accepted'; readonly accepted: AcceptedEntry }
@@ -10,14 +13,19 @@ export type LogWrite =
    * gradually. Later slots stay. After a snapshot install, `throughSlot` may be above every stored slot.
    */
   | { readonly kind: 'trimmed'; readonly throughSlot: Slot }
-  /** The first storage id seen for a peer. It never changes for a node id (I10). */
+  /**
+   * Records the id of a peer's data directory when it is first seen. A node's storage id never changes (invariant I10).
+   */
   | { readonly kind: 'peer'; readonly nodeId: NodeId; readonly storageId: string }
-  /** The flush counts that peers have reported for their logs. Replaces the previous record. */
+  /**
+   * Records how many log flushes each peer has reported, replacing the previous counts. They are used to detect a peer
+   * that restarts from an older copy of its disk.
+   */
   | { readonly kind: 'heardFlushes'; readonly byStorageId: ReadonlyMap<string, number> }
   /**
-   * The slot through which the log is known to be chosen. Usually a hint that saves work after a restart: it is written
-   * with the next flush and nothing waits for it. With `isAwaited`, the core waits for it, so the host must flush it
-   * even if it is the only write.
+   * Records that every slot through `slot` is chosen. Usually this is only a hint that saves work after a restart, so
+   * it may wait for the next flush. If `isAwaited` is set, the replica is waiting for it, so it must be flushed even if
+   * it is the only write.
    */
   | { readonly kind: 'chosenThrough'; readonly slot: Slot; readonly isAwaited?: true | undefined };
 
@@ -25,23 +33,29 @@ export type LogWrite =
 export interface DurableState {
   readonly promised: Ballot;
   /**
-   * Every slot up to this one is known to be chosen, and the host has applied it before the first step, by loading the
-   * checkpoint at `imageSlot` and replaying the log. The value is therefore at least `imageSlot`. It is below
-   * `trimmedThroughSlot` only if the checkpoint was lost, and then the replica needs a snapshot first.
+   * Every slot up to this one is known to be chosen. Before it starts the replica, the host process must apply these
+   * slots: it loads the checkpoint at `imageSlot`, and replays the log from there. The value is therefore at least
+   * `imageSlot`. If the checkpoint was lost, the value may be below `trimmedThroughSlot`, and the replica must then
+   * fetch a snapshot.
    */
   readonly chosenThroughSlot: Slot;
   /** The slot of the durable checkpoint; 0 if there is none. */
   readonly imageSlot?: Slot | undefined;
   /**
-   * The log's last durable `chosenThrough` write. If it is below `imageSlot`, the process may have crashed between
-   * installing a snapshot and trimming the log. The entries between the two slots were then accepted but perhaps never
-   * chosen, even if no slot is missing, so the replica trims through the checkpoint before it serves any peer. If
-   * undefined, the replica assumes such a crash unless `chosenThroughSlot` is above `imageSlot`.
+   * The highest slot that the log itself records as chosen. It is used to detect a crash between installing a snapshot
+   * and trimming the log.
+   *
+   * If it is below the checkpoint's slot (`imageSlot`), such a crash may have happened. The log's entries between the
+   * two slots may then differ from the chosen ones. So the replica trims them before it serves any peer. If this field
+   * is undefined, the replica assumes such a crash unless `chosenThroughSlot` is above `imageSlot`.
    */
   readonly logChosenThroughSlot?: Slot | undefined;
   /** Accepted entries above `chosenThroughSlot`, by slot. */
   readonly accepted: readonly AcceptedEntry[];
-  /** Slots above `chosenThroughSlot` whose record is damaged: this acceptor isn't counted for them in phase 1 (P14). */
+  /**
+   * The slots above `chosenThroughSlot` whose record is damaged. This node can't tell what it accepted there, so it
+   * doesn't count towards a Paxos phase 1 quorum for these slots (pitfall P14).
+   */
   readonly unknownSlots?: readonly Slot[] | undefined;
   /**
    * Slots in (trimmedThroughSlot, chosenThroughSlot] whose record is damaged. This replica has already applied them,
@@ -50,16 +64,19 @@ export interface DurableState {
   readonly damagedSlots?: readonly Slot[] | undefined;
   /** Slots up to this one were chosen and are no longer in the log; 0 if nothing was trimmed. */
   readonly trimmedThroughSlot?: Slot | undefined;
-  /** The storage ids of peers, from the `peer` writes. */
+  /** The id of each peer's data directory, as recorded by the log writes of kind `peer`. */
   readonly peers?: ReadonlyMap<NodeId, string> | undefined;
-  /** The log's lifetime flush count when it was opened. Undefined disables the check for an older copy of the disk. */
+  /**
+   * How many times the log has been flushed since it was created. If a peer remembers a higher count, this node was
+   * started from an older copy of its disk. Undefined disables that check.
+   */
   readonly flushes?: number | undefined;
-  /** The peers' flush counts, from the last `heardFlushes` write. */
+  /** How many log flushes each peer has reported, by storage id, as recorded by the last `heardFlushes` write. */
   readonly heardFlushes?: ReadonlyMap<string, number> | undefined;
 }
 
 export interface Proposal {
-  /** Chosen by the host, unique within this process. */
+  /** An id that the caller picks for this proposal. It must be unique within this process. */
   readonly proposalId: number;
   readonly command: Uint8Array;
 }
@@ -71,13 +88,12 @@ export interface Proposal {
 export interface HostHealth {
   readonly happy: boolean;
   /**
-   * Why the node is unhealthy: `disk`, `diskFull` or `eventLoop`. Empty if it is healthy. The consensus core has
-   * further reasons of its own: `clock`, `diskFull` and `snapshot`.
+   * Why the host process is unhealthy: `disk` (slow disk), `diskFull` or `eventLoop` (stalled). Empty if it is healthy.
    */
   readonly reason: string;
   /**
-   * False if the disk has no room for another write. A failed write is fatal, so the acceptor then ignores every
-   * prepare and accept that needs a write, as if it had crashed. Defaults to true.
+   * False if the disk has no room for another write. Defaults to true. A failed write would kill the process. So while
+   * this is false, the node ignores every Paxos prepare or accept message that it would have to write to disk.
    */
   readonly mayWrite?: boolean | undefined;
 }
@@ -97,7 +113,7 @@ export type Input =
       readonly nowMs: number;
       readonly wallMs: number;
       readonly health: HostHealth;
-      /** The log's lifetime flush count. */
+      /** How many times the log has been flushed since it was created. */
       readonly flushes?: number | undefined;
     }
   | { readonly type: 'message'; readonly message: Message }
@@ -105,14 +121,17 @@ export type Input =
   | { readonly type: 'peerDisconnected'; readonly peer: NodeId }
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /**
-   * Requests a linearizable read, using the read-index method. Answered by `readReady` or `readsRefused`. If a peer
-   * forwarded the read, `promise` is that peer's promised ballot, sampled after the read arrived there. It counts as
-   * that peer's confirmation that this node still leads.
+   * Requests a linearizable read, using the read-index method. The answer is `readReady` or `readsRefused`.
+   *
+   * Before it answers, the leader needs a quorum to confirm that it still leads. A peer that forwards a read can
+   * include its confirmation as `promise`: the ballot that the peer had promised at some moment after it received the
+   * read.
    */
   | { readonly type: 'read'; readonly readId: number; readonly promise?: HeldPromise | undefined }
   | { readonly type: 'storageDone'; readonly token: number; readonly ok: boolean }
   /**
-   * Answers `loadEntries`. `damagedSlot` is the first slot with a damaged record, which the core then fetches again.
+   * Delivers the log entries that `loadEntries` asked for. If a record was damaged, `damagedSlot` is the first such
+   * slot, and the replica fetches it again from a peer.
    */
   | {
       readonly type: 'entriesLoaded';
@@ -120,9 +139,14 @@ export type Input =
       readonly entries: readonly SlotEntry[];
       readonly damagedSlot?: Slot | undefined;
     }
-  /** The checkpoint is durable through `slot`, which is at most the applied slot and never decreases. */
+  /**
+   * Reports that a checkpoint at `slot` is on disk. `slot` must already be applied, and never decreases between
+   * reports.
+   */
   | { readonly type: 'checkpointFlushed'; readonly slot: Slot }
-  /** Asks to trim the log through `throughSlot`. Slots above the checkpoint are kept (I7). */
+  /**
+   * Asks to trim the log through `throughSlot`. Slots that the checkpoint doesn't cover yet are kept (invariant I7).
+   */
   | { readonly type: 'trim'; readonly throughSlot: Slot }
   /** Answers `fetchSnapshot`: the complete snapshot at `slot` is downloaded and verified, but not yet installed. */
   | { readonly type: 'snapshotReceived'; readonly slot: Slot }
@@ -137,9 +161,9 @@ export type Input =
    */
   | { readonly type: 'snapshotInstalled'; readonly slot: Slot; readonly members?: MemberSet | undefined }
   /**
-   * Asks the leader to propose a new member set, whose version must follow the current one. The change is done when an
-   * entry with exactly this set is applied. `membersRefused` means that it wasn't proposed. If the node loses
-   * leadership in between, there is no answer.
+   * Asks the leader to change the group's members to `set`, whose version must be the next after the current one. The
+   * change is done when a log entry with exactly this set is applied. If the leader won't propose it, the answer is
+   * `membersRefused`. If the node loses leadership before the change is done, there may be no answer.
    */
   | { readonly type: 'changeMembers'; readonly set: MemberSet }
   /**
@@ -152,7 +176,10 @@ export type Role = 'follower' | 'candidate' | 'leader';
 export type RefusalReason =
   /** This node does not lead; nothing was proposed. Try `leader` when it is given. */
   | 'notLeader'
-  /** This node lost leadership, so the outcome is unknown. Retry with the same client session and sequence. */
+  /**
+   * This node lost leadership, so the command may or may not be applied. Retry with the same client session and
+   * sequence number, so that it is applied only once.
+   */
   | 'leadershipLost'
   /** The queue of proposals is full; nothing was proposed. Try again after a delay. */
   | 'overloaded'
@@ -165,7 +192,7 @@ export type TransferOutcome =
   /** The target didn't take over in time. If this node is still the leader, it takes proposals again. */
   | 'timedOut'
   | 'notLeader'
-  /** The target is not a voter, is this node, or is unhappy. */
+  /** The proposed new leader is not a voter, is this node itself, or doesn't report good health. */
   | 'unfitTarget'
   /** Another transfer is under way. */
   | 'busy';
@@ -181,10 +208,12 @@ export type Effect =
   | { readonly type: 'persist'; readonly token: number; readonly writes: readonly LogWrite[] }
   | { readonly type: 'send'; readonly message: Message }
   /**
-   * Slots are applied once, in order, without gaps, and only after this replica has flushed the entry, so a checkpoint
-   * is never ahead of the log. `ballot` is the ballot at which this replica stores the entry. It can differ between
-   * replicas, so the state machine must not use it. `proposalIds` is set, in command order, if this replica proposed
-   * the entry during its current leadership.
+   * Tells the host process to apply a chosen entry to the state machine. Slots are applied once, in order and without
+   * gaps. An entry is applied only after this replica has flushed it, so a checkpoint is never ahead of the log.
+   *
+   * `ballot` is the ballot at which this replica stores the entry. It can differ between replicas, so the state machine
+   * must not use it. `proposalIds` has one id per command, and is set only if this replica proposed the entry during
+   * its current leadership.
    */
   | {
       readonly type: 'apply';
@@ -221,20 +250,21 @@ export type Effect =
       readonly ballot: Ballot;
       readonly leader: NodeId | undefined;
       /**
-       * True once the leader has applied every entry recovered in phase 1. Only then may it plan and timestamp
-       * commands.
+       * True once a new leader has applied every entry that it recovered from earlier leaders in Paxos phase 1. Until
+       * then its state may be outdated, so it must not assign jobs or timestamp commands.
        */
       readonly serving: boolean;
     }
   /**
-   * Asks the host to fetch a snapshot above `aboveSlot` from `peer`, resuming an earlier transfer of the same snapshot.
-   * Emitted when no peer has the next slot in its log, or a new member is far behind. Only one fetch runs at a time;
-   * answered by `snapshotReceived` or `snapshotFailed`.
+   * Asks the host process to download a snapshot newer than `aboveSlot` from `peer`. An interrupted download of the
+   * same snapshot may be resumed. This is needed when no peer still has the next slot in its log, or when a new member
+   * is far behind. Only one download runs at a time. The answer is `snapshotReceived` or `snapshotFailed`.
    */
   | { readonly type: 'fetchSnapshot'; readonly peer: NodeId; readonly aboveSlot: Slot }
   /**
-   * Asks the host to replace the state machine and the checkpoint with the received snapshot at `slot`. Nothing is
-   * applied until `snapshotInstalled`, but promises and accepts continue. The next `apply` is for `slot + 1`.
+   * Asks the host process to replace the state machine and the checkpoint with the received snapshot at `slot`. Until
+   * the host answers with `snapshotInstalled`, the replica keeps voting but applies no entries. The next `apply` is for
+   * `slot + 1`.
    */
   | { readonly type: 'installSnapshot'; readonly slot: Slot }
   /** The received snapshot is no longer needed. */
@@ -244,13 +274,13 @@ export type Effect =
   /** This node has learned of a newer member set. The host must be able to reach these members. */
   | { readonly type: 'membersReported'; readonly set: MemberSet }
   /**
-   * The replica must stop at once without sending another message: kill the process.
+   * Tells the host to kill the process at once, without sending another message. `code` says why:
    *
    * - `persistFailed`: a write failed, so the contents of the disk are unknown.
-   * - `storageIdRefused`: a peer knows this node id with another storage id, so this node's data was lost or its id is
-   * taken. It must not restart under this id (I10).
+   * - `storageIdRefused`: a peer knows this node id with a different data directory. Either this node lost its data, or
+   * another node uses its id. It must not restart under this id (invariant I10).
    * - `removed`: this node is no longer a member, and its data isn't needed.
-   * - `oldCopy`: this node's disk lacks flushes that a peer knows of.
+   * - `oldCopy`: a peer remembers more log flushes than this disk has, so the disk is an outdated copy.
    */
   | {
       readonly type: 'fatal';

@@ -4,8 +4,8 @@ import { TEST_OPTIONS } from './options.spec-support.js';
 import type { NodeId } from './types.js';
 
 /**
- * The partial partitions of OmniPaxos (EuroSys 2023, section 2 and figure 1), which stall other protocols. The cluster
- * must recover from each within four election rounds.
+ * How long the cluster may take to recover from a partition: four election rounds. The partitions tested here are the
+ * partial ones from the OmniPaxos paper (EuroSys 2023, section 2 and figure 1), which stall other protocols.
  */
 const LIMIT_MS = 4 * TEST_OPTIONS.electionRoundMs;
 
@@ -24,7 +24,10 @@ function onlyHub(cluster: TestCluster, hub: NodeId): void {
   }
 }
 
-/** Measures the time until a new command is applied. The command is proposed at every leader that reports serving. */
+/**
+ * Measures the time until a new command is applied. The command is proposed to every node that believes it is a working
+ * leader.
+ */
 function recoveryMs(cluster: TestCluster): number {
   const startedMs = cluster.nowMs;
   const answered = (): boolean => cluster.alive.some(({ texts }) => texts.some((value) => value.includes('after')));
@@ -37,8 +40,8 @@ function recoveryMs(cluster: TestCluster): number {
 }
 
 /**
- * Each follower takes a turn as the only node that can reach all others, because election round lengths depend on node
- * ids.
+ * The tests run once for each follower as the only node that can reach all others. The choice matters, because the
+ * length of a node's election rounds depends on its id.
  */
 const followers = [0, 1, 2, 3];
 
@@ -98,8 +101,9 @@ describe('partial partitions', () => {
     expect(cluster.nowMs - startedMs).toBeLessThanOrEqual(LIMIT_MS);
   });
 
-  // The returning node may not know yet that its peers have trimmed the entries it lacks. It then becomes a candidate,
-  // and finds out from their promises.
+  // A node restarts after its peers have trimmed log entries that it lacks, and then the leader dies. If that happens
+  // quickly, the node doesn't know yet that it is too far behind, and runs for leader. It must give up when the replies
+  // to its candidacy reveal the trim.
   it.each([0, 100, 200, 300])(
     '(N=3) a member back for %d ms that lacks the log leaves the field: a leader is there in time (P18)',
     (knownForMs) => {

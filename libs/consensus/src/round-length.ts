@@ -2,16 +2,24 @@ import type { NodeId } from './types.js';
 
 /** How many rounds late a reply may be and still count as a round-trip measurement. */
 const REMEMBERED_ROUNDS = 64;
-/** Rounds grow gradually, so that a single pause has little effect while sustained slowness is soon matched. */
+/**
+ * After a late reply, the election round's length is multiplied by this factor. The factor is small, so that a single
+ * pause has little effect, while lasting slowness compounds quickly.
+ */
 const GROWTH = 1.5;
+/** After a round without late replies, the round's length is multiplied by this factor. */
 const SHRINKAGE = 0.8;
 /**
- * A round doesn't shrink below ROOM times the slowest recent round trip, or replies would be late again. The remembered
- * round trip is multiplied by FADING after each round.
+ * An election round never shrinks below this multiple of the slowest recent round trip. Otherwise replies would be late
+ * again.
  */
 const ROOM = 1.5;
+/** After each round, the slowest recent round trip is multiplied by this factor, so that it is gradually forgotten. */
 const FADING = 0.9;
-/** The longest election round, as a multiple of the base length. Peers that reply more slowly can't keep a leader. */
+/**
+ * An election round grows to at most this multiple of its configured length. If replies take even longer than that, the
+ * group can't keep a leader.
+ */
 const MAX_STRETCH = 16;
 
 /** The replies that an election round depends on. */
@@ -23,19 +31,20 @@ export interface Awaited {
 }
 
 /**
- * How long an election round waits for its replies.
+ * Adapts the length of an election round, which is how long a node waits for its peers' replies.
  *
- * A round that is shorter than a round trip never sees its replies. On a host that is short of CPU, one leader after
- * another would be deposed although all links work. So the next round is longer if an awaited reply came late, and
- * shorter otherwise. Only awaited replies count: a peer that wakes after seconds answers every poll that it missed,
- * which would make the whole group slow to replace its next leader. Each node adapts on its own, and round numbers are
- * local to a node.
+ * If a round is shorter than a round trip, every reply arrives too late. On overloaded hosts, one leader after another
+ * would then be deposed although the network works. So a round gets longer after a late reply, and shorter otherwise.
+ *
+ * Only two replies per round are timed: the leader's, and the one that completes a quorum. Otherwise a single paused
+ * peer that wakes up and answers old polls would lengthen the rounds, and so slow down the next failover. Each node
+ * adapts on its own, and numbers its own rounds.
  */
 export class RoundLength {
   private currentMs: number;
   private late = false;
   private slowestMs = 0;
-  /** Start time and reply count of recent rounds, indexed by round number modulo `REMEMBERED_ROUNDS`. */
+  /** The start time of each recent round, indexed by round number modulo `REMEMBERED_ROUNDS`. */
   private readonly startedAtMs = new Float64Array(REMEMBERED_ROUNDS);
   private readonly repliesTo = new Uint16Array(REMEMBERED_ROUNDS);
   /** The last round that each peer replied to, for ignoring duplicate and replayed replies. */
@@ -65,7 +74,8 @@ export class RoundLength {
     if (peer !== awaited.leader && replies !== awaited.peers) return;
     const tookMs = now.ms - (this.startedAtMs[place] ?? now.ms);
     if (tookMs > this.currentMs) this.late = true;
-    // Count at most GROWTH times the current round length: a single pause of seconds says nothing about the next round.
+    // Remember the slowest round trip, but cap it at GROWTH times the round's length. Without the cap, a single pause
+    // of several seconds would keep the rounds long.
     this.slowestMs = Math.max(this.slowestMs, Math.min(tookMs, GROWTH * this.currentMs));
   }
 

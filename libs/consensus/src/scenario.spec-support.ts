@@ -214,8 +214,8 @@ export class ScenarioRunner {
   }
 
   /**
-   * Runs the cluster until it has a leader, and prints only the resulting status. In a fresh cluster the last member
-   * wins.
+   * Runs the cluster until it has a leader, and prints only the resulting status. In a fresh cluster, the member that
+   * is listed last wins the election.
    */
   private start(): void {
     this.cluster.start();
@@ -225,8 +225,8 @@ export class ScenarioRunner {
   }
 
   /**
-   * Delivers the matching messages in flight, but not the messages that they trigger. `deliver all` runs until none is
-   * left.
+   * Delivers the in-flight messages that match the command's arguments. Messages sent in response stay in flight. The
+   * exception is `deliver all`, which continues until no message is left.
    */
   private deliver(words: readonly string[], named: ReadonlyMap<string, string>): void {
     const { cluster } = this;

@@ -20,7 +20,7 @@ const BODIES: readonly Command[] = [
   { type: 'reportMessage', order: 7, error: 'e', isRefused: false },
 ];
 
-// Golden commands for notifications. Their bytes are in testdata/commands.txt.
+// Sample commands for notifications. Tests compare their encoding with the bytes recorded in testdata/commands.txt.
 export const GOLDEN_NOTIFICATION_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

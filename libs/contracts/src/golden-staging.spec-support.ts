@@ -9,7 +9,8 @@ const BODIES: readonly Command[] = [
   { type: 'submitJobs', specs: [PLAIN], idempotencyKey: 'k', staged },
 ];
 
-// Golden commands for large submissions (feature level 9). Their bytes are in testdata/commands.txt.
+// Sample commands for large submissions (feature level 9). Tests compare their encoding with the bytes recorded in
+// testdata/commands.txt.
 export const GOLDEN_STAGING_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

@@ -31,8 +31,9 @@ const WIRE_NAMES: Readonly<Record<keyof PlacementOptions, string>> = {
 };
 
 /**
- * Reads a job's placement. A job without a policy gets `leastLoaded` here, which its queue's policy overrides later. A
- * job that explicitly asks for `leastLoaded` is marked with `ownPlacement`, so that it is not overridden.
+ * Reads a job's placement policy from a request. If the job names none, the result is `leastLoaded`, and the queue's
+ * policy may replace it later. If the job explicitly names `leastLoaded`, `ownPlacement` is set to prevent that
+ * replacement.
  */
 export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementRequest {
   const policy = readPolicy(wire.placement, violations, prefix, 'placement');

@@ -8,8 +8,9 @@ export function specBytes(spec: JobSpec): number {
 
 /** The most bytes that one UTF-16 code unit can take in JSON (an escape such as \\u0000). */
 const ESCAPED_BYTES = 6;
-/** Upper bounds for the JSON size of a number, and of the quotes and separators around a field. */
+/** The most bytes that a number can take in JSON. */
 const NUMBER_BYTES = 24;
+/** The most bytes that the quotes and separators around one field can take in JSON. */
 const PUNCTUATION_BYTES = 6;
 
 /** An upper bound for {@link specBytes} that is computed without encoding the spec. */
@@ -17,7 +18,10 @@ export function specBytesBound(spec: JobSpec): number {
   return boundOf(spec) - savedBytes(spec);
 }
 
-/** How much `boundOf` overestimates base64 fields, which need no escaping in JSON. */
+/**
+ * Returns how many bytes can be subtracted from the size estimate of `boundOf`. That estimate assumes that every
+ * character is escaped in JSON, but base64 fields never need escaping.
+ */
 function savedBytes({ task, onFailure }: JobSpec): number {
   if (task.kind === 'workflow') return 0;
   const base64 = task.kind === 'exec' ? task.stdin : task.kind === 'handler' ? task.payload : task.body;

@@ -1,6 +1,6 @@
 /**
- * A naive reference implementation of the rules, without the product's libraries. It walks through real time minute by
- * minute, asks Intl what the clock shows, and matches the expression's fields against that.
+ * A naive reference implementation of cron scheduling, for comparison in tests. It steps through time minute by minute,
+ * asks Intl for the local time, and matches the cron expression against that.
  */
 export interface Shown {
   readonly atMs: number;
@@ -9,7 +9,7 @@ export interface Shown {
   readonly day: number;
   readonly month: number;
   readonly weekday: number;
-  /** The wall time as one number, for comparisons. */
+  /** The local date and time, encoded as one number so that times can be compared. */
   readonly wallMs: number;
 }
 
@@ -76,9 +76,10 @@ function matcherOf(expression: string): (shown: Shown) => boolean {
 }
 
 /**
- * Returns when Debian's cron(8) would run the expression, following the main loop of its cron.c (3.0pl1-162). cron
- * wakes every minute, and detects a clock change by comparing the wall minute with the last minute that it handled. The
- * first minute only initializes the clock. A minute with several runs is listed once per run.
+ * Returns the times at which Debian's cron(8) would run the expression, following the main loop of its cron.c
+ * (3.0pl1-162). cron wakes every minute, and detects a clock change by comparing the local time with the last minute
+ * that it handled. The first minute in `shown` is only the starting point and never runs. A minute with several runs is
+ * listed once per run.
  */
 export function debianTimes(expression: string, shown: readonly Shown[]): number[] {
   const isWildcard = /^\*|^\S+ \*/.test(expression);
@@ -108,7 +109,10 @@ export function debianTimes(expression: string, shown: readonly Shown[]): number
   return times;
 }
 
-/** Returns the expression's times among the walked minutes. The first minute only initializes the clock. */
+/**
+ * Returns the minutes in `shown` at which the cron expression is due. `rule` says how to treat times that a clock
+ * change skips or repeats. The first minute is only the starting point and is never due.
+ */
 export function walkedTimes(expression: string, rule: 'skip' | 'once' | 'both', shown: readonly Shown[]): number[] {
   const matches = matcherOf(expression);
   const times: number[] = [];

@@ -8,7 +8,7 @@ import type { PlacedPoints } from './ring-entries.js';
 /** A node with its weight: its share of the keys relative to others. */
 export interface WeightedNode {
   readonly nodeId: string;
-  /** Above 0 and at most 1,000; usually 1. */
+  /** The node's relative share of the keys: above 0 and at most 1,000, usually 1. */
   readonly weight: number;
 }
 
@@ -16,18 +16,24 @@ const MAX_WEIGHT = 1_000;
 
 export interface RingOptions {
   /**
-   * The number of points for a node of weight 1, from 1 to 4,096. With the default of 128, shares have a standard
-   * deviation of 1/sqrt(128) = 9 %. Four times as many points halve that, but cost four times the memory and update
-   * time.
+   * How many points on the ring a node of weight 1 gets, from 1 to 4,096. More points spread the keys more evenly. With
+   * the default of 128, a node's share of the keys has a standard deviation of 9 %. Four times as many points halve the
+   * deviation, but cost four times the memory and update time.
    */
   readonly virtualNodes: number;
-  /** Selects one of many equally good rings. All processes of a cluster must use the same seed. Default 0. */
+  /**
+   * The seed of the ring's hash function. Any value works, but all processes of a cluster must use the same one.
+   * Default 0.
+   */
   readonly seed: number;
 }
 
 const DEFAULT_RING_OPTIONS: RingOptions = { virtualNodes: 128, seed: 0 };
 
-/** Keys use a different seed than points, or a key equal to a node's id would land on that node's first point. */
+/**
+ * XORed into the hash seed when a key is hashed, so that keys and node ids hash differently. Otherwise a key that
+ * equals a node's id could land exactly on one of that node's points.
+ */
 const KEY_SEED = 0x7f4a7c15;
 
 /** Compares ids by UTF-16 code units, which gives the same total order on every machine. Used to break all ties. */
@@ -43,40 +49,44 @@ interface RingNode extends PlacedPoints {
 /**
  * Consistent hashing on a ring with virtual nodes (Karger et al. 1997).
  *
- * Each node has points on a circle of 2^32 positions, and a key belongs to the node of the first point at or after its
- * hash. So when a node joins or leaves, only the keys that it gains or loses move. Equal points are ordered by node id.
+ * Each node has points on a circle of 2^32 positions. A key belongs to the node that owns the first point at or after
+ * the key's hash. So when a node joins or leaves, only the keys that it gains or loses move. Equal points are ordered
+ * by node id.
  *
- * The points are sorted in typed arrays. They are spread evenly, so the upper bits of a hash nearly locate its
- * successor: a lookup starts at the first point with those bits and scans one more point on average, where a binary
- * search would touch seventeen memory locations. An update is one merge plus one pass over that index, which takes a
- * few tenths of a millisecond at 128,000 points.
+ * The points are kept sorted in a typed array. An index maps the upper bits of a hash to the first point with those
+ * bits. A lookup starts there and scans one more point on average, which is faster than a binary search. Adding or
+ * removing a node copies the array once and updates the index. That takes a few tenths of a millisecond at 128,000
+ * points.
  */
 export class Ring {
   private readonly options: RingOptions;
   private readonly keySeed: number;
   private readonly nodes = new Map<string, RingNode>();
   /**
-   * Node ids by place, which is a node's index in the ring's arrays. An unused place is undefined and listed in
-   * `freePlaces`.
+   * Maps a node's numeric index to its id. An unused index holds undefined, and is listed in `freePlaces` for reuse.
    */
   private readonly names: (string | undefined)[] = [];
   private readonly freePlaces: number[] = [];
-  /** Pairs of point and node index, sorted by point. They are interleaved so that a lookup reads one cache line. */
+  /**
+   * The ring as a flat array sorted by point: a point, the index of its node, the next point, and so on. Storing each
+   * point next to its node lets a lookup read just one cache line.
+   */
   private entries: Uint32Array = new Uint32Array(0);
   /** The previous `entries` buffer, which the next change reuses. */
   private spare: Uint32Array = new Uint32Array(0);
-  /** For each value of a hash's upper bits, the index in `entries` of the first point with these bits or higher. */
+  /**
+   * An index that speeds up searches in `entries`. Hashes are grouped into buckets by their upper bits. For each
+   * bucket, this array holds the offset in `entries` of the first point in that bucket or a later one.
+   */
   private starts: Uint32Array = new Uint32Array(2);
-  /** The number of hash bits below those that index `starts`. */
+  /** Shifting a hash right by this many bits gives its index in `starts`. */
   private lowBits = 31;
   private table: OwnerTable = NO_TABLE;
-  /**
-   * How many more lookups must search the ring before the faster lookup table is built. Zero or less once it exists.
-   */
+  /** A countdown of lookups. When it reaches zero, `table` is built to make later lookups faster. */
   private lookupsToTable = 0;
   /**
-   * For each node index, the number of the last search around the ring that visited the node, so that a search can skip
-   * repeats.
+   * Lets a search around the ring skip nodes that it has already seen. Each search has a serial number (`walk`). For
+   * each node index, this array holds the number of the last search that saw the node.
    */
   private visited: Uint32Array = new Uint32Array(0);
   private walk = 0;
@@ -114,8 +124,8 @@ export class Ring {
     let at = 0;
     let previous = -1;
     for (const point of node.points) {
-      // Several entries may have this point, so scan for this node's own. If the node has it twice, continue after the
-      // first.
+      // Find the entry that has both this point and this node, because other nodes may have an equal point. If this
+      // node has the same point twice, resume the search after the entry that was just removed.
       at = point === previous ? at + 2 : this.indexOf(point, at);
       while (entries[at + 1] !== node.at) at += 2;
       copy.upTo(at);
@@ -139,8 +149,8 @@ export class Ring {
   }
 
   /**
-   * Returns up to `count` distinct nodes: the key's owner, then the successors that take over if earlier nodes can't. A
-   * shorter list is always a prefix of a longer one.
+   * Returns up to `count` distinct nodes in the order in which they would take the key: first its owner, then the
+   * following nodes around the ring. Asking for more nodes never changes the order of the first ones.
    */
   preferenceList(key: string, count: number): readonly string[] {
     const preferred: string[] = [];
@@ -150,8 +160,8 @@ export class Ring {
   }
 
   /**
-   * Returns the first node in the key's preference list for which `accepts` is true, or undefined. Tests each node at
-   * most once.
+   * Walks around the ring from the key's position, and returns the first node for which `accepts` is true, or
+   * undefined. Tests each node at most once.
    */
   firstAccepted(key: string, accepts: (nodeId: string) => boolean): string | undefined {
     const { entries, visited } = this;
@@ -171,8 +181,9 @@ export class Ring {
   }
 
   /**
-   * Returns whichever of `nodeIds` comes first in the key's preference list, or undefined if none is on the ring. Its
-   * cost depends only on the number of candidates, so it beats `firstAccepted` for a few nodes out of many.
+   * Returns whichever of `nodeIds` is reached first when walking around the ring from the key's position. Returns
+   * undefined if none of them is on the ring. The cost depends only on the number of `nodeIds`, so this is faster than
+   * `firstAccepted` when only a few of many nodes are candidates.
    */
   firstOf(key: string, nodeIds: Iterable<string>): string | undefined {
     const hash = this.hashOf(key);
@@ -197,7 +208,8 @@ export class Ring {
     const { entries } = this;
     const owned = new Float64Array(this.names.length);
     for (let at = 0; at < entries.length; at += 2) {
-      // A point owns the arc since the previous point. The first point's arc wraps around from the last.
+      // Each point owns the part of the circle between the previous point and itself. For the first point, the previous
+      // point is the last one, a full circle earlier.
       const before = at === 0 ? (entries[entries.length - 2] as number) - 2 ** 32 : (entries[at - 2] as number);
       const owner = entries[at + 1] as number;
       owned[owner] = (owned[owner] as number) + (entries[at] as number) - before;
@@ -226,7 +238,10 @@ export class Ring {
     return entries.length === 0 ? undefined : this.names[entries[this.successor(hash) + 1] as number];
   }
 
-  /** A separate method, because V8 inlines `owner` and its callees only while they are short. */
+  /**
+   * Builds the table for fast lookups. This is a separate method to keep its caller short, because V8 inlines only
+   * short functions.
+   */
   private buildTable(): void {
     this.table = ownerTable(this.entries, this.names.length);
   }
@@ -240,7 +255,8 @@ export class Ring {
   }
 
   /**
-   * Returns the index of the first entry at or after `point`, starting at `from`; the array's length if there is none.
+   * Searches `entries` from index `from` for the first point that is at least `point`. Returns its index, or the
+   * array's length if there is none.
    */
   private indexOf(point: number, from: number): number {
     const { entries } = this;
@@ -274,13 +290,15 @@ export class Ring {
   }
 
   /**
-   * Computes a node's points. Every weight uses a prefix of the same sequence, so a weight change moves only the keys
-   * of the added or removed points.
+   * Computes a node's points on the ring. The points come from a fixed sequence for that node, and the weight only
+   * decides how many are used. Changing the weight therefore adds or removes some points, and leaves the others in
+   * place.
    */
   private pointsOf(nodeId: string, weight: number): Uint32Array {
     const { virtualNodes, seed } = this.options;
     const points = new Uint32Array(Math.max(1, Math.round(virtualNodes * weight)));
-    // Spread the seeds of consecutive virtual nodes, which makes their hashes more independent.
+    // Each point has its own hash seed. The multiplication puts these seeds far apart, which makes the hashes more
+    // independent.
     for (let at = 0; at < points.length; at += 1) points[at] = murmur3(nodeId, seed + Math.imul(at + 1, 0x9e3779b1));
     return points.sort();
   }
@@ -307,8 +325,8 @@ export class Ring {
   }
 
   /**
-   * Returns a buffer for the next entries. It reuses the spare buffer if possible, because allocating costs more than
-   * copying.
+   * Returns an array of this length to hold the ring's new entries. It reuses the `spare` array if that is large
+   * enough, because allocating is slow.
    */
   private roomFor(length: number): Uint32Array {
     const { spare } = this;
@@ -317,18 +335,18 @@ export class Ring {
   }
 
   /**
-   * Replaces the ring's entries and updates the bucket index. `changed` lists the points that were added or removed.
-   * Each of them moves all later entries by `step` array positions.
+   * Installs a new `entries` array, and updates `starts`, the index into that array. `changed` lists the points that
+   * were added or removed. `step` is how far each such point shifts the later entries: 2 if added, -2 if removed.
    */
   private take(entries: Uint32Array, changed?: Uint32Array, step = 0): void {
     this.spare = new Uint32Array(this.entries.buffer);
     this.entries = entries;
     this.table = NO_TABLE;
     const count = entries.length / 2;
-    // Building the lookup table pays off after about one lookup per point, so wait for that many. A ring that changes
-    // constantly never builds the table.
+    // The fast lookup table is expensive to build, and pays off only after about one lookup per point. So build it only
+    // after that many lookups. A ring that changes constantly then never wastes time on it.
     this.lookupsToTable = count;
-    // Use one to two buckets per point, and at least two.
+    // Choose how many upper bits of a hash select its bucket in `starts`. Aim for one to two buckets per point.
     const bits = Math.min(24, 32 - Math.clz32(Math.max(2, count) - 1));
     if (this.lowBits === 32 - bits && changed !== undefined) {
       shiftStarts(this.starts, this.lowBits, changed, step);

@@ -1,4 +1,7 @@
-/** Fields whose values are never logged. Case, dashes and underscores are ignored. A fencing token is not a secret. */
+/**
+ * The names of the fields whose values are never logged. Matching ignores case, dashes and underscores. `fencingToken`
+ * is deliberately not listed, because it is only a counter.
+ */
 const SECRET_NAMES: ReadonlySet<string> = new Set(
   [
     'token',

@@ -8,12 +8,13 @@ interface TlsPeer {
   getPeerCertificate?(): Partial<PeerCertificate>;
 }
 
-/** Identities cached per connection, because parsing a certificate costs more than most calls. */
+/** Caches the peer's identity for each connection, because parsing a certificate takes longer than most RPCs. */
 const known = new WeakMap<object, { readonly identity: Identity | undefined }>();
 
 /**
- * The identity in the peer's certificate. Undefined unless a trusted authority signed the certificate and it states an
- * identity. `connection` is the cache key: an object that lives as long as the socket, or the socket itself.
+ * Returns the identity in the peer's certificate. Returns undefined if no trusted authority signed the certificate, or
+ * if it states no identity. The result is cached under `connection`, which must be the socket or an object with the
+ * same lifetime.
  */
 export function peerIdentity(connection: object, socket: TlsPeer): Identity | undefined {
   let found = known.get(connection);

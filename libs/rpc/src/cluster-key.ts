@@ -7,7 +7,10 @@ import type { RpcSecurity } from './security.js';
 
 /** The header that carries the cluster key. */
 const HEADER = 'synod-cluster-key';
-/** 22 characters of base64 hold 128 bits, which is too many to guess. */
+/**
+ * The minimum length of a cluster key, in characters. 22 characters of base64 hold 128 bits, which is too many to
+ * guess.
+ */
 const MIN_LENGTH = 22;
 
 /** A shared secret that authenticates the processes of a cluster that doesn't use TLS. */
@@ -69,7 +72,7 @@ function keyOf(lines: readonly string[]): ClusterKey {
   };
 }
 
-/** Keys are compared as digests, whose fixed length allows a constant-time comparison. */
+/** Hashes a key for comparison. All hashes have the same length, which a constant-time comparison requires. */
 function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }

@@ -1,7 +1,10 @@
 import { TypedError } from '@synod/base';
 import type { FieldViolation, StatusDescription, StatusName } from '@synod/wire';
 
-/** `code` is the gRPC status name: callers switch on it, and on `reason` where one status has several causes. */
+/**
+ * The data of an RPC error. `code` is the name of the gRPC status. `reason` tells apart different causes of the same
+ * status.
+ */
 export interface RpcErrorFacts extends StatusDescription {
   readonly code: StatusName;
 }
@@ -37,7 +40,10 @@ export interface RpcErrorExtras {
   readonly cause?: unknown;
 }
 
-/** An error of any status. `reason` is UPPER_SNAKE and stable; `message` says what to do next. */
+/**
+ * Creates an error with any gRPC status. `reason` is a stable UPPER_SNAKE_CASE code for programs. `message` tells a
+ * person what to do next.
+ */
 export function rpcError(status: StatusName, reason: string, message: string, extras: RpcErrorExtras = {}): RpcError {
   const { metadata = {}, violations = [], retryAfterMs, cause } = extras;
   const options = cause === undefined ? undefined : { cause };
@@ -85,8 +91,8 @@ export type RpcSetupFacts =
   | { readonly code: 'addressUnavailable'; readonly address: string }
   | { readonly code: 'addressInvalid'; readonly address: string }
   /**
-   * A TLS file is missing. Certificate and key go together, a TLS server needs both, and a server whose certificate
-   * states an identity also needs a CA.
+   * A required TLS file is not configured. A certificate and its key must be given together, and a TLS server needs
+   * both. If the server's certificate states a Synod identity, a CA file is required too.
    */
   | { readonly code: 'tlsIncomplete'; readonly missing: 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' }
   | { readonly code: 'tlsFileUnreadable'; readonly option: string; readonly path: string }

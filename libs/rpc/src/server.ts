@@ -31,8 +31,8 @@ export interface RpcServerOptions {
   /** Maps the app's own errors to statuses. Returns undefined for an unknown error. */
   readonly describe?: (error: unknown) => StatusDescription | undefined;
   /**
-   * Returns the guard for a method path such as `/synod.v1.JobService/GetJob`, or undefined for no check. Called once
-   * per method.
+   * Returns the access check for a method path such as `/synod.v1.JobService/GetJob`, or undefined if the method needs
+   * none. Called once per method.
    */
   readonly guard?: (path: string) => CallGuard | undefined;
   /** Called for each call that ends with an error. */
@@ -46,12 +46,15 @@ export interface RpcServer {
   /** Adds a service; call it before {@link listen}. Every method needs a handler, which may be `unimplemented`. */
   addService<S extends ServiceConstructor>(service: S, handlers: NoInfer<Handlers<S>>): RpcServer;
   /**
-   * Serves at `host:port` and resolves with the bound address, whose port is chosen where 0 was given. `localhost` is bound as
-   * 127.0.0.1. Rejects with {@link RpcSetupError}: `insecureAddress`, `addressInUse`, `addressUnavailable`, `addressInvalid`,
-   * `tls…`.
+   * Listens on `host:port`, and resolves with the bound address. Port 0 picks a free port. `localhost` is bound as
+   * 127.0.0.1. Rejects with an {@link RpcSetupError} whose code is `insecureAddress`, `addressInUse`,
+   * `addressUnavailable`, `addressInvalid` or one of the TLS codes.
    */
   listen(address: string): Promise<string>;
-  /** Sets the health status of a service (`synod.v1.JobService`), or of the whole server (empty). Unknown until set. */
+  /**
+   * Sets the status that gRPC health checks report for a service, such as `synod.v1.JobService`. An empty name means
+   * the whole server. A status is unknown until it is set.
+   */
   setServing(service: string, serving: boolean): void;
   /** Refuses new calls, gives running calls `graceMs` to finish, then ends them. Safe to call twice. */
   stop(graceMs: number): Promise<void>;
@@ -63,7 +66,7 @@ const SERVER_OPTIONS = {
   'grpc.keepalive_time_ms': SERVER_KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': SERVER_KEEPALIVE_TIMEOUT_MS,
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
-  // Channelz does bookkeeping for every message, and nothing here reads it.
+  // Turn off channelz, gRPC's debugging statistics. It adds work for every message, and Synod doesn't use it.
   'grpc.enable_channelz': 0,
 } as const;
 
@@ -139,12 +142,13 @@ class GrpcServer implements RpcServer {
 
   #shutDown(graceMs: number): Promise<void> {
     for (const name of this.#healthNames) this.#health.setStatus(name, 'NOT_SERVING');
-    // forceShutdown doesn't work: without channelz, grpc-js 1.14 has no list of sessions to end, so open streams would
-    // keep the server up forever. Drain before tryShutdown, because drain skips sessions that are already closing.
+    // Close the connections with `drain`. `forceShutdown` can't be used: with channelz turned off, grpc-js 1.14 doesn't
+    // close any connections there, so open streams would keep the server up forever. Call `drain` before `tryShutdown`,
+    // because `drain` skips connections that are already closing.
     const drain = (afterMs: number) => this.#boundAddresses.forEach((address) => this.#server.drain(address, afterMs));
     drain(graceMs);
     return new Promise((resolve) => {
-      // Keep draining: connections that were still in their handshake appear later.
+      // Call `drain` repeatedly, because it misses connections that are still in their handshake.
       const sweep = () => {
         drain(0);
         timer = setTimeout(sweep, SWEEP_INTERVAL_MS);

@@ -1,7 +1,7 @@
 import { rpcError } from './rpc-error.js';
 import { toGrpcStatus, toRpcError } from './status-details.js';
 
-/** Bytes of the two trailers, as grpc-js writes them. */
+/** The combined size of the gRPC trailers that carry an error's message and its details, as grpc-js encodes them. */
 function trailerBytes({ details, metadata }: ReturnType<typeof toGrpcStatus>): number {
   const [value = ''] = metadata.get('grpc-status-details-bin');
   return encodeURI(details).length + Buffer.from(value).toString('base64').length;

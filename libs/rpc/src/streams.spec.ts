@@ -35,7 +35,8 @@ describe('writeWithBackpressure', () => {
     const address = await bench.serve({ getJobLogs: handler });
     const call = bench.client(address).getJobLogs({});
     call.on('error', () => {});
-    // Before its first read, a grpc-js client buffers everything. After it, the client reads only a little ahead.
+    // Read one message first. Until its first read, a grpc-js client buffers everything that the server sends.
+    // Afterwards it buffers only a little, so the server has to wait for it.
     const messages = messagesOf(call);
     await messages.next();
     await stuck.promise;

@@ -17,7 +17,7 @@ export interface TlsMaterial {
 
 export interface OwnCertificate {
   readonly file: string;
-  /** The role and name in the certificate. Undefined if it has no Synod URI. */
+  /** The Synod role and name that the certificate states in its URI. Undefined if it has no such URI. */
   readonly identity: Identity | undefined;
   /** When the certificate or its authority expires, whichever is sooner, in Unix milliseconds. */
   readonly expiresAtMs: number;
@@ -31,11 +31,15 @@ const FLAGS = { tlsCertFile: '--tls-cert', tlsKeyFile: '--tls-key', tlsCaFile: '
 
 /** How often the TLS files are checked for changes. */
 const REFRESH_INTERVAL_MS = 10_000;
-/** Expiry warnings start three weeks ahead, or a quarter of the lifetime ahead for a short-lived certificate. */
+/**
+ * Warnings start this long (three weeks) before a certificate expires. For a short-lived certificate, they start in the
+ * last quarter of its lifetime.
+ */
 const NOTICE_MS = 21 * 86_400_000;
 
 /**
- * The TLS files of one `RpcSecurity`, shared by its servers and channels. New connections use their latest contents.
+ * Holds the contents of one set of TLS files, and rereads them periodically. All servers and channels with the same
+ * settings share one instance. New connections use the latest contents.
  */
 export class TlsFiles {
   readonly #security: RpcSecurity;
@@ -56,7 +60,8 @@ export class TlsFiles {
   }
 
   /**
-   * Calls `listener` after each change. If the new files are unusable, it gets the error and the old material stays.
+   * Calls `listener` whenever the TLS files change. If the new files are unusable, the listener gets the error, and the
+   * previous contents stay in use.
    */
   onChange(listener: (problem: Error | undefined) => void): () => void {
     this.#listeners.add(listener);

@@ -22,8 +22,8 @@ const step = fc.oneof(
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
 /**
- * A cluster whose policy and workers can change at any time. Plans, including those of former leaders, are applied late
- * and in any order.
+ * A test cluster whose placement policy and workers can change at any time. Planned job assignments are applied late
+ * and in any order, even those planned by a former leader.
  */
 class ChangingCluster {
   readonly cluster = new Cluster();
@@ -64,7 +64,8 @@ class ChangingCluster {
         this.cluster.schedule(`w${it.worker}`, 'cordoned');
         break;
       case 'leader':
-        // Plans proposed by the previous leader may still be applied later.
+        // Simulate a change of leader with a fresh planner. The assignments that the old planner proposed stay queued,
+        // and may still be applied.
         this.planner = new Planner();
         break;
     }
@@ -125,7 +126,8 @@ describe('changes of policy and workers', () => {
         const { cluster, submitted } = changing;
         for (const it of steps) {
           changing.carryOut(it);
-          // Checks that each job has at most one active attempt (J2), and that no worker exceeds its capacity (J3).
+          // Checks that each job has at most one active attempt (invariant J2), and that no worker exceeds its capacity
+          // (invariant J3).
           cluster.machine.checkInvariants();
         }
         changing.drain();

@@ -1,9 +1,9 @@
 /** A worker that takes longer than others for the same tasks. */
 export interface SlowWorker {
   readonly workerId: string;
-  /** The worker's speed relative to the usual speed, between 0 and 1 (exclusive). */
+  /** The worker's speed as a fraction of a normal worker's speed, between 0 and 1 (exclusive). */
   readonly speed: number;
-  /** True if the worker has no recent measurement and should get a trial job. */
+  /** True if the worker's speed was not measured recently. It should get one job, so that it is measured again. */
   readonly trial: boolean;
 }
 
@@ -28,37 +28,41 @@ interface TaskMean {
 }
 
 interface WorkerMean {
-  /** The moving average of the worker's attempt durations, each divided by the mean for its kind of task. */
+  /** How slow the worker is: a moving average of (attempt duration / mean duration of that kind of task). */
   ratio: number;
   samples: number;
   lastMs: number;
   isSlow: boolean;
 }
 
-/** Added to both durations in a ratio, because the difference between 1 ms and 3 ms says nothing about a worker. */
+/**
+ * Added to an attempt's duration and to the mean duration before the two are compared. This keeps tiny differences,
+ * such as 3 ms against 1 ms, from making a worker look slow.
+ */
 const FLOOR_MS = 5;
 /** One attempt counts as at most this many times slower or faster than the mean. */
 const MAX_RATIO = 8;
-/** The time window of a worker's moving average, followed by the bounds on one sample's weight in that average. */
+/** A worker's speed is a moving average over roughly this period. */
 const WINDOW_MS = 2_000;
+/** The least weight that a new sample has in a worker's moving average. */
 const MIN_SAMPLE_WEIGHT = 1 / 32;
+/** The most weight that a slower-than-average sample has in a worker's moving average. */
 const MAX_SAMPLE_WEIGHT = 1 / 4;
 /**
- * The maximum weight of a sample that is faster than the worker's average. A slow worker gets only one attempt every
- * second or few seconds, so each must count for more if the worker is to recover within half a minute. Overestimating a
- * slow worker's speed costs little.
+ * The most weight that a faster-than-average sample has in a worker's moving average. It is high so that a slow worker
+ * that has recovered is noticed within half a minute. Such a worker gets few jobs, and so yields few samples. The risk
+ * of overestimating its speed is acceptable, because that costs little.
  */
 const MAX_FASTER_SAMPLE_WEIGHT = 1 / 2;
 /** The weight of one sample in a task's mean duration, once there are many samples. */
 const TASK_SAMPLE_WEIGHT = 1 / 64;
-/**
- * A worker becomes slow at `SLOW_FROM` times the usual duration and recovers below `SLOW_UNTIL`. The gap absorbs noise.
- */
+/** A worker is marked as slow once its attempts take this many times as long as a normal worker's. */
 const SLOW_FROM = 1.5;
+/** The mark is removed below this multiple. It is lower than `SLOW_FROM`, so that noise doesn't toggle the mark. */
 const SLOW_UNTIL = 1.25;
 /** A worker's speed is unknown until it has this many samples. */
 const MIN_SAMPLES = 3;
-/** An idle slow worker gets a trial job once its last sample is this old. */
+/** A slow worker that hasn't been measured for this long gets one job, to find out whether it has recovered. */
 const TRIAL_AFTER_MS = 1_000;
 /** Workers whose last sample is older than this are ignored when computing the usual speed. */
 const STALE_AFTER_MS = 60_000;
@@ -68,14 +72,14 @@ const MAX_TASKS = 1_024;
 const MAX_WORKERS = 20_000;
 
 /**
- * Estimates each worker's speed by comparing its attempt durations with those of other workers. The planner's weights
- * follow these estimates. A host can be slow because of other processes on it, which shows in every attempt but not in
- * its capacity.
+ * Estimates each worker's speed, so that the planner can give slow workers less work. A worker can be slow because
+ * other processes load its host, which its declared capacity doesn't show.
  *
- * Each duration is divided by the mean for its kind of task, so lengthy jobs don't make a worker look slow. Ratios are
- * averaged over about two seconds. The usual speed is that of the worker at the boundary of the fastest quartile.
- * Between 1.25 and 1.5 times the usual duration a worker keeps its current status, so that shares don't oscillate. Only
- * successful attempts count, because a worker whose attempts fail immediately is not fast.
+ * Each attempt's duration is divided by the mean for its kind of task, so lengthy jobs don't make a worker look slow.
+ * These ratios are averaged per worker over about two seconds. The worker at the 25th percentile, counted from the
+ * fastest, defines normal speed. A worker is marked as slow when it takes 1.5 times as long as that, and stays marked
+ * until it is below 1.25 times. Only successful attempts count, because a worker whose attempts fail immediately is not
+ * fast.
  *
  * The measurements are local to the leader and are not replicated. All times must come from one monotonic clock.
  */
@@ -128,7 +132,10 @@ export class WorkerSpeeds {
     return slow;
   }
 
-  /** The baseline duration ratio: that of the worker at the boundary of the fastest quartile. */
+  /**
+   * Returns the `ratio` (relative attempt duration) that counts as normal: the 25th percentile of all recently measured
+   * workers.
+   */
   private usualRatio(nowMs: number): number {
     const ratios: number[] = [];
     for (const { ratio, samples, lastMs } of this.workers.values()) {

@@ -1,7 +1,10 @@
 import type { LogWrite, Slot } from '@synod/consensus';
 import { accept, ballotOf } from './storage.spec-support.js';
 
-/** A small seeded random generator, so that parent and child agree on the written data without communicating. */
+/**
+ * A small seeded random generator. The test and its child process use the same seed, so the test knows what the child
+ * wrote.
+ */
 export function generator(seed: number): (below: number) => number {
   let state = (seed * 2_654_435_761 + 1) >>> 0;
   return (below) => {
@@ -11,10 +14,10 @@ export function generator(seed: number): (below: number) => number {
 }
 
 /**
- * Generates the writes of append call `number` (from 1) for `seed`. Each batch writes a Paxos promise whose round is
- * the batch's number, so the promise found after a crash shows how many batches are durable. Some batches need overflow
- * pages, rewrite earlier slots, leave holes, or trim (far enough back that no later batch writes there). Every seventh
- * batch adds a peer.
+ * Generates the writes for the append call with this `number` (from 1). Each batch includes a Paxos promise whose round
+ * is `number`. After a crash, the stored promise therefore shows how many batches are durable. For variety, some
+ * batches have very large entries, rewrite earlier slots, skip slots, or trim slots that no later batch writes. Every
+ * seventh batch adds a peer.
  */
 export function batchOf(seed: number, number: number): readonly LogWrite[] {
   const random = generator(seed * 1_000_003 + number);

@@ -8,14 +8,14 @@ import type { Tree } from './lmdb-environment.js';
 import { blockOf, firstBlockAbove, lastBlockThrough, SlotDigest } from './slot-digest.js';
 
 /**
- * How many digests (checksum lists for blocks of log slots) are cached. A few suffice: appends touch only the latest
- * blocks, and a new leader rewrites only a limited range of earlier slots.
+ * How many digests are cached. A digest lists the checksums of one block of log slots. A small cache is enough, because
+ * writes go only to the most recent blocks.
  */
 const MAX_CACHED = 64;
 
 interface Known {
   readonly digest: SlotDigest;
-  /** The checksum of the digest's stored record, as the next commit will find it; undefined if it isn't stored yet. */
+  /** The checksum of this digest as it was last encoded for writing to disk. Undefined for a new digest. */
   checksum: number | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface LogRange {
 }
 
 export interface DigestUpdate {
-  /** Records to write in the same transaction as the entries. */
+  /** The encoded digests that changed. Write them in the same transaction as the log entries. */
   readonly records: readonly (readonly [block: number, bytes: Buffer])[];
   /** The sum of all digest checksums after the update. */
   readonly sum: number;
@@ -53,9 +53,10 @@ export class DigestLedger {
   }
 
   /**
-   * Computes the digests to write in one commit. Call it once per commit, while no other commit runs. `entries` must
-   * lie in the range `after`. If the log jumps over a whole block of slots, that block gets a digest with every slot
-   * empty. Trimmed blocks get no digest.
+   * Computes the digests (checksum lists, one per block of slots) that a commit must write along with `entries`. Call
+   * it once per commit, while no other commit runs. `before` and `after` are the log's range of slots before and after
+   * the commit, and `entries` must lie in `after`. A block that the log skips entirely gets a digest that lists every
+   * slot as empty. Trimmed blocks get no digest.
    */
   update(entries: ReadonlyMap<Slot, EncodedEntry>, before: LogRange, after: LogRange): DigestUpdate {
     const firstBlock = firstBlockAbove(after.trimmedThroughSlot);
@@ -76,9 +77,9 @@ export class DigestLedger {
   }
 
   /**
-   * Removes the digests of blocks below `firstBlock` from the sum of checksums. It either subtracts those blocks or
-   * sums the remaining blocks again, whichever are fewer. Trimming is therefore cheap both for a small part of the log
-   * and for almost all of it.
+   * Updates the running sum of digest checksums after the blocks below `firstBlock` were trimmed. If at most half of
+   * the blocks were trimmed, it subtracts their checksums. Otherwise it adds up the remaining blocks from scratch.
+   * Either way, it reads at most half of the blocks.
    */
   #forgetBelow(firstBlock: number, before: LogRange): void {
     const oldest = firstBlockAbove(before.trimmedThroughSlot);
@@ -91,7 +92,8 @@ export class DigestLedger {
   }
 
   /**
-   * Sums the checksums of blocks `first` through `last`. Returns undefined if they are more than half of `all` blocks.
+   * Sums the digest checksums of blocks `first` through `last`. `all` is the total number of blocks. If the range is
+   * more than half of that total, returns undefined, so that the caller can sum the other blocks instead.
    */
   #sumOf(first: number, last: number, all: number): number | undefined {
     if (last - first + 1 > all / 2) return undefined;

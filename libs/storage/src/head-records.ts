@@ -9,10 +9,14 @@ export const LOG_FORMAT_VERSION = 1;
 export const IDENTITY_KEY = Buffer.from('identity');
 export const MANIFEST_KEY = Buffer.from('manifest');
 export const PROMISE_KEY = Buffer.from('promise');
-/** Key of the peers record, which is in the `peers` tree rather than in `head`; see `LogTreeName`. */
+/**
+ * The key of the record that lists each peer's storage id. It is stored in the database tree `peers`, not in `head`;
+ * see `LogTreeName`.
+ */
 export const PEERS_KEY = Buffer.from('peers');
 /**
- * Key of the record that stores how many commits each peer has reported for its disk. It is also in the `peers` tree.
+ * The key of the record that stores how many commits each peer has reported making to its own disk. It is stored in the
+ * database tree `peers`.
  */
 export const HEARD_KEY = Buffer.from('heard');
 
@@ -21,7 +25,10 @@ const MANIFEST_BYTES = 57;
 
 /** A fixed-size summary of the log, rewritten by every commit. */
 export interface Manifest {
-  /** Counts commits from 1. It differs by exactly one between the two snapshots that LMDB keeps. */
+  /**
+   * The number of the commit that wrote this manifest, from 1. LMDB keeps the last two commits on disk, so their
+   * numbers differ by exactly one.
+   */
   readonly commitSequence: number;
   readonly incarnation: number;
   /**
@@ -32,11 +39,14 @@ export interface Manifest {
   readonly lastSlot: Slot;
   readonly chosenThroughSlot: Slot;
   /**
-   * The sum, modulo 2^32, of the checksums of all digests that cover untrimmed slots. (A digest lists the entry
-   * checksums of one block of slots.) The sum reveals a digest that is left over from an older commit.
+   * Detects a digest that is left over from an older commit. A digest lists the entry checksums of one block of slots,
+   * and has a checksum of its own. This value is the sum, modulo 2^32, of the checksums of all untrimmed digests.
    */
   readonly digestSum: number;
-  /** The checksum of the promise record, so that a record from an older commit is detected. */
+  /**
+   * The checksum of the record that holds the Paxos promise. A mismatch reveals that the disk returned an outdated
+   * promise.
+   */
   readonly promiseChecksum: number;
   /** The checksum of the peers record; 0 if there is none yet. */
   readonly peersChecksum: number;

@@ -1,15 +1,17 @@
 import { readUint64, uint64Key, writeUint64 } from './bytes.js';
 import type { BlockKey, HistoryBlock } from './history-store.js';
 
-// The index that finds the storage block of a finished job. Jobs are grouped by the log slot in which they were
-// submitted. Each write to the history adds one index row per range of adjacent slots. A write therefore needs few rows
-// however many jobs it has, and a lookup scans few entries.
+// An index that finds the storage block holding a finished job's record. The key is the log slot in which the job was
+// submitted. One index row covers a range of adjacent slots, and each write to the history adds one row for each range
+// that it touches. Grouping by range keeps the number of rows per write small, while each row stays quick to scan.
 
 const SLOTS_PER_ROW = 16;
 /** A job id contains the job's index within its log slot. That index is always below this value. */
 const INDEXES_PER_SLOT = 2 ** 20;
 const BLOCK_KEY_BYTES = 12;
-/** Field sizes in bytes: the job's position in the row 4, the key of its block 12. */
+/**
+ * The size of one entry in an index row: 4 bytes that identify the job, then the key of the block that stores the job.
+ */
 const ENTRY_BYTES = 4 + BLOCK_KEY_BYTES;
 
 /** Identifies a job by the slot in which it was submitted and its index within that slot. */
@@ -38,8 +40,9 @@ export function rowOf(slot: number): number {
 }
 
 /**
- * The key of an index row. Keys sort by range of slots (`row`), then by the write that added the row. `first`
- * identifies that write: it is the key of its first block.
+ * Builds the database key of an index row. `row` is the number of the range of slots that the row covers. `first`
+ * identifies the write that added the row: it is the key of that write's first block. Keys sort by `row`, then by
+ * `first`.
  */
 export function rowKey(row: number, first: Buffer): Buffer {
   return Buffer.concat([uint64Key(row), first]);
@@ -81,7 +84,10 @@ export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
   }
 }
 
-/** Adds each job of `row` to `jobs` with its newest block, unless it is already there. Pass newer rows first. */
+/**
+ * Reads an index row into `jobs`, which maps each job to the newest block that stores it. A job that is already in
+ * `jobs` is left unchanged, so pass newer rows first.
+ */
 export function addNewest(jobs: Map<number, BlockKey>, row: Buffer): void {
   for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
     const place = row.readUInt32BE(at);

@@ -6,15 +6,15 @@ import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
 /**
- * When old writes are added to the search index, one transaction handles at most this many writes and about this many
- * bytes.
+ * Job history that was written without search terms is indexed later, in batches. This is the most writes in one batch.
  */
 const INDEXED_AT_ONCE = 200;
+/** A batch also ends once its job records reach this size. */
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
 
 /**
- * A summary of one write to the job history. The write's blocks of job records are stored from the write's key up to
- * the next write's key.
+ * A summary of one write to the job history. A write stores one or more blocks of job records. Their keys start at the
+ * key of this summary, and end before the key of the next summary.
  */
 export interface Written {
   readonly blocks: number;
@@ -25,8 +25,8 @@ export interface Written {
    */
   readonly rows: readonly number[];
   /**
-   * The search terms that the write indexed, for each range of submission slots (a span). Absent if the write was made
-   * by a version without the search index.
+   * The search terms that this write added to the search index, grouped by span. A span is a range of the log slots in
+   * which jobs were submitted. Absent if the write has not been indexed.
    */
   readonly terms?: readonly (readonly [span: number, terms: readonly number[]])[];
 }

@@ -16,22 +16,28 @@ import {
 } from './slot-digest.js';
 
 export interface LogScan {
-  /** Digests that must be rewritten to record the damage that the scan found. */
+  /**
+   * The digests that must be rewritten to record the damage that the scan found, by block number. A digest lists the
+   * checksums of one block of log slots.
+   */
   readonly repaired: ReadonlyMap<number, SlotDigest>;
   /** Whether any untrimmed slot is damaged, so that its content is unknown. */
   readonly hasUnknown: boolean;
-  /** The sum of all digest checksums, after the `repaired` digests are written. */
+  /** The sum of the checksums of all digest records, as it will be once the digests in `repaired` are on disk. */
   readonly digestSum: number;
 }
 
-/** Digests read between two turns of the event loop. */
+/** The scan yields to the event loop each time it has checked this many blocks of log slots. */
 const BLOCKS_PER_TURN = 16;
 
 /**
- * Scans the log for damage, and marks damaged slots as unknown. Each record is checked against its digest, which holds
- * the checksums of a block of slots. If a digest is missing or damaged, its whole block becomes unknown. The manifest
- * holds the sum of the digests' own checksums. If all digests are valid but that sum is wrong, an old page has
- * reappeared somewhere, so all slots become unknown.
+ * Scans the log for damage, and marks each damaged slot as having unknown content.
+ *
+ * Each block of slots has a digest, which lists the checksums of the block's entries. An entry that doesn't match its
+ * checksum is marked. If a digest is itself missing or damaged, its whole block is marked.
+ *
+ * The manifest stores a sum over the checksums of all digests. If every digest is valid but the sum is wrong, the disk
+ * has returned an outdated digest. There is no way to tell which one, so all slots are marked.
  */
 export async function scanLog(environment: LogEnvironment, manifest: Manifest): Promise<LogScan> {
   const digests: SlotDigest[] = [];
@@ -87,8 +93,8 @@ function allUnknown(block: number, manifest: Manifest): SlotDigest {
 }
 
 /**
- * Marks all slots of the block as unknown, and returns true. Slots that the digest shows as empty are marked too,
- * because an outdated digest would miss entries that were accepted later.
+ * Marks every slot in the digest's block as having unknown content. Always returns true, meaning "changed". Even slots
+ * that the digest lists as empty are marked: the digest may be outdated, so they may have been filled since.
  */
 function forgetAll(digest: SlotDigest, manifest: Manifest): boolean {
   for (const slot of slotsOf(digest.block, manifest)) digest.markUnknown(slot);

@@ -10,19 +10,23 @@ export const PAYLOAD_MAX_BYTES = 256 * KIB;
 /** The maximum size of a handler's result. */
 export const RESULT_MAX_BYTES = 64 * KIB;
 
-/** The maximum size of each output tail (stdout, stderr) in a report. A longer tail loses its beginning. */
+/**
+ * How much of the end of stdout, and of stderr, a worker's report on an attempt may include. Earlier output is cut off.
+ */
 export const OUTPUT_TAIL_MAX_BYTES = 16 * KIB;
 
 /**
- * The maximum length of a human-readable message, such as a cancellation reason. In reports, longer text is truncated.
+ * The maximum length of a human-readable message, such as a cancellation reason. A longer message in a worker's report
+ * is truncated.
  */
 export const MESSAGE_MAX_CHARACTERS = 2_000;
 
 /** The maximum number of jobs in one SubmitJobs call. */
 export const SUBMIT_MAX_JOBS = 10_000;
 
-/** The maximum number of steps in a workflow. `NEEDS_MAX` limits the dependencies of all steps together. */
+/** The maximum number of steps in a workflow. */
 export const STEPS_MAX = 10_000;
+/** The maximum total number of dependencies between a workflow's steps. */
 export const NEEDS_MAX = 100_000;
 export const STEP_NAME_MAX_CHARACTERS = 64;
 export const ARRAY_MAX_SIZE = 1_000_000;
@@ -31,13 +35,17 @@ export const DEMANDS_MAX = 16;
 export const GPUS_MAX = 1_024;
 
 /**
- * A required worker label that clients add to a job that uses workflows, arrays, broadcasts, resources or constraints.
- * An older coordinator rejects the label's name as invalid. Without the label, it would ignore those fields and run the
- * job once, on any worker.
+ * A marker that makes an older coordinator reject a job that it would run incorrectly. Clients add it to the required
+ * worker labels of a job that uses workflows, arrays, broadcasts, resources or constraints. An older coordinator finds
+ * the label's name invalid, and rejects the job. Without the marker, it would ignore those features and run the job
+ * once, on any worker.
  */
 export const NEEDS_PARTS_LABEL = '!parts';
 
-/** The maximum size of each label set: a job's labels, its required worker labels, and a node's labels. */
+/**
+ * The maximum number of labels in one set. It applies separately to a job's labels, its required worker labels, and a
+ * node's labels.
+ */
 export const LABELS_MAX = 64;
 export const LABEL_NAME_MAX_CHARACTERS = 128;
 export const LABEL_VALUE_MAX_CHARACTERS = 256;
@@ -53,8 +61,9 @@ export const HANDLERS_MAX = 1_000;
 export const NODE_ID_MAX_CHARACTERS = 128;
 export const JOB_ID_MAX_CHARACTERS = 96;
 export const IDEMPOTENCY_KEY_MAX_CHARACTERS = 256;
-/** The maximum lengths of a submission's `submitter` and `file` fields. */
+/** The maximum length of a submission's `submitter` field, such as `anna@web1`. */
 export const SUBMITTER_MAX_CHARACTERS = 256;
+/** The maximum length of a submission's `file` field, which names the job file. */
 export const SOURCE_FILE_MAX_CHARACTERS = 1_024;
 export const PLACEMENT_KEY_MAX_CHARACTERS = 256;
 export const VERSION_MAX_CHARACTERS = 128;
@@ -68,8 +77,9 @@ export const ARGUMENTS_MAX = 10_000;
 export const ENV_MAX = 1_000;
 export const USER_MAX_CHARACTERS = 256;
 
-/** The bounds of an exec task's control group limits. */
+/** The lowest memory limit that a command may be given. */
 export const MEMORY_MIN_BYTES = MIB;
+/** The highest CPU limit that a command may be given. 100 means one processor. */
 export const CPU_MAX_PERCENT = 100_000;
 export const PIDS_MAX = 4_194_304;
 export const UMASK_MAX = 0o777;
@@ -89,7 +99,10 @@ export const JITTER_MAX_MS = 86_400_000;
 /** The longest time for which attempts on a draining worker may run before they are evicted. */
 export const EVICT_AFTER_MAX_MS = 366 * 86_400_000;
 
-/** The bounds and default of `lostAfterMs`: how long a worker may miss heartbeats before its attempts count as lost. */
+/**
+ * The range and default of `lostAfterMs`, which is how long a worker may miss heartbeats before its attempts count as
+ * lost.
+ */
 export const LOST_AFTER_MIN_MS = 3_000;
 export const LOST_AFTER_MAX_MS = 86_400_000;
 export const LOST_AFTER_DEFAULT_MS = 10_000;
@@ -98,12 +111,12 @@ export const LOST_AFTER_DEFAULT_MS = 10_000;
 export const KILL_GRACE_MAX_MS = 3_600_000;
 export const KILL_GRACE_DEFAULT_MS = 5_000;
 
-/** The maximum start-to-close timeout (24.8 days). A timer with a longer delay would fire immediately. */
+/** The highest timeout for one attempt (24.8 days). Node's timers can't wait longer: they would fire immediately. */
 export const TIMEOUT_MAX_MS = 2_147_483_647;
 
 /** A job's priority ranges from -PRIORITY_MAX to PRIORITY_MAX. */
 export const PRIORITY_MAX = 1_000;
-/** The maximum for a job's delay, and for its schedule-to-start timeout. */
+/** The maximum time by which a job may be delayed. It is also the highest timeout for waiting to start. */
 export const DELAY_MAX_MS = 366 * 86_400_000;
 export const LIMIT_KEY_MAX_CHARACTERS = 256;
 
@@ -119,7 +132,10 @@ export const NOT_RETRIED_EXIT_CODES_MAX = 256;
 export const NOT_RETRIED_ERRORS_MAX = 64;
 export const ERROR_TYPE_MAX_CHARACTERS = 128;
 
-/** An `onFailure` job gets the failed job's id in an extra label, variable or header, so its limits are one lower. */
+/**
+ * The limits for a job that is submitted because another job failed (`onFailure`). They are one lower than the normal
+ * limits, because Synod adds a label, variable or header with the failed job's id.
+ */
 export const ON_FAILURE_LABELS_MAX = LABELS_MAX - 1;
 export const ON_FAILURE_ENV_MAX = ENV_MAX - 1;
 export const ON_FAILURE_HEADERS_MAX = HTTP_HEADERS_MAX - 1;
@@ -149,7 +165,7 @@ export const HELD_MAX = 20_000;
 /** The maximum number of attempt reports in one message. */
 export const REPORTS_MAX = 10_000;
 
-/** The bounds and default of the time to live of a node's registration. */
+/** The range and default of how long a node stays registered without renewing its registration. */
 export const NODE_TTL_MIN_MS = 1_000;
 export const NODE_TTL_MAX_MS = 3_600_000;
 export const NODE_TTL_DEFAULT_MS = 10_000;
@@ -161,19 +177,21 @@ export const BULK_MAX_JOBS = 10_000;
 /** The maximum number of output lines in one response. */
 export const LINES_MAX = 10_000;
 /**
- * How many bytes from the end of each output stream are sent to a reader that wants only the streams' sizes
- * (`ends_only`).
+ * A log request with `ends_only` returns only the end of each output stream. This is how many bytes of each it gets.
  */
 export const LOG_END_BYTES = 128 * 1024;
 /** The `error_type` of an attempt that succeeded, but whose worker could not keep all of its output. */
 export const OUTPUT_LOST = 'outputLost';
 export const PAGE_DEFAULT_JOBS = 100;
 
-/** The maximum numbers of job ids and of event types in one WatchEvents request. */
+/** The maximum number of job ids in one WatchEvents request. */
 export const WATCH_MAX_JOBS = 1_000;
+/** The maximum number of event types in one WatchEvents request. */
 export const WATCH_MAX_TYPES = 100;
 
-/** The maximum number of violations that one error lists. The rest appear once these are fixed. */
+/**
+ * The maximum number of invalid fields that one validation error lists. Any others are reported once these are fixed.
+ */
 export const VIOLATIONS_MAX = 20;
 
 /**
@@ -190,8 +208,8 @@ export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
 export const SECRETS_MAX = 64;
 
 /**
- * A required worker label that clients add to a job with secrets. Coordinators that support secrets remove the label.
- * Older coordinators reject its name as invalid. Without the label, they would ignore the secret fields, expose the
- * values, and run the job without its secret files.
+ * A marker that makes a coordinator without support for secrets reject a job that has secrets. Clients add it to the
+ * job's required worker labels. A newer coordinator removes it. An older one finds the label's name invalid, and
+ * rejects the job. Without the marker, it would expose the secret values and run the job without its secret files.
  */
 export const NEEDS_SECRETS_LABEL = '!secrets';

@@ -63,9 +63,9 @@ let statusSubset: Wire | undefined;
 const loadedServices: Partial<Services> = {};
 
 /**
- * Loads all services and messages from the generated descriptor, and caches them. No .proto file is read at run time.
- * Loading takes about 100 ms. A program that uses most services should call this first, so that the services share
- * their message code.
+ * Loads all gRPC services and messages from the generated descriptor, and caches them. No .proto file is read at run
+ * time. Loading takes about 100 ms. A program that uses most services should call this first. Otherwise each service is
+ * loaded separately, and rebuilds the messages that it shares with others.
  */
 export function loadWire(): Wire {
   whole ??= build(descriptor);

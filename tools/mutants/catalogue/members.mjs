@@ -1,17 +1,21 @@
-// P11: bugs in membership changes.
+// Mutants (deliberately injected bugs) in membership changes, for pitfall P11 in docs/internals/mutants.md.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } from '../places.mjs';
 
 const TESTS = tests('libs/consensus', 'members.spec', 'members.properties.spec');
 /**
- * These mutants must go unnoticed without faults. A fault-free simulation never changes members, so they must also pass
- * the unit test that grows and shrinks the group.
+ * The default expectations for these mutants. `dies` lists the checks that should catch the bug. `quiet` lists the
+ * checks that must still pass, which shows that the bug needs a fault to appear. The fault-free simulation never
+ * changes members, so `quiet` also has a unit test that does.
  */
 const MEMBERS = {
   dies: [SIMULATOR, TESTS],
   quiet: [FAULT_FREE_SIMULATOR, testsNamed('libs/consensus', 'members grow from one to five', 'members.spec')],
 };
-/** For bugs that show only when several rare events coincide. The unit tests set those up, so they are tried first. */
+/**
+ * The expectations for bugs that appear only when several rare events coincide. The unit tests arrange those events on
+ * purpose, so they run before the simulator.
+ */
 const COINCIDENCES = { ...MEMBERS, dies: [TESTS, SIMULATOR] };
 const MEMBERSHIP_SYNC = consensus('membership-sync.ts');
 const MEMBERSHIP = consensus('membership.ts');

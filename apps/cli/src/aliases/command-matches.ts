@@ -16,8 +16,8 @@ export interface CommandMatch {
 const JOB_ID = /^j[0-9a-z]{16}$/;
 
 /**
- * Finds the commands that the user may have meant by words that name no synod command. Prefers commands that accept the
- * given number of arguments.
+ * Guesses which commands the user meant when the typed words are not a synod command. If some of the guesses accept as
+ * many arguments as the user typed, returns only those.
  */
 export function matchCommands(root: Command, words: readonly string[]): readonly CommandMatch[] {
   const all = allMatches(root, words);
@@ -31,7 +31,8 @@ export function matchCommands(root: Command, words: readonly string[]): readonly
 }
 
 /**
- * Finds all matches. The resource may come before the verb (`queue pause`), after it (`pause queue`), or be omitted.
+ * Finds every command that the typed words could mean. The user may put the resource before the verb (`queue pause`),
+ * put it after the verb (`pause queue`), or leave it out (`pause`).
  */
 function allMatches(root: Command, words: readonly string[]): readonly CommandMatch[] {
   const [first = '', second = ''] = words;
@@ -58,9 +59,9 @@ function resourceOf(word: string): string | undefined {
 }
 
 /**
- * Finds the commands that the verb `word` may mean for a resource: the subcommand of that name, and any command that
- * has the verb as an alias. If the user left out the resource (`used` is 1), the subcommand is only suggested, because
- * several resources may have it.
+ * Finds the commands that the verb `word` may mean for a resource such as `queue`. These are the resource's subcommand
+ * of that name, and any command that has the verb as an alias. `used` is 1 if the user typed only the verb. In that
+ * case the subcommand is suggested but not run, because other resources may have a subcommand of the same name.
  */
 function commandsOf(root: Command, resource: string, word: string, used: 1 | 2): readonly CommandMatch[] {
   const group = childOf(root, resource);

@@ -25,8 +25,8 @@ export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
 }
 
 /**
- * Restarts the members one at a time. Each restart waits until all members can vote, and then until the restarted
- * member has caught up. `timeoutMs` applies to each wait.
+ * Restarts the members one at a time. Before each restart, it waits until all members can vote. After each restart, it
+ * waits until the restarted member has caught up. `timeoutMs` applies to each wait.
  */
 export async function restartInTurn(
   members: readonly ClusterMember[],

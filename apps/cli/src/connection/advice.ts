@@ -2,8 +2,9 @@ import type { SynodClientError } from '@synod/client';
 import { probe, type Finding, type ProbeSecurity } from './probe.js';
 
 /**
- * The description and advice for each result of probing an address, most informative first. If the addresses give
- * different results, only the advice that comes first here is printed.
+ * For each possible result of probing a coordinator address: a description and advice for the user. The most
+ * informative results come first. If several addresses give different results, only the advice for the result listed
+ * first is printed.
  */
 const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => string; readonly advice: string }>> = {
   webServer: {
@@ -70,7 +71,9 @@ export function isUnreachable(error: unknown): error is SynodClientError {
   return code === 'unavailable' && facts?.reason === 'UNREACHABLE' && facts.addresses.length > 0;
 }
 
-/** Probes the addresses, and returns one line that says what was found instead of coordinators and how to fix it. */
+/**
+ * Probes addresses at which no coordinator answered. Returns one line that says what was found there and how to fix it.
+ */
 export async function unreachableLine(addresses: readonly string[], security: ProbeSecurity): Promise<string> {
   const found = await Promise.all(addresses.map((address) => probe(address, security)));
   const order = Object.keys(FINDINGS) as Finding[];

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 
-// Leaves room for the prefix and a numeric suffix within the 128 characters of a schedule id.
+// The maximum length of the name within a generated schedule id. An id may have 128 characters, which leaves room for a
+// prefix and a numeric suffix.
 const MAX_NAME = 60;
 
 /**
@@ -44,8 +45,8 @@ export function freeId(prefix: string, name: string, isTaken: (id: string) => bo
 }
 
 /**
- * Whether an import could have generated `id` for this name. Also accepts ids from older versions, which truncated long
- * names without a hash.
+ * Whether importing a crontab could have generated the schedule id `id` from this prefix and name. A long name may
+ * appear in the id in two forms: truncated with a hash, or only truncated, as older versions wrote it.
  */
 export function isIdOf(id: string, prefix: string, name: string): boolean {
   const names = [shortened(name, MAX_NAME), name.slice(0, MAX_NAME)].map((it) => `${prefix}${it}`);

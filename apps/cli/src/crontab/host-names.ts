@@ -5,8 +5,8 @@ import type { Crontab } from './parse-crontab.js';
 /** User names that are common in system crontabs and are not also program names. */
 const USUAL_USERS = ['root', 'www-data', 'nobody', 'daemon', 'postgres', 'nginx', 'apache'];
 /**
- * The lowest uid of regular and application users. Lower uids belong to packages, and some of those share a name with a
- * program (`mail`, `git`).
+ * The lowest uid of regular and application users. Lower uids belong to system packages. Some of those users are named
+ * like a program (`mail`, `git`), so their names don't prove that a word is a user.
  */
 const FIRST_OWN_UID = 1_000;
 const PROGRAM_FOLDERS = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
@@ -46,8 +46,8 @@ const SYSTEM_FILES = /^\/etc\/(?:crontab$|cron\.d\/)/;
 const TITLES = /^#.*\suser(?:-name)?\s+command/im;
 
 /**
- * Checks whether a crontab that was parsed as having no user column seems to have one after all. Returns the evidence
- * as text for the user.
+ * Looks for signs that a crontab has a user column, although it was parsed as having none. Returns the evidence as text
+ * for the user.
  */
 export function signOfUsers(
   file: string,
@@ -59,7 +59,8 @@ export function signOfUsers(
   if (TITLES.test(text)) return 'its title line has a user before the command';
   for (const { command, line } of entries) {
     const [first = '', second = ''] = command.trim().split(/\s+/);
-    // A user name must be followed by a command: in `root -l` and `root && …`, `root` is the program.
+    // Count the first word as a user only if a command follows it. In `root -l` or `root && …`, `root` must be a
+    // program.
     if (isUser(first) && /^[\w/.[({"'$]/.test(second)) return `line ${line} names the user ${first}`;
   }
   return undefined;

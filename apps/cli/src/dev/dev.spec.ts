@@ -39,8 +39,8 @@ afterEach(async () => {
 });
 
 /**
- * Finds a base port for which all of a cluster's ports are free. It is below the ephemeral range, so that another
- * test's connection can't take a port between this check and its use.
+ * Finds a base port for which all of a cluster's ports are free. It stays below the range from which the system picks
+ * ports for outgoing connections, so that no other test takes one of them by accident.
  */
 async function freePort(): Promise<number> {
   for (;;) {
@@ -133,7 +133,8 @@ describe('synod dev', () => {
     const ended = dev('--coordinators', '1', '--agents', '0');
     await io.stdout.until('ready\n');
     const first = io;
-    // The lock file holds a pid, which must belong to a live process other than this one.
+    // Both `dev` commands run inside this test process, and a lock only counts if another live process holds it. So
+    // write the pid of a running child process into the lock file.
     writeFileSync(join(data, 'dev.lock'), `${listed()[0]?.pid}\n`);
     io = new FakeIo();
     await expect(dev('--coordinators', '1', '--agents', '0')).resolves.toBe(1);

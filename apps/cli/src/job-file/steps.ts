@@ -32,7 +32,7 @@ const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
   [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
 ];
 
-/** A job in a file that hasn't been parsed yet. */
+/** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
   readonly fields: unknown;
   readonly place: FilePlace;
@@ -51,8 +51,8 @@ export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[
 }
 
 /**
- * Whether the value of `jobs` is a mapping from names to jobs, rather than a single job. The keys alone don't decide
- * this: a step may be named `http`, and a single job may have `labels: {http: …}`.
+ * Whether the value of `jobs` is a mapping from names to jobs, rather than a single job. Looking for a task key such as
+ * `http` is not enough. A job in a mapping may be named `http`, and a single job may have a label named `http`.
  */
 function isByName(jobs: Fields): boolean {
   const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);
@@ -92,8 +92,8 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
 }
 
 /**
- * Parses a step's dependencies. A bare name means that the dependency must succeed. The cluster validates the outcome
- * names.
+ * Parses a step's `needs`: the steps that it depends on, each with a required outcome. A step name without an outcome
+ * means that the step must succeed. Outcomes are not checked here, because the coordinator validates them.
  */
 function needsOf(needs: unknown, place: FilePlace): Record<string, NeededEnd> {
   const pairs = [needs]
@@ -129,8 +129,8 @@ export function refuseMisplaced(job: Fields, place: FilePlace): void {
 }
 
 /**
- * Returns the file location of a field path from a validation error, or undefined if the field isn't inside a workflow
- * step.
+ * Translates the field path in a validation error into a location in the job file. Returns undefined if the field isn't
+ * inside a workflow step.
  */
 export function placeInStep(job: JobSpec | undefined, field: string): FilePlace | undefined {
   const [, index, rest = ''] = /workflow\.steps\[(\d+)\](?:\.job\b)?\.?(.*)$/.exec(field) ?? [];
@@ -138,7 +138,7 @@ export function placeInStep(job: JobSpec | undefined, field: string): FilePlace 
   return step && stepPlaces.get(step)?.field(plainName(rest));
 }
 
-/** Readers for the keys about arrays, broadcasts, resources and constraints. */
+/** The parsers for the job-file keys that configure arrays, broadcasts, resources and constraints. */
 export const DEMAND_READERS: Readonly<Record<string, Reader>> = {
   broadcast: flag,
   waitForWorker: flag,

@@ -1,17 +1,17 @@
 import type { Explanation } from '@synod/client';
 import { localTime } from './times.js';
 
-/** Formats a job's state, queue position and pending reason as one line. */
+/** Formats as one line a job's state, its position in the queue, and why it hasn't started. */
 export function statusText({ state, jobsBefore, summary }: Explanation): string {
   const place = (jobsBefore ?? 0) === 0 ? '' : `, ${jobsBefore} before it in its queue`;
   return `${state}${place}: ${summary}`;
 }
 
-/** Formats the output of `job explain`: the status line, then each pending reason with its remedy. */
+/** Formats the output of `job explain`: a status line, then each reason why the job hasn't started, with its remedy. */
 export function explanationText(explanation: Explanation): string {
   const { hindrances } = explanation;
   const lines = hindrances.map(({ message, remedy, untilMs }) => {
-    // A single pending reason is already in the status line, so don't repeat its message.
+    // If there is only one reason, the status line already shows its message, so don't repeat it.
     const what = hindrances.length === 1 ? [] : [message];
     if (untilMs !== undefined) what.push(`until ${localTime(untilMs)}`);
     return what.length === 0 ? `  -> ${remedy}\n` : `  ${what.join(', ')}\n    -> ${remedy}\n`;

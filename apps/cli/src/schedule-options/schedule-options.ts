@@ -133,8 +133,8 @@ export function rulesOf(flags: RulesFlags) {
 }
 
 /**
- * Returns a warning for each `--from` or `--until` that was read in this machine's time zone but would be a different
- * instant in the schedule's zone.
+ * Returns warnings for ambiguous `--from` and `--until` values. Such a value is read in this machine's time zone, but
+ * the user may have meant the schedule's time zone. There is a warning only if the two readings differ.
  */
 export function doubtfulBounds({ timeZone, from, until }: TimingFlags & RulesFlags): readonly string[] {
   if (timeZone === undefined) return [];

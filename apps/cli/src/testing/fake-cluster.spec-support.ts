@@ -82,7 +82,7 @@ export class FakeCluster {
   readonly scheduled: WireSetWorkerSchedulingRequest[] = [];
   /** The state of the fake worker w1. */
   worker: WireWorkerInput = WORKER;
-  /** How many times w1 is polled before its attempts have ended. */
+  /** How many status requests it takes until the fake worker w1 reports that it has no active attempts. */
   pollsUntilIdle = 0;
   queue: WireQueueInput = QUEUE;
   explained: WireExplainJobResponseInput = EXPLAINED;
@@ -92,7 +92,7 @@ export class FakeCluster {
   fate: Fate = {};
   /** Returns the chunks of a backup for the given passphrase. */
   backup: (key: string) => Iterable<string> = (key) => ['a backup', key === '' ? '' : ` under ${key}`];
-  /** Counts the `cluster release` requests that released the cluster. */
+  /** How many `cluster release` requests took effect, letting a cluster restored from a backup start jobs again. */
   releases = 0;
   /** Resolves when a client starts watching events. */
   readonly watched: Promise<void>;

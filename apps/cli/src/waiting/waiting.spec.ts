@@ -10,8 +10,8 @@ describe('status messages during a wait', () => {
   afterEach(() => jest.useRealTimers());
 
   /**
-   * Starts `reportWhileWaiting` with a fake session. On the returned object, a test sets `standing` to the status that
-   * polls see, and calls `end` to finish the wait.
+   * Starts `reportWhileWaiting` with a fake session, and returns an object that controls it. Set the object's
+   * `standing` to the job status that polls should see. Call its `end` to finish the wait.
    */
   function wait(structured = false) {
     const told: string[] = [];

@@ -1,7 +1,7 @@
 export const TOPICS = ['jobs', 'schedules', 'queues', 'workers'] as const;
 /**
- * The kind of data that an event affects. `flood` means that the coordinator omitted events. Pages use only the topic
- * of an event, and then fetch the current state.
+ * The kind of data that an event affects. A page uses an event only as a cue to refetch that kind of data. The special
+ * topic `flood` means that the coordinator omitted some events, so anything may have changed.
  */
 export type Topic = (typeof TOPICS)[number] | 'flood';
 
@@ -14,8 +14,9 @@ const SIGNS: Readonly<Record<Topic, RegExp>> = {
 };
 
 /**
- * Returns a function that takes arbitrary chunks of a server-sent event stream and returns their topics. It matches
- * patterns instead of parsing events.
+ * Returns a function that takes the next chunk of a server-sent event stream, and returns the topics of the events in
+ * it. A chunk may end in the middle of an event. The function searches the text for patterns instead of parsing each
+ * event.
  */
 export function topicReader(): (chunk: string) => Topic[] {
   let rest = '';

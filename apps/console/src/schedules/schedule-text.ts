@@ -53,8 +53,8 @@ export function statusOf({ lateSinceMs, paused, nextNominalMs }: Schedule): stri
 }
 
 /**
- * One scheduled time in a calendar, or several consecutive ones. `word` is the outcome: the state of the job that was
- * started, what happened instead if no job was started, or `coming` for a future time.
+ * One entry in a schedule's calendar: a single scheduled run, or several consecutive ones. If a run started a job,
+ * `word` is the job's state. If it didn't, `word` says what happened instead. For a future run, `word` is `coming`.
  */
 export interface CalendarTime {
   readonly fromMs: number;

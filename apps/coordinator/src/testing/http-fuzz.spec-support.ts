@@ -146,8 +146,8 @@ export class RequestFuzzer {
       return fc.dictionary(TEXT, this.value(additionalProperties as JsonSchema, '', depth + 1), { maxKeys: 3 });
     }
     const entries = Object.entries(properties as Readonly<Record<string, JsonSchema>>);
-    // A request with every property set is rarely valid. Pick a few, and add those that are required or have plausible
-    // values.
+    // A request with every property set is rarely valid. So pick only a few properties at random. Then add the required
+    // ones, and those for which the test supplied realistic values.
     const chosen = fc.subarray(entries, { maxLength: Math.min(entries.length, 4) });
     return chosen.chain((few) => {
       const needed = entries.filter(
@@ -166,7 +166,10 @@ export class RequestFuzzer {
   }
 }
 
-/** Drops each chosen property that is mutually exclusive with a needed property or an earlier chosen property. */
+/**
+ * Filters the randomly picked properties (`few`), so that no two properties of the request are mutually exclusive. A
+ * property is dropped if it conflicts with a mandatory property or with one picked earlier.
+ */
 function withoutConflicts(
   few: readonly (readonly [string, JsonSchema])[],
   schema: JsonSchema,
@@ -193,7 +196,10 @@ function requiredOf(parameters: readonly Parameter[], place: Parameter['in']): s
     .map(({ name }) => name);
 }
 
-/** Created once, because fast-check takes milliseconds to set up a generator of graphemes. */
+/**
+ * Generates arbitrary strings. It is created only once, because fast-check takes milliseconds to set up its Unicode
+ * generator.
+ */
 const TEXT = fc.oneof(
   fc.stringMatching(/^[a-z0-9-]{1,12}$/),
   fc.string({ maxLength: 20 }),

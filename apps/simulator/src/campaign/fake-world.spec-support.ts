@@ -8,11 +8,14 @@ export interface FakeOptions {
   /** Returns the name of the invariant that the plan breaks, or undefined if the run passes. */
   readonly failure?: (plan: FakePlan) => string | undefined;
   readonly injections?: number;
-  /** Gives every run a different digest, like a simulation that reads the real clock and so isn't deterministic. */
+  /** If true, every run gets a different result hash, which imitates a simulation that isn't deterministic. */
   readonly drifting?: boolean;
 }
 
-/** A fake simulation that derives its report directly from the plan, for fast tests of campaigns and the shrinker. */
+/**
+ * A fake simulation that computes its report directly from the test plan. It makes tests fast for the code that runs
+ * many simulations or minimizes a failing plan.
+ */
 export function fakeWorld({ failure = () => undefined, injections = 12, drifting = false }: FakeOptions = {}) {
   let runs = 0;
   const world: World<FakePlan> & { readonly runs: () => number } = {

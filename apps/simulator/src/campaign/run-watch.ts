@@ -2,7 +2,7 @@
 export interface RunReading {
   /** Processor time of the whole process, all threads together. */
   readonly processorMs: number;
-  /** How long the event loop of the run's thread has been busy (`activeMs`) and waiting (`idleMs`). */
+  /** How long the thread that runs the simulation has been busy. */
   readonly activeMs: number;
   readonly idleMs: number;
 }
@@ -14,15 +14,20 @@ export interface RunWatchOptions {
   readonly threads: number;
 }
 
-/** A thread that is idle at this many consecutive checks is stuck, because a run gets no events from outside. */
+/**
+ * A simulation counts as stuck if its thread is idle at this many consecutive checks. A simulation gets no outside
+ * events, so nothing would ever wake it.
+ */
 const MAX_IDLE_CHECKS = 20;
-/** Less active time than this between two checks counts as idle: it is the overhead of the check itself. */
+/**
+ * A thread counts as idle if it was busy for less than this between two checks. The check itself causes that much work.
+ */
 const LEAST_WORK_MS = 1;
 
 /**
- * Detects a run that will never finish because it loops or waits forever. It measures processor time and counts
- * consecutive idle checks. It ignores wall-clock time, so that a slow machine or a process suspended for an hour
- * doesn't abort a healthy run.
+ * Detects a simulation run that will never finish. A run is looping if it exceeds a limit on processor time. It is
+ * waiting forever if its thread is idle at many consecutive checks. Wall-clock time is ignored, so that a slow or
+ * suspended machine doesn't abort a healthy run.
  */
 export class RunWatch {
   private last: RunReading;

@@ -1,4 +1,7 @@
-/** Named counters, used for injected faults and for the events that a campaign must reach. */
+/**
+ * Named counters. The simulator uses them to count injected faults, and the rare events that its runs are meant to
+ * trigger.
+ */
 export class Counts {
   private readonly counts = new Map<string, number>();
 

@@ -21,7 +21,7 @@ export interface ProcessSignals {
   sessionOf(leader: number, isYoung: boolean): readonly FamilyMember[];
 }
 
-/** The first process of an attempt, as its guard sees it. */
+/** The first process of an attempt, which runs the job's command. */
 export interface StartedProcess {
   readonly kind: 'launched';
   readonly pid: number;
@@ -46,7 +46,9 @@ export interface KeptOutput {
   readonly loss?: OutputLoss | undefined;
 }
 
-/** The operating system services that an attempt needs: processes, their output, and files that outlive the guard. */
+/**
+ * The operating system services that an attempt needs: starting processes, capturing their output, and writing files.
+ */
 export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
   /** Starts the command as the leader of a session of its own. */
   launch(order: StartOrder, files: AttemptDirectory): Promise<Process | LaunchRefused>;
@@ -57,7 +59,7 @@ export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
   writeFile(path: string, value: unknown): void;
 }
 
-/** The {@link AttemptHost} for the real machine that the guard runs on. */
+/** Creates the {@link AttemptHost} that uses this machine's real processes and files. */
 export function localHost(modules: {
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
@@ -77,8 +79,8 @@ export function localHost(modules: {
 }
 
 /**
- * Calls within one turn of the event loop share a snapshot of the process table, because many attempts can end at once,
- * for example when a lease lapses.
+ * Creates the functions that signal and find processes. Reading the process table is slow, and many attempts can end at
+ * once. So all calls within one turn of the event loop share one snapshot of the table.
  */
 function hostSignals(): ProcessSignals {
   let latest: ProcessSnapshot | undefined;
@@ -98,7 +100,7 @@ function findOrFallBack(leader: number, find: () => readonly FamilyMember[]): re
   try {
     if (existsSync('/proc/loadavg')) return find();
   } catch {
-    // Probably out of file descriptors. Use the fallback below.
+    // /proc could not be read, probably for lack of file descriptors. Fall back to the process group below.
   }
   return signalGroup(leader, 0) ? [{ pid: leader, group: leader, startTicks: '' }] : [];
 }

@@ -11,8 +11,8 @@ export interface FamilyTraits {
   /** A `NAME=value` entry that every process of the attempt inherits, unless it clears its environment. */
   readonly mark: string;
   /**
-   * Processes found by an earlier scan. A process that cleared its environment is recognized only through its parent,
-   * so it must be remembered in case the parent exits.
+   * The attempt's processes that an earlier scan found. A process that cleared its environment can be recognized only
+   * through its parent. Remembering the process keeps it recognizable after the parent exits.
    */
   readonly seen?: readonly FamilyMember[];
 }
@@ -34,9 +34,9 @@ export class ProcessSnapshot {
   readonly #environments = new Map<number, readonly string[]>();
 
   /**
-   * Finds all processes of an attempt: those in its session, those with its marker variable in their environment, and
-   * their descendants. Any session that contains such a process belongs to the attempt entirely. The calling process is
-   * never included.
+   * Finds all processes of an attempt. A process belongs to the attempt if it is in the attempt's Unix session or has
+   * the attempt's marker in its environment. So does any child of such a process, and any process that shares a session
+   * with one. The calling process is never included.
    */
   familyOf({ leader, mark, seen = [] }: FamilyTraits): ProcessFacts[] {
     const sessions = new Set(leader === 0 ? [] : [leader]);
@@ -56,7 +56,8 @@ export class ProcessSnapshot {
         others.delete(it);
         family.push(it);
         parents.add(it.pid);
-        // Session 0 stands for any session that started outside this container.
+        // Don't follow session 0. In a container, all sessions that started outside have that id, so it includes
+        // unrelated processes.
         if (it.session !== 0) sessions.add(it.session);
       }
     }
@@ -74,7 +75,10 @@ function identityOf({ pid, startTicks }: FamilyMember): string {
   return `${pid}/${startTicks}`;
 }
 
-/** The live processes in a session. If it started recently (`isYoung`), only newer pids are scanned. */
+/**
+ * Returns the live processes in the Unix session of `leader`. Pass `isYoung` if the session started recently: only pids
+ * issued after the leader's are then scanned, which is faster.
+ */
 export function sessionOf(leader: number, isYoung: boolean): ProcessFacts[] {
   const pids = isYoung ? pidsSince(leader) : allPids();
   return livingProcesses(pids).filter((it) => it.session === leader);
@@ -84,7 +88,8 @@ export function sessionOf(leader: number, isYoung: boolean): ProcessFacts[] {
 function pidsSince(first: number): number[] {
   const newest = Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
   const count = newest - first;
-  // Usually there are only a few, and probing each is faster than listing /proc.
+  // Usually only a few pids were issued since `first`. Returning them all for the caller to check is then faster than
+  // listing /proc.
   if (count >= 0 && count < 100) return Array.from({ length: count }, (_, at) => first + 1 + at);
   return allPids().filter((it) => (newest >= first ? it > first && it <= newest : it > first || it <= newest));
 }

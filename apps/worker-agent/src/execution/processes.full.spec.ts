@@ -41,8 +41,8 @@ async function sleeper(pidFile: string): Promise<Sleeper> {
 }
 
 /**
- * Starts an attempt that has a time-out or a lease of `limitMs`, and waits until a sleeper has written each of the files.
- * The result is {@link TOO_SLOW} when the limit may have passed before that.
+ * Starts an attempt whose timeout or lease is `limitMs`, and waits until its sleeping processes have written their pids
+ * to `pidFiles`. Returns {@link TOO_SLOW} if the limit may have expired first.
  */
 async function startSleepers(
   own: TestAgent,

@@ -33,18 +33,22 @@ export class PrivateAddressError extends Error {
 }
 
 /**
- * Sends one request on its own connection and reads the response. It uses `node:http`, which allows filtering addresses
- * while connecting: the name is resolved once and the connection goes to a checked address, which defeats DNS
- * rebinding. `fetch` needs another package for that, and it also follows redirects and decompresses bodies by itself.
+ * Sends one request on its own connection and reads the response.
+ *
+ * It uses `node:http`, which can check the resolved address while connecting. The connection then goes to exactly the
+ * address that was checked, which defeats DNS rebinding. `fetch` can't do that without another package, and it also
+ * follows redirects and decompresses bodies by itself.
  */
 export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise<Answer> {
   const { method, url, body } = options;
   const mayReach = (address: string): boolean => !isPrivateAddress(address) || options.mayReachPrivate(address);
-  // Node sets the length only for POST, PUT and PATCH. With other methods the body would have no marked end.
+  // Set Content-Length explicitly. Node adds it only for POST, PUT and PATCH, so with other methods the server couldn't
+  // tell where the body ends.
   const length = body.length === 0 ? {} : { 'content-length': String(body.length) };
   return new Promise((resolve, reject) => {
     const host = url.hostname.replace(/^\[|\]$/g, '');
-    // An IP address bypasses the lookup function, so check it here.
+    // Host names are checked against private addresses during their DNS lookup. A literal IP address has no lookup, so
+    // check it here.
     if (isIP(host) !== 0 && !mayReach(host)) return reject(new PrivateAddressError(host));
     const send = url.protocol === 'https:' ? requestSecure : requestPlain;
     const call: ClientRequest = send(url, {
@@ -54,12 +58,14 @@ export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise
       agent: false,
       lookup: lookupWithin(mayReach),
       maxHeaderSize: 32 * 1024,
-      // Accept old servers that end lines with LF or bend the protocol. This is safe with one response per connection.
+      // Accept responses from old servers that bend the protocol, such as by ending lines with LF. Lenient parsing
+      // could confuse consecutive responses, but each connection here carries only one.
       insecureHTTPParser: true,
     });
     let answer: IncomingMessage | undefined;
     call.on('error', (error) => {
-      // Some servers send more than they announced, such as a body after HEAD. The response is still complete.
+      // Ignore an error that comes after the complete response. Some servers cause one by sending extra bytes, such as
+      // a body in reply to HEAD.
       if (answer?.complete !== true) reject(error);
     });
     call.on('socket', (socket) =>

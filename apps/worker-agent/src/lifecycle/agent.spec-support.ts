@@ -16,7 +16,9 @@ import {
 
 let file: string | undefined;
 
-/** Bundles agent and guard side by side, as the build does, once per spec file. Returns the agent's path. */
+/**
+ * Bundles the agent and its helper process (the guard) into one folder, once per spec file. Returns the agent's path.
+ */
 export function agentFile(): string {
   if (file !== undefined) return file;
   const folder = temporaryFolder();
@@ -91,8 +93,9 @@ export function endAll(): void {
 export const FOREVER = 'trap "" TERM; while :; do sleep 0.2; done';
 
 /**
- * Starts a {@link FOREVER} job with a lease that lapses within seconds once heartbeats are no longer confirmed. The coordinator
- * needs a short heartbeat interval. The job's fencing token has a counter between 10 and 20.
+ * Starts a job that runs forever, with a short lease: the agent stops it within seconds once its heartbeats go
+ * unanswered. `coordinator` must use a short heartbeat interval. The job's fencing token has a counter between 10 and
+ * 20.
  */
 export function startLeasedJob(coordinator: FakeCoordinator, data: string): Promise<AttemptProcess> {
   return withEnoughTime(3_000, async (lostAfterMs, round) => {

@@ -11,9 +11,9 @@ interface StoredIdentity {
 }
 
 /**
- * Stores and returns the incarnation (restart number) for this start: the current Unix time, or the stored number plus
- * one if that is higher. So the number rises even if the clock was set back or the directory is new. The caller must
- * hold the directory's lock.
+ * Chooses, stores and returns the number that identifies this start of the worker (its incarnation). It must be higher
+ * at every start. It is the current Unix time, so that it rises even if the data directory is new. If the clock was set
+ * back, it is the stored number plus one instead. The caller must hold the directory's lock.
  */
 export function nextIncarnation(directory: DataDirectory, workerId: string, wallMs: number): number {
   const stored = readJsonFile(directory.incarnationFile) as StoredIdentity | undefined;
@@ -35,7 +35,8 @@ export function followedCluster(directory: DataDirectory): FollowedCluster {
     try {
       writeJsonFile(directory.incarnationFile, { ...stored, followed } satisfies StoredIdentity);
     } catch (error) {
-      // A full disk must not break the session. The record is written again with a later fencing token.
+      // Ignore file system errors such as a full disk, so that the worker stays connected. The write is tried again
+      // when a newer fencing token arrives.
       if (errnoOf(error) === '') throw error;
     }
   });

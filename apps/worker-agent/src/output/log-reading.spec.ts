@@ -85,8 +85,8 @@ describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
     const subject = pusherOf('short', 'all of it\n');
     subject.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, proxy.address);
-    // Four calls of `isActive` mean that all output was read: the pusher and its reader each call it once to read the
-    // output, and once more to find that nothing is left.
+    // Wait until all output has been read, which takes four calls of `isActive`. The log pusher and its file reader
+    // each make two: one when they read the output, and one when they find nothing left.
     await eventually('all was read and written', () => subject.activeChecks === 4 && proxy.connections.size === 1);
     expect(coordinator.logs).toEqual([]);
     proxy.open();

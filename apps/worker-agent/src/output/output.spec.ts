@@ -15,7 +15,7 @@ type Name = 'stdout' | 'stderr';
 
 afterEach(cleanUp);
 
-/** An attempt's output, written by the guard's code and read by the agent's code. */
+/** A test fixture for an attempt's output files. It writes them and reads them back with the real production code. */
 class TestOutput {
   /** Fires all pending timers. */
   passTime = (): void => undefined;
@@ -91,7 +91,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     await output.end();
     came.push(...partsOf(live));
     for (const text of [came, partsOf(output.reading()), partsOf(output.reading({ follow: false }), 7)]) {
-      // Consecutive chunks of one stream may be merged, and long chunks may be split.
+      // Compare only the joined text, because reading may merge consecutive chunks of one stream or split long ones.
       const turns = text.flatMap((part) => part.slice(4).split('')).join('');
       expect(turns).toBe(lines.map((line) => line.slice(4)).join(''));
     }
@@ -248,10 +248,13 @@ describe('output above the size limit', () => {
 });
 
 describe('output that cannot be written to disk', () => {
-  /** The size limit, which gives segments of 8 bytes. */
+  /** How many bytes of output are kept in these tests. With this limit, each output file (segment) holds 8 bytes. */
   const KEPT_BYTES = 64;
 
-  /** Writes to stdout at the start of a segment, and makes that write fail with a full disk. */
+  /**
+   * Simulates lost output: writes `text` to stdout, and makes the write fail with a full disk. `position` must be where
+   * the next output file starts.
+   */
   async function lose(output: TestOutput, position: number, text: string): Promise<void> {
     symlinkSync('/dev/full', segmentPath(output.stdout, position));
     await output.write('stdout', text);

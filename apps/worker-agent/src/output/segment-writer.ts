@@ -16,9 +16,12 @@ interface OpenSegment {
 }
 
 /**
- * Writes one output stream into segment files. Callers must await each call before the next. Bytes that can't be
- * written are skipped and a new segment starts after them, so positions stay correct and readers see the gap. A gap at
- * the end is marked by an empty segment, which needs no disk block.
+ * Writes one output stream, such as a job's stdout, into a series of files called segments. Callers must await each
+ * call before the next.
+ *
+ * If a write fails, its bytes are skipped, and a new segment starts at the position after them. Later bytes thus keep
+ * their correct positions, and readers can see the gap. If the stream ends with a gap, the last segment is an empty
+ * file, which can be created even on a full disk.
  */
 export class SegmentWriter {
   /** The segments on disk, oldest first. */
@@ -33,18 +36,24 @@ export class SegmentWriter {
     readonly segmentBytes: number,
   ) {}
 
-  /** The number of completed segments. A segment cut short by a gap counts as a fraction. */
+  /**
+   * The number of segment files before the current one. A segment that was cut short by a failed write counts as a
+   * fraction, by its size.
+   */
   get filledSegments(): number {
     const closed = this.#segments.slice(0, -1);
     return closed.reduce((sum, { bytes }) => sum + Math.min(1, bytes / this.segmentBytes), 0);
   }
 
-  /** Where the stream would begin without its oldest segment. */
+  /** The stream position of the first byte that would remain if the oldest segment file were deleted. */
   get positionAfterOldest(): number {
     return this.#segments[1]?.position ?? this.#position;
   }
 
-  /** Appends chunks, awaiting `makeRoom` first. Throws if any of them are lost; later calls may still succeed. */
+  /**
+   * Calls `makeRoom` to free disk space, then appends the chunks. Throws if any bytes could not be written. Later calls
+   * may still succeed.
+   */
   async append(arrived: readonly Arrived[], makeRoom: () => Promise<void>): Promise<void> {
     const end = arrived.reduce((sum, { data }) => sum + data.length, this.#position);
     try {
@@ -64,13 +73,19 @@ export class SegmentWriter {
     await this.#remove(this.#segments.splice(0, 1));
   }
 
-  /** Marks a trailing gap, if there is one, and closes the files. Never rejects. */
+  /**
+   * Closes the files. If the last write failed, first creates an empty segment so that readers see the missing bytes.
+   * Never rejects.
+   */
   async close(): Promise<void> {
     if (this.#open === undefined && this.#position > 0) await this.#markGap();
     await this.#closeFiles();
   }
 
-  /** Starts a new segment after a gap. If even that fails, the next write or `close` tries again. */
+  /**
+   * Starts a new segment file after bytes that could not be written. If that fails too, the next write or `close` tries
+   * again.
+   */
   async #markGap(): Promise<void> {
     await this.#begin().catch(() => undefined);
   }
@@ -105,13 +120,14 @@ export class SegmentWriter {
 }
 
 async function writeParts({ segment, file, arrivals }: OpenSegment, arrived: readonly Arrived[]): Promise<void> {
-  // Write the index before the data, so that a reader never gives new bytes an earlier arrival time.
+  // Record the arrival times before writing the data. Otherwise a reader could see the new bytes first, and give them
+  // the previous chunk's time.
   await arrivals.add(segment.position + segment.bytes, arrived);
   const parts = arrived.map(({ data }) => data);
   const before = segment.bytes;
   const end = parts.reduce((sum, part) => sum + part.length, before);
   segment.bytes += (await file.writev(parts)).bytesWritten;
-  // A short write happens only when the disk is nearly full.
+  // Write the rest if the write above was incomplete. That happens only when the disk is nearly full.
   while (segment.bytes < end) {
     segment.bytes += (await file.write(Buffer.concat(parts).subarray(segment.bytes - before))).bytesWritten;
   }

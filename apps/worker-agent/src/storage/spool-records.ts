@@ -4,8 +4,8 @@ import type { Logger } from '@synod/base';
 import { messageOf } from '../platform/platform.js';
 
 /**
- * The agent's on-disk record of an attempt. It is written when the attempt is sent to the guard. When the attempt ends,
- * it is rewritten with the report.
+ * The agent's on-disk record of an attempt. It is written when the attempt is handed to the guard, the helper process
+ * that runs jobs. When the attempt ends, the record is rewritten to include the final report.
  */
 export interface SpoolRecord {
   readonly ref: AttemptRef;
@@ -28,20 +28,24 @@ export class AttemptSpool {
   ) {}
 
   /**
-   * Preallocates space in the store's file. The disk may fill up while jobs run, and a store that can't write
-   * terminates the process.
+   * Grows the database file in advance. A failed write to it terminates the process, and the reserved space keeps
+   * writes working if the disk fills up while jobs run.
    */
   async reserve(): Promise<void> {
     // A store with this much data already has a large enough file.
     if (this.spool.stats().bytes > RESERVED_BYTES) return;
-    // Freed pages become reusable only two transactions later, so a second, empty write follows the large write.
+    // Write and delete a large value to grow the file. The database reuses the freed pages only two transactions later,
+    // so then write and delete an empty value too.
     for (const bytes of [RESERVED_BYTES, 0]) {
       await this.spool.put('reserve', new Uint8Array(bytes));
       await this.spool.delete('reserve');
     }
   }
 
-  /** Reads all records. Damaged records are skipped, since the guard or its files still know those attempts. */
+  /**
+   * Reads all attempt records. A damaged record is skipped. That is safe, because the guard (the helper process that
+   * runs jobs) keeps its own record of each attempt.
+   */
   recover(): Map<string, SpoolRecord> {
     const records = new Map<string, SpoolRecord>();
     for (const { key, value } of this.spool.entries()) {

@@ -22,11 +22,14 @@ export interface RunnerModules {
   readonly clock: Clock;
   readonly lease: Pick<WorkerLease, 'isSure' | 'hasLapsed'>;
   /**
-   * Queues a report for the session to send. A final report is later confirmed through
-   * {@link AttemptRunner.acknowledged}, by its fencing token.
+   * Queues a report on an attempt, to be sent to the coordinator. When the cluster has confirmed an attempt's final
+   * report, the session calls {@link AttemptRunner.acknowledged} with the same fencing token.
    */
   report(fencingToken: string, report: WireAttemptReportInput): void;
-  /** Called when an assignment may be outdated. Only a new session can show which assignments are still current. */
+  /**
+   * Called when an assignment arrived so late that it may be outdated. The worker must then open a new session, in
+   * which the coordinator resends the assignments that are still valid.
+   */
   onDoubt(): void;
 }
 
@@ -34,11 +37,14 @@ export interface RunnerModules {
 export class AttemptRunner {
   private readonly held = new Map<string, HeldAttempt>();
   /**
-   * The attempts started since the last periodic `sweep()`, which reports their starts. An attempt that finishes before
-   * then needs no separate start report.
+   * The attempts whose start has not been reported yet. The periodic `sweep()` reports them. An attempt that finishes
+   * before the next sweep sends only its final report.
    */
   private recent: HeldAttempt[] = [];
-  /** Fencing tokens only increase, so an assignment at or below this token is a duplicate. */
+  /**
+   * The highest fencing token of any accepted assignment. Tokens only increase, so an assignment whose token is not
+   * higher is a duplicate.
+   */
   private highestToken = '0';
   private inDoubt = false;
   private readonly recentLogs = new RecentLogs();
@@ -52,7 +58,10 @@ export class AttemptRunner {
     return this.held.size === 0;
   }
 
-  /** The shortest lease of any running attempt. 0 if an attempt has no lease, and Infinity if nothing is running. */
+  /**
+   * The shortest lease of any running attempt. A lease is how long an attempt may run without a confirmed heartbeat.
+   * Returns 0 if some attempt has no lease, and Infinity if nothing is running.
+   */
   get shortestLeaseMs(): number {
     let shortestMs = Infinity;
     for (const { ended, leaseMs } of this.held.values()) {
@@ -72,9 +81,10 @@ export class AttemptRunner {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease } = this.modules;
     const attempt = new HeldAttempt(assignment, clock);
-    // The assignment was delayed in a stalled connection while the lease expired, so the job may be running elsewhere.
-    // Later assignments are ignored too: accepting a higher token would make this assignment look like a duplicate when
-    // the next session resends it.
+    // If this worker's lease may have expired, the assignment could be outdated, and the job could be running
+    // elsewhere. So ignore it, and ask for a new session, which resends it if it is still valid. Until then, ignore all
+    // later assignments too. Accepting one would raise `highestToken`, and the resent assignment would look like a
+    // duplicate.
     if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) {
       this.inDoubt = true;
       return this.modules.onDoubt();
@@ -173,8 +183,9 @@ export class AttemptRunner {
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) attempt.askToEnd('leaseLapsed', nowMs);
       return;
     }
-    // A cancelled or timed-out attempt may be reported as finished even if its handler ignores the signal. A lost
-    // attempt must not be, because another worker would then run the job while this handler is still running.
+    // The handler was asked to stop, but is still running. If the attempt was cancelled or timed out, report it as
+    // finished once the grace period is over. In any other case, keep waiting: a report would make another worker run
+    // the job while this handler is still running.
     const mayRunAgain = attempt.endCause !== 'cancelled' && attempt.endCause !== 'timedOut';
     if (mayRunAgain || nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
     this.end(attempt, endOfCause(attempt.endCause, 'the handler did not heed its signal within the grace time'));

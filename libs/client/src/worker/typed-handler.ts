@@ -44,7 +44,10 @@ function payloadOf<Payload>(validation: PayloadVerdict<Payload>, context: Handle
   throw invalidPayload(context, 'is not what the handler takes', issuesText(validation.issues));
 }
 
-/** Omits the details for a secret payload, because parsers and schemas quote the input that they reject. */
+/**
+ * Creates the error for an invalid payload. `details` may quote the payload, so it is left out if the payload is
+ * secret.
+ */
 function invalidPayload({ spec }: HandlerContext, what: string, details: string): Error {
   const error = new Error(
     spec.handler?.secretPayload ? `the secret payload ${what}` : `the payload ${what}: ${details}`,
@@ -53,7 +56,10 @@ function invalidPayload({ spec }: HandlerContext, what: string, details: string)
   return error;
 }
 
-/** Delegates through getters, so that the attempt's lazy properties, such as `spec` and `signal`, stay lazy. */
+/**
+ * Wraps a handler's context and replaces its payload with the validated one. The other properties are forwarded by
+ * getters rather than copied, because some, such as `spec` and `signal`, are created only on first use.
+ */
 class CheckedContext<Payload> implements TypedContext<Payload> {
   constructor(
     private readonly context: HandlerContext,

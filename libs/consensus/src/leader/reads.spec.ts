@@ -125,7 +125,8 @@ describe('reads by read-index', () => {
     ask(2, { ballot: ballot(own.round - 1, 'c3') });
     expect(solo.take('readReady').map(({ readIds }) => readIds)).toEqual([[1], [2]]);
     expect(solo.sent('confirm')).toEqual([]);
-    // None of these confirms the read: a peer with a higher promise, a replaced disk, a non-voter, or this node itself.
+    // These four reads carry a promise that must not count as confirming the leader. In order: a promise to a higher
+    // ballot, one from a replaced disk, one from a non-voter, and one from the leader itself.
     ask(3, { ballot: ballot(own.round + 1, 'c3') });
     ask(4, { storageId: 'another disk' });
     ask(5, { nodeId: 'c9' });

@@ -13,7 +13,8 @@ import type { Asked } from './fake-consul.spec-support.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-// The Consul package enforces a request's timeout twice: by a global timer, and by a socket timeout that counts real time.
+// Disable socket timeouts. The Consul client uses one for each request in addition to a normal timer, and it runs on
+// real time, which the fake timers in these tests can't control.
 beforeAll(() => {
   jest.spyOn(ClientRequest.prototype, 'setTimeout').mockReturnThis();
 });
@@ -168,7 +169,8 @@ describe('node store on a Consul that misbehaves', () => {
   });
 
   it('a Consul that is not listening is reported as such', async () => {
-    // Use the local port of a client socket: no other process can take it, and nothing listens on it.
+    // Get a port on which connections are refused. The local port of an open client socket works: nothing listens on
+    // it, and no other process can take it.
     const client = connect(Number(new URL(consul.url).port), '127.0.0.1');
     await once(client, 'connect');
     open({ url: `http://127.0.0.1:${client.localPort}/` });
@@ -211,7 +213,7 @@ describe('node store on a Consul that misbehaves', () => {
     const nodes = Array.from({ length: 200 }, (_, index) => testNode({ nodeId: `w${index}` }));
     await Promise.all(nodes.map((node) => store.renew(node)));
     const paths = consul.asked.map(({ path }) => path);
-    // Every registration needs the list of existing checks, so they share those requests.
+    // Each of the 200 registrations needs Consul's list of health checks. They must share a few requests for it.
     expect(paths.filter((path) => path === '/v1/agent/checks').length).toBeLessThan(5);
     expect(paths.lastIndexOf('/v1/health/service/synod-worker')).toBeGreaterThan(100);
   });

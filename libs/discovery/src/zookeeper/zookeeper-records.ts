@@ -1,15 +1,18 @@
 import type { NodeRecord } from '@synod/jobs';
 import type { NodeKind } from '../node-store.js';
 
-// Each registration is a separate ephemeral node named `<nodeId>:<incarnation>:<creation stamp>`, and its data never
-// changes. Watching the list of names therefore reveals every change, and two registries that register the same worker
-// don't compete for one name.
+// Each registration of a worker or coordinator is its own ephemeral ZooKeeper node, named
+// `<nodeId>:<incarnation>:<creation stamp>`. A node's data never changes, so watching the list of names reveals every
+// change. The stamp makes each name unique, so two registries can register the same worker without conflict.
 
 /** The fields encoded in the name of a registration's ZooKeeper node. */
 export interface RegistrationName {
   readonly nodeId: string;
   readonly incarnation: number;
-  /** The creation stamp. If two registrations have the same incarnation, the one with the later stamp wins. */
+  /**
+   * Marks when the registration was created. If a node has two registrations with the same restart number
+   * (`incarnation`), the one with the later stamp wins.
+   */
   readonly stamp: string;
 }
 

@@ -22,8 +22,9 @@ const submitJobs = record({
   /** The submitter and job file, shared by all of the jobs. From feature level 7. */
   source: optional(jobSource),
   /**
-   * Refers to further jobs that `stageJobs` commands have uploaded; they follow `specs`. The hash covers both `specs`
-   * and the uploaded jobs, so a retry with a known idempotency key need not upload them again. From feature level 9.
+   * Set for a large submission, whose remaining jobs were uploaded beforehand by `stageJobs` commands. Those jobs come
+   * after the ones in `specs`. The hash covers all of the jobs, so a repeated submission can be recognized by its
+   * idempotency key and hash without a second upload. From feature level 9.
    */
   staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
 });
@@ -52,13 +53,16 @@ const retryJob = record({
   jobId: text,
   ifRevision: orUndefined(count),
   /**
-   * The job's record from history, used to bring the job back if it has left the active state. From feature level 4.
+   * The job's record from the history of finished jobs. If the state machine no longer holds the job, it restores the
+   * job from this record. From feature level 4.
    */
   ended: optional(jobRecord),
   /** Retries only the child with this index and the steps that depend on it. From feature level 8. */
   part: optional(count),
 });
-/** Runs a finished job again under the same id, continuing its attempt numbers, or ends the wait of a waiting job. */
+/**
+ * Runs a finished job again under the same id; its attempt numbers continue. For a waiting job, ends the wait instead.
+ */
 export type RetryJob = ValueOf<typeof retryJob>;
 
 const changeJob = record({
@@ -98,16 +102,18 @@ const redriveQueue = record({
 export type RedriveQueue = ValueOf<typeof redriveQueue>;
 
 const attemptRef = record({ jobId: text, attempt: count, fencingToken });
-/** Identifies one attempt. The fencing token alone is unique; the other fields save a search. */
+/**
+ * Identifies one attempt. The fencing token alone would be unique, but the other fields make the attempt quick to find.
+ */
 export type AttemptRef = ValueOf<typeof attemptRef>;
 
 const openAgentSession = record({
   type: only('openAgentSession'),
   worker: workerDescription,
   /**
-   * The attempts that the worker still holds: those that are running or have unacknowledged reports. An attempt that
-   * was assigned before the worker's last restart continues if it is listed here, and is lost otherwise. An attempt
-   * assigned since that restart is left unchanged, because its assignment may still be in transit.
+   * The attempts that the worker still has: those that are running or have unacknowledged reports. If the worker has
+   * restarted, its attempts from before the restart are marked as lost unless they are listed here. An attempt assigned
+   * after the restart may be missing from the list without being lost, because its assignment may still be in transit.
    */
   held: list(attemptRef),
 });
@@ -128,7 +134,7 @@ export type CloseWorker = ValueOf<typeof closeWorker>;
 
 const loseAttempts = record({ type: only('loseAttempts'), attempts: list(attemptRef), reason: text });
 /**
- * The leader's decision that these attempts are lost, because their worker sent no heartbeat for their `lostAfterMs`.
+ * Marks attempts as lost. The leader proposes it when their worker has sent no heartbeat for the job's `lostAfterMs`.
  */
 export type LoseAttempts = ValueOf<typeof loseAttempts>;
 
@@ -169,7 +175,7 @@ export type RegisterNode = ValueOf<typeof registerNode>;
 const deregisterNode = record({
   type: only('deregisterNode'),
   nodeId: text,
-  /** The node is removed only if the restart number that it registered with is at most this. */
+  /** The node's restart number. If the node has since registered with a higher number, it is not removed. */
   incarnation: count,
   cause: word('asked', 'expired'),
 });
@@ -182,9 +188,9 @@ const setWorkerScheduling = record({
   /** For `draining`: when attempts that are still running are evicted. Undefined means never. */
   evictAtMs: orUndefined(integer),
   /**
-   * The worker's restart number, set when the worker itself makes the request. The request is then refused unless the
-   * number is current, never overrides an operator's setting, and lasts only until the worker restarts. If undefined,
-   * the setting lasts until it is changed again.
+   * Set only if the worker itself makes the request: the worker's restart number. Such a request is refused if the
+   * number is outdated. It never overrides an operator's setting, and it lasts only until the worker restarts. If
+   * undefined, the setting lasts until it is changed again.
    */
   incarnation: orUndefined(count),
   reason: text,
@@ -194,20 +200,24 @@ export type SetWorkerScheduling = ValueOf<typeof setWorkerScheduling>;
 
 const evictWorker = record({ type: only('evictWorker'), workerId: text });
 /**
- * Proposed by the leader when a draining worker's deadline has passed. The worker's attempts are to be stopped and run
- * elsewhere, except for those of `atMostOnce` jobs.
+ * Stops a draining worker's attempts so that they run elsewhere. The leader proposes it when the drain's deadline has
+ * passed. Attempts of `atMostOnce` jobs keep running.
  */
 export type EvictWorker = ValueOf<typeof evictWorker>;
 
 const setFeatureLevel = record({ type: only('setFeatureLevel'), level: count });
 /**
- * Raises the feature level once all members support it. Levels never fall, so a lower level changes nothing. A program
- * that does not support the level stops before it applies any of the entry.
+ * Raises the cluster's feature level, which enables newer commands and fields. It is proposed once all members support
+ * the level. A level below the current one changes nothing. A coordinator that doesn't support the level stops instead
+ * of applying this log entry.
  */
 export type SetFeatureLevel = ValueOf<typeof setFeatureLevel>;
 
 const advanceTime = record({ type: only('advanceTime') });
-/** Proposed by the leader to fire due timers. The command carries nothing but the timestamp in its envelope. */
+/**
+ * Advances the state machine's clock, so that due timers fire. The leader proposes it. It needs no fields, because
+ * every command carries a timestamp.
+ */
 export type AdvanceTime = ValueOf<typeof advanceTime>;
 
 const setSchedule = record({
@@ -249,7 +259,7 @@ export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
 const backfillSchedule = record({
   type: only('backfillSchedule'),
   scheduleId: text,
-  /** The revision of the schedule that the times were computed from. */
+  /** The schedule's revision at the time when the times in `nominalMs` were computed. */
   revision: count,
   /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
@@ -262,8 +272,8 @@ const dueSchedule = record({
   scheduleId: text,
   revision: count,
   /**
-   * The time up to which the schedule was already handled, as the leader saw it. `nominalMs[0]` is the next scheduled
-   * time after it.
+   * The time up to which the schedule's runs had been handled when the leader built this command. `nominalMs` starts
+   * with the first scheduled time after it.
    */
   afterMs: integer,
   /** The scheduled times that are due, in ascending order and with none left out. */
@@ -284,7 +294,8 @@ export type FireSchedules = ValueOf<typeof fireSchedules>;
 const release = record({
   type: only('release'),
   /**
-   * The leader's wall-clock time. The state machine's clock stands still after a restore, and now jumps to this value.
+   * The leader's wall-clock time. The state machine's clock is frozen after a restore from backup, and this command
+   * restarts it at this time.
    */
   decidedAtMs: count,
 });
@@ -294,7 +305,10 @@ export type Release = ValueOf<typeof release>;
 const setAccess = record({
   type: only('setAccess'),
   mode: accessMode,
-  /** Applies the mode only if none is set yet, so that a group's initial mode never overrides a later change. */
+  /**
+   * If true, the command has no effect when a mode is already set. A new cluster sets its initial mode this way, so
+   * that it can't undo an operator's later change.
+   */
   unlessSet: flag,
 });
 export type SetAccess = ValueOf<typeof setAccess>;
@@ -358,19 +372,27 @@ const commandOrigin = record({
   incarnation: count,
   /** Numbers the commands that the node has sent since it last started, from 1. */
   sequence: count,
-  /** Replies below this sequence have been received and may be forgotten. */
+  /**
+   * The sender has received the replies to all its commands with a lower `sequence`, so those replies may be forgotten.
+   */
   acknowledgedBelow: count,
 });
 /**
- * Identifies a command within a coordinator's client session, so that a forwarded or repeated command applies once
- * (P9).
+ * Identifies a command by its sender and sequence number. A command that reaches the log twice, for example after a
+ * retry, is thus applied only once (pitfall P9).
  */
 export type CommandOrigin = ValueOf<typeof commandOrigin>;
 
-/** The fields of an envelope that are encoded as a record. The leader writes the timestamp separately. */
+/**
+ * The encoding of a command and its metadata, except for the timestamp. The leader adds the timestamp separately when
+ * it proposes the command.
+ */
 export const unstampedEnvelope = record({
   groupId: count,
-  /** Version of the body's type, from 1. An unknown type or version stops a replica before it applies. */
+  /**
+   * The format version of the command in `body`, from 1. A replica that doesn't know the command's type or version
+   * stops instead of applying it.
+   */
   version: count,
   /** The authenticated caller. Empty without authentication. */
   principal: text,
@@ -395,5 +417,5 @@ export interface CommandEnvelope<Body extends Command = Command> extends Omit<
   readonly body: Body;
 }
 
-/** The version of every command type that this program writes and applies. */
+/** The format version that this program writes and accepts. It is the same for all command types. */
 export const COMMAND_VERSION = 1;

@@ -40,9 +40,9 @@ interface ModelWorker {
 }
 
 /**
- * A reference model of the scheduler's rules, written as simply as possible. It has no indexes, no hash and no limits
- * except on finished jobs, and finds everything by scanning. It predicts each reply, given the ids that the real state
- * machine minted.
+ * A simple reference implementation of the scheduler's rules, which tests compare with the real state machine. It
+ * predicts the reply to each command. It has no indexes, and finds everything by scanning. It can't predict job ids, so
+ * it is given the ids that the real state machine generated.
  */
 export class Model {
   readonly jobs = new Map<string, ModelJob>();
@@ -51,7 +51,10 @@ export class Model {
   /** The finished jobs, in the order in which they finished. */
   private finished: ModelJob[] = [];
   private readonly left = new Set<string>();
-  /** Counts the jobs that have left the state since feature level 4, by final state. */
+  /**
+   * Counts the finished jobs that were removed from the state, by final state. Only removals at feature level 4 or
+   * higher count.
+   */
   readonly leftBy = { succeeded: 0, cancelled: 0 };
   private tokens = 0;
   private featureLevel = FIRST_FEATURE_LEVEL;
@@ -146,7 +149,10 @@ export class Model {
     }
   }
 
-  /** Retires finished jobs at the end of an entry, and returns their ids. */
+  /**
+   * Removes the finished jobs that the state no longer needs to keep, and returns their ids. Call it after each log
+   * entry.
+   */
   retire(): readonly string[] {
     const settledLeave = this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL;
     const others = this.finished.filter(({ state }) => state !== 'failed');
@@ -198,7 +204,10 @@ export class Model {
     return { type: 'jobCancelled', jobId, alreadyFinal };
   }
 
-  /** Predicts an assignment. The test proposes either the current revision or 0, which no ready job has. */
+  /**
+   * Predicts the result of assigning a job to a worker. It doesn't check the job's revision, because the tests always
+   * pass the current revision for a job that is ready.
+   */
   private assign(jobId: string, workerId: string, incarnation: number) {
     const job = this.jobs.get(jobId);
     if (job === undefined) return 'jobUnknown';
@@ -292,7 +301,8 @@ export class Model {
     else if ((job.mode === 'atMostOnce' && !neverBegun) || (!drained && job.lost >= job.maxLost))
       this.finish(job, 'failed');
     else {
-      // The clock never advances in these tests, so a job that backs off keeps waiting.
+      // From feature level 6, a job that is lost repeatedly waits before it runs again. The clock never advances in
+      // these tests, so that wait never ends.
       const waits = this.featureLevel >= LOSS_BACK_OFF_LEVEL && !drained && job.lost > 1;
       job.state = waits ? 'waiting' : 'ready';
     }
@@ -306,7 +316,10 @@ export class Model {
 
 const ACTIVE = { scheduling: 'active' as const, evictAtMs: undefined, byIncarnation: undefined };
 
-/** Whether the job has no lost attempt that could still be reported. */
+/**
+ * True if none of the job's attempts was lost. A lost attempt matters because its worker could still send a late
+ * report.
+ */
 function isSettled({ attempts }: ModelJob): boolean {
   return attempts.every(({ lostByControl, end }) => !lostByControl && end?.outcome !== 'lost');
 }

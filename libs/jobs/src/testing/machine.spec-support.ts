@@ -217,13 +217,18 @@ export class Driver {
     this.command({ type: 'setFeatureLevel', level });
   }
 
-  /** Runs the job again, from history when it has left the state. */
+  /**
+   * Retries the job. If the state machine no longer holds it, passes its last known record, as the job history would.
+   */
   retry(jobId: JobId, ifRevision?: number): CommandReply {
     const ended = this.machine.job(jobId) === undefined ? this.lastSeen(jobId) : undefined;
     return this.command({ type: 'retryJob', jobId, ifRevision, ...(ended === undefined ? {} : { ended }) });
   }
 
-  /** Sets a worker's scheduling as an operator or, if `incarnation` is given, as the worker itself. */
+  /**
+   * Makes a worker active, cordoned or draining. The request comes from the worker itself if `incarnation` is given,
+   * and from an operator otherwise.
+   */
   schedule(workerId: string, scheduling: WorkerScheduling, evictAtMs?: number, incarnation?: number): CommandReply {
     return this.command({ type: 'setWorkerScheduling', workerId, scheduling, evictAtMs, incarnation, reason: 'r' });
   }
@@ -239,7 +244,7 @@ export class Driver {
     return jobId;
   }
 
-  /** Returns the job's record, or its last record if the job has left the state. */
+  /** Returns the job's record. If the state machine no longer holds the job, returns the last record that was seen. */
   job(jobId: JobId): JobRecord {
     const job = this.machine.job(jobId) ?? this.lastSeen(jobId);
     if (job === undefined) throw new Error(`${jobId} is unknown`);

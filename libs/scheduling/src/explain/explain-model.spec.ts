@@ -98,8 +98,8 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         if (jobId === undefined) return;
         const { hindrances = [] } = scene.explain(jobId) ?? {};
         expect(hindrances).not.toEqual([]);
-        // Apply all remedies before planning. Otherwise other jobs could take the room that one remedy frees while
-        // another reason still blocks this job.
+        // Fix every reason why the job is waiting before any jobs are assigned. If jobs were assigned after each fix,
+        // another job could take the freed capacity while this job is still blocked for a second reason.
         for (const reason of hindrances) scene.apply(reason);
         scene.settle();
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);

@@ -53,7 +53,8 @@ export class Scene extends Cluster {
   }
 
   /**
-   * Carries out a remedy by parsing its text. Throws if the text contains no action that this test cluster supports.
+   * Carries out the advice (`remedy`) given for a waiting job, by parsing its text and acting on this test cluster.
+   * Throws if the text contains no supported action.
    */
   apply({ remedy }: PendingReason): void {
     const command = /synod (?<command>.+)$/.exec(remedy)?.groups?.['command'];

@@ -6,19 +6,21 @@ import type { PlacedJob, PlacementStrategy } from './strategy.js';
 export const DEFAULT_LOAD_FACTOR_PERCENT = 125;
 
 /**
- * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA 2018). Chooses the first worker in
- * the key's preference list whose load is below its bound, ceil(factor × mean). The mean includes the new job and is
- * scaled by the worker's weight (capacity times measured speed). A popular key thus spills over to the next workers
- * before its owner is full.
+ * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA 2018).
  *
- * Loads count all jobs, whichever policy placed them. The bound never makes a job wait while a worker has room: if
- * every worker with room is above its bound, the first of them gets the job.
+ * Walks around the hash ring from the job's key, and chooses the first worker whose load is below its bound. The bound
+ * is the load factor times the worker's fair share of all jobs, including the new one, rounded up. A worker's fair
+ * share is proportional to its capacity times its measured speed. Jobs with a popular key thus spill over to other
+ * workers before the first worker is full.
+ *
+ * A worker's load counts all its jobs, whichever policy placed them. The bound never makes a job wait: if every worker
+ * with room has reached its bound, the first of them gets the job.
  */
 export class BoundedHash implements PlacementStrategy {
   private readonly unbounded = new ConsistentHash();
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
-  /** By worker index: 1 if the worker fits the job. */
+  /** For each worker index, 1 if that worker meets the job's requirements, and 0 otherwise. */
   private isFitting = new Uint8Array(0);
 
   constructor(private readonly loadFactorPercent: number) {}
@@ -45,8 +47,8 @@ export class BoundedHash implements PlacementStrategy {
   }
 
   /**
-   * The load bound for a worker of weight 1, before rounding up. It is recomputed for each job, because loads rise
-   * during a plan.
+   * Returns how many jobs a worker of weight 1 may hold before it is passed over, not yet rounded up. The value depends
+   * on the total load, which rises with every placed job, so it is recomputed for each job.
    */
   private boundOfWeight(round: PlanRound): number {
     let load = 1;

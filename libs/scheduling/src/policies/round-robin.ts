@@ -7,7 +7,7 @@ export class RoundRobin implements PlacementStrategy {
   /** The worker that was chosen last. It is stored by id, because indexes shift as workers join and leave. */
   private lastWorkerId = '';
   private round: PlanRound | undefined;
-  /** The candidate workers. `next` links those that may still be free into a circular list. */
+  /** The indexes of the workers that can run the job. */
   private workerIndexes: readonly number[] = [];
   private next = new Int32Array(0);
   /** The position in the circular list just before the worker whose turn is next. */
@@ -37,7 +37,8 @@ export class RoundRobin implements PlacementStrategy {
         this.lastWorkerId = round.workers[workerIndex]?.workerId ?? '';
         return workerIndex;
       }
-      // The worker is full or ineligible and will stay so for this plan, so unlink it.
+      // This worker can't take a job, and that won't change during this planning pass. Remove it from the circular
+      // list.
       next[this.at] = next[index] as number;
       this.left -= 1;
     }

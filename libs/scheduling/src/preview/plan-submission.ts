@@ -14,7 +14,7 @@ export interface PlannedJob {
   readonly workers: WorkerSearch;
 }
 
-/** A job or one workflow step to evaluate. `whole` is the spec that was submitted. */
+/** A job, or one step of a workflow, whose outcome is to be predicted. For a step, `whole` is the entire workflow. */
 interface Subject {
   readonly whole: JobSpec;
   readonly spec: JobSpec;
@@ -22,8 +22,8 @@ interface Subject {
 }
 
 /**
- * Predicts what would happen to jobs before they are submitted. Workers are searched once per distinct set of
- * requirements. Results are yielded one job at a time, so that callers can pause in between.
+ * Predicts what would happen to jobs if they were submitted. Jobs with the same requirements share one search for
+ * suitable workers. The methods are generators, so that a caller can pause between jobs of a large submission.
  */
 export class SubmissionPlan {
   private readonly workers: readonly WorkerRecord[];
@@ -34,7 +34,10 @@ export class SubmissionPlan {
     this.workers = view.workers();
   }
 
-  /** Yields the reason to refuse the job, or each of its steps. Yields undefined for those that are acceptable. */
+  /**
+   * Yields one value for the job, or one per step of a workflow: the reason to refuse it, or undefined if it is
+   * acceptable.
+   */
   *refusals(spec: JobSpec): Generator<string | undefined> {
     for (const subject of subjectsOf(spec)) yield this.refusalOf(subject);
   }

@@ -36,9 +36,12 @@ export interface PlacementQuestion {
   readonly queue: string;
   readonly needs: WorkerNeeds;
   readonly placement: Placement;
-  /** How many workers of the preference list to return. */
+  /** How many workers to list, in the order in which the hash ring prefers them for the key. */
   readonly count: number;
-  /** The number of evenly spaced points on the ring for which to return the owning worker. */
+  /**
+   * If set, the ring is sampled at this many evenly spaced positions, and the result names the worker that owns each
+   * one.
+   */
   readonly ringPlaces?: number;
 }
 

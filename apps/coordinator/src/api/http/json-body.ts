@@ -39,8 +39,8 @@ function parseError(text: string): HttpError {
 }
 
 /**
- * Finds a syntax error's offset from Node's message. The message gives a position, or quotes the unexpected token with
- * up to ten characters before it and some after it, or says that the text ended early.
+ * Returns the offset of a JSON syntax error, given Node's error message. The message has one of three forms. It states
+ * the position, or it quotes the bad token with up to ten characters before it, or it says that the text ended early.
  */
 function errorOffset(text: string, message: string): number {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
@@ -50,7 +50,10 @@ function errorOffset(text: string, message: string): number {
   return text.indexOf(near) + (cut === undefined ? near.indexOf(token) : 10);
 }
 
-/** A quick test for numbers that may lose digits, so that most bodies skip the full scan. */
+/**
+ * Matches any number that might be too long or too large to parse exactly. A body without a match skips the slower,
+ * exact check.
+ */
 const MAY_LOSE = /\d{16}|\de\+?\d{3}/i;
 /** Matches the strings and numbers in valid JSON. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|-?\d[\d.eE+-]*/g;
@@ -66,7 +69,10 @@ function refuseLostDigits(text: string): void {
   }
 }
 
-/** Longer bodies aren't checked for duplicate keys: they come from programs, which don't repeat keys. */
+/**
+ * Only bodies up to this length are checked for duplicate keys. Longer bodies come from programs, which don't repeat
+ * keys.
+ */
 const MAX_HANDWRITTEN_CHARACTERS = 16_384;
 /** Matches a key with its colon, any other string, or a brace. */
 const NAME = /("(?:[^"\\]+|\\.)*")(\s*:)?|[{}]/g;

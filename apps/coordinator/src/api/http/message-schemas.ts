@@ -10,8 +10,8 @@ const UNSIGNED_64 = '^(?:0|[1-9][0-9]{0,15})$';
 const SIGNED_64 = '^-?(?:0|[1-9][0-9]{0,15})$';
 const BASE64 = '^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$';
 /**
- * The longest base64 text in a request, which is more than any field allows. Without a limit, matching the `BASE64`
- * pattern against millions of characters would overflow the stack.
+ * The maximum length of base64 text in a request. It is higher than any field's own limit. It exists because matching
+ * millions of characters against the `BASE64` pattern would overflow the stack.
  */
 const BASE64_MAX_CHARACTERS = 2 ** 20;
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
@@ -43,7 +43,10 @@ export class MessageSchemas {
   readonly schemas: Record<string, JsonSchema> = {};
   private readonly inRequests = new Set<string>();
 
-  /** A reference to the schema of a message used in requests. Call this before any {@link inResponse}. */
+  /**
+   * Returns a reference to the schema of a message that is used in requests. Make all calls of this method before the
+   * first call of {@link inResponse}.
+   */
   inRequest(message: string): JsonSchema {
     this.add(message, true);
     return reference(message);

@@ -58,7 +58,10 @@ export interface HttpServer {
   stop(graceMs: number): Promise<void>;
 }
 
-/** Set on streaming responses to turn off buffering in proxies, which would delay events. */
+/**
+ * The name of the header that turns off buffering in proxies. Streaming responses set it, so that events are not
+ * delayed.
+ */
 const STREAM_HEADER = 'x-accel-buffering';
 /** Histogram bucket bounds, in seconds. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
@@ -66,8 +69,8 @@ const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.
 const REQUEST_TIMEOUT_MS = 30_000;
 
 /**
- * Creates the HTTP server. Like a gRPC server at this address, throws RpcSetupError `insecureAddress` or a TLS setup
- * error.
+ * Creates the HTTP server. It has the same security rules as the gRPC server, and throws RpcSetupError if the address
+ * would be insecure or the TLS settings are unusable.
  */
 export function createHttpServer(modules: HttpServerModules): HttpServer {
   const { security, address } = modules;
@@ -78,7 +81,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     requestTimeout: REQUEST_TIMEOUT_MS,
     forceCloseConnections: 'idle',
     rewriteUrl: (request) => innerUrl(request.method ?? '', request.url ?? '/'),
-    // A generous limit, so that the handlers reject overlong ids, with a better message than the router's.
+    // Let very long ids through the router. The handlers reject them with a clearer message than the router would.
     routerOptions: { maxParamLength: 16_384 },
     clientErrorHandler: answerUnreadable,
     frameworkErrors: (error, _request, reply) => {
@@ -86,7 +89,8 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     },
   }) as unknown as FastifyInstance;
   const calls = new Set<AbortController>();
-  // Browsers send text/plain to other origins without a CORS preflight, so don't accept it.
+  // Reject text/plain bodies. Any web page can make a browser send those to this server, because they need no CORS
+  // preflight.
   app.removeContentTypeParser('text/plain');
   app.removeContentTypeParser('application/json');
   const parseJson = app.getDefaultJsonParser('error', 'error');
@@ -129,7 +133,7 @@ class FastifyHttpServer implements HttpServer {
     readonly app: FastifyInstance,
     readonly scheme: HttpServer['scheme'],
     private readonly address: string,
-    /** One controller for each request in progress. */
+    /** One abort controller for each request in progress. */
     private readonly calls: ReadonlySet<AbortController>,
     private readonly timers: Timers,
   ) {}
@@ -180,7 +184,8 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 /**
- * Matches the action suffix for methods other than POST. It may only follow a collection name, as in `/v1/jobs:count`.
+ * Matches an action suffix such as `:count` in `/v1/jobs:count`, for methods other than POST. For these methods, an
+ * action may follow only a collection name, not an id.
  */
 const COLLECTION_ACTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
@@ -203,7 +208,8 @@ function addRoute(
   const check = checks.of(route);
   const permission = modules.permissions.get(route.operationId);
   const guard = modules.gate.guard(route.operationId, permission);
-  // Only public routes are served during startup: whether the others need a token is unknown until the state is loaded.
+  // During startup, only public routes are served. The other routes must wait, because the setting that says whether
+  // they need a token is not loaded yet.
   const isPublic = permission?.public === true;
   const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
@@ -235,7 +241,8 @@ function addRoute(
     },
     handler: async (request, reply) => {
       const call = admitted.get(request);
-      // Fastify still runs the handler if a refused caller disconnects.
+      // No `call` means that `onRequest` refused this request. Fastify still runs the handler in that case if the
+      // client has disconnected.
       if (call === undefined) return reply;
       try {
         const given = check({

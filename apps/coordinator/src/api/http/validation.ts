@@ -85,8 +85,9 @@ export class RequestChecks {
 }
 
 /**
- * The deepest nesting allowed in a body, because bodies are validated and encoded recursively. Protobuf's own limit is
- * 100 levels, including the request message around the body.
+ * The deepest nesting allowed in a JSON body. Bodies are validated and encoded recursively, so the depth must be
+ * limited. The value stays below protobuf's limit of 100 levels, because the request message around the body adds
+ * levels.
  */
 const MAX_LEVELS = 90;
 
@@ -118,7 +119,10 @@ function check(validate: ValidateFunction, value: unknown): void {
   throw invalid((validate.errors ?? []).slice(-MAX_VIOLATIONS).map(violationOf));
 }
 
-/** The most violations in one response. A schema with alternatives reports a violation for each alternative. */
+/**
+ * The most validation errors listed in one response. One bad value can cause many: one for each alternative in its
+ * schema.
+ */
 const MAX_VIOLATIONS = 10;
 
 function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
@@ -165,7 +169,7 @@ function formOf(schema: unknown, field: string): string | undefined {
   return alias === undefined ? `must be ${format}` : `must be ${format}; or use ${alias}`;
 }
 
-/** The names of the mutually exclusive properties in a schema built by `oneAtMost`. */
+/** Returns the names of the mutually exclusive properties in a schema that `oneAtMost` built. */
 function alternativesOf(schema: unknown): string[] {
   const pairs = (schema as { readonly anyOf?: readonly { readonly required: readonly string[] }[] }).anyOf ?? [];
   return [...new Set(pairs.flatMap(({ required }) => required))];

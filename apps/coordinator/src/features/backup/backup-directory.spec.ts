@@ -90,7 +90,7 @@ describe('a directory of backups', () => {
     await put(directory);
     await put(directory, START_MS + HOUR_MS);
     clock.advance(30 * HOUR_MS);
-    // An old backup is copied in. All three are past the age limit, but the newest is kept.
+    // Add a third backup that is already old. All three are then past the age limit, and only the newest must be kept.
     await put(directory, START_MS + 2 * HOUR_MS);
     expect(readdirSync(path)).toEqual([backupName(CLUSTER, START_MS + 2 * HOUR_MS)]);
     const damaged = backupName(CLUSTER, START_MS + 3 * HOUR_MS);

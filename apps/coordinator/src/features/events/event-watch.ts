@@ -8,8 +8,8 @@ import type { EventLog, PlacedEvent } from './event-log.js';
 import { lastOfEach, wantedEvents } from './wanted-events.js';
 
 /**
- * The type of the event that tells a client that some changes were left out. Only watches that ask for one summary per
- * interval receive it.
+ * The event type that tells a client that some changes were left out of a response. It is sent only to clients that ask
+ * for periodic summaries instead of every event.
  */
 export const CHANGES_OMITTED = 'changesOmitted';
 const MAX_MERGED_EVENTS = 50;
@@ -18,8 +18,8 @@ const MAX_MERGED_EVENTS = 50;
 const MAX_EVENTS_PER_RESPONSE = 500;
 
 /**
- * After this many consecutive events that don't match its filter, a watch yields to the event loop. It also sends the
- * client its current cursor, without any events.
+ * After skipping this many consecutive events that don't match its filter, a watch yields to the event loop. It also
+ * sends an empty response, so that the client's cursor moves past the skipped events.
  */
 const MAX_UNWANTED_EVENTS = 5_000;
 /** The most concurrent watches. */
@@ -55,7 +55,8 @@ export class EventWatch {
     this.watches += 1;
     try {
       const position = query.after ?? this.log.now();
-      // Validate the cursor: `read` throws if it is too old. The first response then reports the starting position.
+      // This read only checks the starting position: it throws if those events are no longer kept. The empty response
+      // after it tells the client where the watch starts.
       this.log.read(position, 1);
       yield { events: [], cursor: cursorToWire(position) };
       yield* query.everyMs === undefined ? this.follow(position, query, signal) : this.merge(position, query, signal);
@@ -90,8 +91,8 @@ export class EventWatch {
   }
 
   /**
-   * Yields one summary per interval, with only the latest event of each job, worker, queue and schedule. Only a bounded
-   * number of the newest events is read, so the cost is the same however busy the cluster is.
+   * Yields one summary per interval. A summary has only the latest event of each job, worker, queue and schedule. It is
+   * built from a limited number of the newest events, so its cost doesn't grow with the cluster's activity.
    */
   private async *merge(
     position: EventPosition,

@@ -43,12 +43,12 @@ const GREET_DEADLINE_MS = 1_000;
 const LOG_INTERVAL_MS = 5_000;
 
 /**
- * Founds a new group. Each member asks all the others for the storage id of their data directory. The group exists only
- * once every member has answered and all directories are empty. The cluster id and base slot are derived from the
- * answers, so every member computes the same values.
+ * Founds a new group of coordinators. Each member asks all the others for the id of their data directory. The group is
+ * founded only once every member has answered and all directories are empty. The cluster id and the first slot number
+ * are derived from the answers, so every member computes the same values.
  *
- * A majority would not be enough: two members that lost their disks would found an empty group under the name of the
- * group that the third member still has.
+ * Answers from a majority would not be enough. If two of three members lost their disks, those two would found a new,
+ * empty group, although the third still has the real group's data.
  */
 export async function foundGroup(modules: FoundingModules): Promise<LogIdentity> {
   const { id, members, first } = modules;
@@ -151,8 +151,8 @@ async function greet(
 }
 
 /**
- * Handles a reply that the group already exists. Returns this member's identity if the group was founded with this data
- * directory, and throws otherwise.
+ * Called when another member replies that the group is already founded. If this member's current data directory took
+ * part in the founding, returns the identity for its log. Otherwise throws.
  */
 function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
   const { id, first, members } = modules;

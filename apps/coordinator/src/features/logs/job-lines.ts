@@ -8,7 +8,10 @@ import type { Line } from './stream-lines.js';
 import { openStreams } from './stream-sources.js';
 
 const MAX_RESPONSE_BYTES = 2 ** 20;
-/** When reading backwards, pages are buffered until the earliest line is found. This limits the buffer. */
+/**
+ * When output is read backwards, pages must be buffered so that they can be sent oldest first. This is the most pages
+ * to buffer.
+ */
 const MAX_BUFFERED_PAGES = 64;
 
 interface StreamLine extends Line {
@@ -75,15 +78,16 @@ export async function* linesAsText(
       stderr,
       more,
     } = await readJobLines(logs, job, { ...query, place, count: Math.min(count, LINES_MAX) }, signal);
-    // Rejoin the fragments of a long line, unless a search has selected only some fragments.
+    // A very long line arrives in fragments, which are joined without newlines. A search may return only some of the
+    // fragments, so then each gets its own line.
     const text = Buffer.from(
       lines.map((line) => (line.partial && query.search === '' ? line.text : `${line.text}\n`)).join(''),
     );
     if (!query.backwards) yield text;
     else if (text.length > 0) buffered.unshift(text);
     if (!more) break;
-    // Reading forwards, the next page must begin after the start of the last returned line. The job may still be
-    // writing that line, and it must not be returned twice.
+    // Computes where the next page starts. When reading forwards, that must be after the start of the last returned
+    // line. Otherwise a line that the job is still writing would be returned twice.
     const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
       const last = lines.findLast((line) => line.stream === ENUM_NAMES.LogStream[stream]);
       return query.backwards
@@ -110,7 +114,8 @@ async function mergedLines(
     for (const stream of wanted) {
       const line = await readers[stream].peek();
       if (line !== undefined) heads.push({ ...line, stream });
-      // This stream hit its scan limit. Stop, because its next line may come before the other stream's lines.
+      // This stream has more lines, but its reader has scanned as much as one request allows. End the page here,
+      // because the unread lines may belong before the other stream's next line.
       else if (readers[stream].hasMore) return lines;
     }
     const next = heads.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0)).at(backwards ? -1 : 0);

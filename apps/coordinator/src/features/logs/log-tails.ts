@@ -11,7 +11,7 @@ export interface TailRequest {
   readonly follow: boolean;
   readonly stdoutPosition: number;
   readonly stderrPosition: number;
-  /** If true, the job is slowed down for this reader instead of having output dropped. */
+  /** If true, no output is dropped when this reader falls behind. The job is slowed down instead. */
   readonly lossless: boolean;
   /** If true, the worker may skip everything but the end of each stream. */
   readonly endsOnly?: boolean;
@@ -35,9 +35,9 @@ const MAX_TAILS = 2_000;
 const RETRY_AFTER_MS = 1_000;
 
 /**
- * Connects readers of logs to workers. For each read, the worker opens a PushLogs stream, and this class hands that
- * stream to the reader. Nothing is buffered here, so a slow reader slows only its own stream. When a reader
- * disconnects, the worker's call is ended, even if no output is arriving.
+ * Relays job output from workers to the clients that read it. For each read, the worker opens a PushLogs stream to this
+ * coordinator, and this class hands that stream to the reader. Nothing is buffered here, so a slow reader slows only
+ * its own stream. When a reader disconnects, the worker's stream is ended, even if no output is arriving.
  */
 export class LogTails {
   private readonly open = new Map<string, OpenTail>();
@@ -124,8 +124,8 @@ export class LogTails {
 }
 
 /**
- * Reads a pushed log to its end. `signal` also interrupts the wait for a chunk, because a job may print nothing for
- * days.
+ * Yields the chunks that a worker pushes, until its stream ends. Aborting `signal` takes effect even while waiting for
+ * a chunk, because a job may print nothing for days.
  */
 async function* pullChunks(
   { chunks, release }: PushedLog,

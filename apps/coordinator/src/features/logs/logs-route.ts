@@ -81,7 +81,7 @@ async function readLogs(
     stderr: asked.stderrPosition,
   };
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  // Check before the stream starts, while an error can still be sent as an HTTP status.
+  // Check that the job and attempt exist before streaming starts, while an error can still be sent as an HTTP status.
   await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const follower = new LogFollower(asked.jobId, from, asked, modules);
   const chunks = filterStream(
@@ -146,8 +146,9 @@ async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGener
 }
 
 /**
- * Yields the raw output. A plain byte stream has no way to mark missing output. So if the caller asked for `lossless`
- * and some output is missing, this throws after the last chunk, which aborts the response.
+ * Yields a job's output as plain bytes, which have no way to mark missing output. If the caller asked for complete
+ * output (`lossless`) and some is missing, this throws after the last chunk. That aborts the HTTP response, so the
+ * client notices.
  */
 async function* bytesOf(
   chunks: AsyncIterable<ChunkWithCursor>,

@@ -6,11 +6,14 @@ import { logIncomplete } from './recorded-output.js';
 import type { Piece, StreamSource } from './stream-lines.js';
 
 export interface AttemptStream extends StreamSource {
-  /** True if only the end of the output is available, from the tail in the job's record. */
+  /** True if the full output is gone, and only the last part, which is stored in the job's record, is available. */
   readonly isTailOnly: boolean;
 }
 
-/** Joins consecutive chunks of one stream. Everything before a gap is dropped. */
+/**
+ * Joins consecutive chunks of one output stream. If bytes are missing between two chunks, only what follows the missing
+ * bytes is kept.
+ */
 class ChunkBuffer {
   end = 0;
   isTailOnly = false;
@@ -21,7 +24,8 @@ class ChunkBuffer {
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
     const position = Number(at ?? 0);
     const data = Buffer.from((bytes ?? []) as Uint8Array);
-    // An empty chunk marks a gap at the end of the stream. Ignore it, so that the bytes before the gap are still shown.
+    // An empty chunk means that the last bytes of the stream were lost. Ignore it: the next line would otherwise
+    // discard the output collected so far.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
     this.isTailOnly ||= position === 0 && truncated === true;
@@ -44,8 +48,8 @@ class ChunkBuffer {
 }
 
 /**
- * Opens an attempt's stdout and stderr at their current sizes. The request that finds the sizes also fetches the end of
- * each stream, which is all that most readers need.
+ * Opens an attempt's stdout and stderr for reading, up to their current sizes. One request fetches both sizes and the
+ * last part of each stream. Most callers want only the last lines, and so need no further request.
  */
 export async function openStreams(
   logs: Pick<JobLogs, 'read'>,

@@ -37,7 +37,8 @@ export function taskStoreFeature(
   if (options?.taskStore === undefined) return { rpcs: {}, exports: { findJob: kernel.findJob, history } };
 
   const { taskStore: url, recordCache, historyFor: keptForMs } = options;
-  // The cluster id keeps clusters apart, even one that was founded again under the same addresses.
+  // Name the Redis data after the cluster id. That keeps the data of different clusters apart, even if a new cluster
+  // reuses an old one's addresses.
   const name = kernel.identity.clusterId;
   const redis = openRedisTaskStore({ url, name, keptForMs, maxRecordBytes: MAX_RECORD_BYTES });
   const cached = recordCache === undefined ? undefined : cacheRecords(redis, { url: recordCache, name });

@@ -33,17 +33,26 @@ export interface AgentSessionModules {
   readonly base: number;
   readonly view: JobsView;
   readonly logger: Logger;
-  /** Stops waiting after `timeoutMs`, so that proposals of closed sessions don't pile up while there is no leader. */
+  /**
+   * Proposes a command to the replicated log. Gives up after `timeoutMs`, so that proposals don't pile up while there
+   * is no leader.
+   */
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
   /** Resolves once this replica has applied every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<void>;
-  /** Called when a worker has served a newer state of this cluster, or a cluster that replaced it. */
+  /**
+   * Called when a worker reveals that this coordinator is out of date. The worker has seen either a newer state of this
+   * cluster, or a restored cluster that replaced this one.
+   */
   readonly foundOutdated: (workerId: string, found: OutdatedCluster) => void;
   /** Called when a session opens. It becomes the worker's current session, and any older one is ended. */
   readonly opened: (session: AgentSession) => void;
 }
 
-/** Slightly shorter than a worker's timeout for its Welcome, so that the worker still receives the error. */
+/**
+ * How long opening a session may take. The worker waits slightly longer than this for the session to open, so it is
+ * still listening when the timeout error is sent.
+ */
 const OPEN_TIMEOUT_MS = 4_500;
 const CLOSE_TIMEOUT_MS = 5_000;
 /** If reports are not applied within this time, the session ends and the worker resends them in a new session. */
@@ -53,19 +62,24 @@ const REPORT_TIMEOUT_MS = 30_000;
  * whose Welcome message brings it up to date.
  */
 const MAX_UNSENT_MESSAGES = 1_024;
-/** The most batches of reports in flight to the log. At the limit, the worker's stream is not read. */
+/**
+ * How many batches of a worker's reports may be waiting to be applied. At this limit, the session stops reading from
+ * the worker.
+ */
 const MAX_REPORTS_IN_FLIGHT = 64;
 
-/** These states are described at AgentService in the proto file. */
+/** The phase of a worker's session. The comment on AgentService in the proto file describes each phase. */
 type SessionState = 'opening' | 'open' | 'closing' | 'ended';
 
 /** An attempt that the worker must stop. If `terminated` is set, it stops without a grace period. */
 export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'>;
 
 /**
- * One worker's session with this coordinator. The worker's Hello message is proposed to the log as a command. By the
- * time that command is applied here, this replica has also applied everything that any coordinator previously
- * acknowledged to the worker. The session therefore never sends state that is older than what the worker knows.
+ * One worker's session with this coordinator.
+ *
+ * The session opens by writing the worker's first message (Hello) to the replicated log, and waiting until it is
+ * applied here. Entries are applied in order, so this coordinator then knows everything that any coordinator told the
+ * worker before. The session therefore never sends the worker outdated state.
  */
 export class AgentSession {
   private state: SessionState = 'opening';
@@ -143,15 +157,17 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
-    // A higher base means that the worker has served a restored cluster that replaced this one, so it would refuse our
-    // jobs. Check this before the session opens, because an open session is assigned jobs.
+    // `base` is the number from which a cluster's slots count up, and restoring a backup raises it. If the worker has
+    // seen a higher base, a restored cluster has replaced this one, and the worker would refuse our jobs. Reject the
+    // worker now, before its session opens and it is assigned jobs.
     if (Number(hello.servedBase) > this.modules.base) {
       this.modules.foundOutdated(worker.workerId, 'leftBehind');
       throw clusterOutdated();
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
     const reply = await this.modules.propose({ type: 'openAgentSession', worker, held }, OPEN_TIMEOUT_MS);
-    // No awaits from here on, so that no entry is applied between sending the Welcome and subscribing to changes.
+    // Don't await below this line. A log entry applied between sending the Welcome message and subscribing to changes
+    // would never reach the worker.
     if (this.stateNow() === 'ended') return;
     if (reply.type === 'refused') throw new CommandRefusedError(reply.refusal);
     if (!this.isCurrent(worker)) {
@@ -169,20 +185,23 @@ export class AgentSession {
   }
 
   /**
-   * Throws if the worker's fencing token is still unknown after this replica has caught up. That means that the
-   * coordinators were started from outdated copies of their disks. The check must come before the session opens: an
-   * open session is assigned jobs, and their new tokens would soon overtake the worker's token and hide the problem.
+   * Detects coordinators that were started from outdated copies of their disks. It first lets this replica catch up. If
+   * the worker still has a newer fencing token than the cluster ever issued, the cluster has lost state, and this
+   * throws.
+   *
+   * Call it before the session opens. An open session is assigned jobs with new tokens, which would soon exceed the
+   * worker's token and hide the problem.
    */
   private async refuseOldCopies(hello: WireHello, { workerId, incarnation }: WorkerDescription): Promise<void> {
     await this.modules.readPoint();
     if (!this.knowsLaterToken(hello)) return;
     this.modules.foundOutdated(workerId, 'oldCopies');
-    // The old state may still list this worker as online.
+    // The outdated state may still list this worker as online, so mark it as offline before rejecting it.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
     throw failedPrecondition('CLUSTER_OUTDATED', OLD_COPIES);
   }
 
-  /** Whether this is still the worker's current session. More entries may have been applied since its Hello. */
+  /** Whether this is still the worker's current session. The worker may have opened another one in the meantime. */
   private isCurrent({ workerId, incarnation }: WorkerDescription): boolean {
     const record = this.modules.view.worker(workerId);
     return (
@@ -233,7 +252,8 @@ export class AgentSession {
           if (refused === undefined) this.write({ reportsAcknowledged: { sequences: [message.sequence] } });
           else this.end(new CommandRefusedError(refused.refusal));
         },
-        // This coordinator is stopping or has no leader. The worker resends the reports in a new session.
+        // The reports could not be applied, because this coordinator is stopping or has no leader. End the session: the
+        // worker then resends the reports in a new one.
         (error: unknown) => {
           this.end(error);
         },
@@ -280,7 +300,7 @@ export class AgentSession {
     this.state = 'closing';
     while (this.reportsInFlight > 0 && this.stateNow() === 'closing') await this.reportSettled();
     const { workerId, incarnation } = worker;
-    // Close the worker even if the session broke in the meantime, because the worker has left.
+    // The worker has shut down, so mark it as offline even if its session broke during the wait above.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
     this.end();
   }

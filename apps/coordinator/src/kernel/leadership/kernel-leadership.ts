@@ -4,7 +4,7 @@ import type { KernelLeadership } from '../kernel.js';
 import type { Replication } from '../replica/replication.js';
 import { LinkBroken } from './leader-link.js';
 
-/** The view of the leadership that features get. */
+/** Builds the interface through which the coordinator's features learn about and reach the current leader. */
 export function kernelLeadership(
   { host, board, link }: Pick<Replication, 'host' | 'board' | 'link'>,
   timers: Timers,

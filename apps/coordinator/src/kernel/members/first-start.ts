@@ -17,9 +17,9 @@ export interface FirstStart {
 const FILE = 'first-start.json';
 
 /**
- * Loads or creates the identity that a new coordinator presents to the others. They learn it before this coordinator
- * has a log to store it in, so it is saved in a file of its own, and a restart reuses it. If the disk is lost
- * meanwhile, a new storage id is generated, which reveals the loss.
+ * Loads or creates the identity that a new coordinator presents to the other members. The identity must survive a
+ * restart, but the coordinator has no log to store it in yet, so it is saved in a file of its own. If the disk is lost,
+ * a new identity is generated, from which the other members can tell that the data is gone.
  */
 export async function firstStart(directory: string, wallMs: number): Promise<FirstStart> {
   await mkdir(directory, { recursive: true });

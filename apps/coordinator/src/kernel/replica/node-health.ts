@@ -2,16 +2,19 @@ import type { Clock, Logger } from '@synod/base';
 import type { HostHealth } from '@synod/consensus';
 import type { DiskLevel } from '@synod/storage';
 
-/** A flush that takes longer than this means that the disk hangs (P17). */
+/** A log flush that takes longer than this means that the disk hangs (pitfall P17). */
 const MAX_FLUSH_AGE_MS = 1_000;
-/** A longer gap between two ticks means that this process was stalled. */
+/** If more time than this passes between two periodic health checks, the process counts as having been stalled. */
 const MAX_TICK_GAP_MS = 500;
 /** After a stall, the node is healthy again once it has run for this long without another one. */
 const RECOVERY_MS = 200;
 
 const HEALTHY: HostHealth = { happy: true, reason: '' };
 const DISK: HostHealth = { happy: false, reason: 'disk' };
-/** A failed write is fatal, so nothing is written until the disk has room again (P15). */
+/**
+ * The health of a node whose disk is full. A failed write would kill the process, so the node writes nothing until
+ * there is room again (pitfall P15).
+ */
 const DISK_FULL: HostHealth = { happy: false, reason: 'diskFull', mayWrite: false };
 const EVENT_LOOP: HostHealth = { happy: false, reason: 'eventLoop' };
 

@@ -5,8 +5,9 @@ import type { LogStore } from '@synod/storage';
 const CHUNK_BYTES = 8 * 1024 * 1024;
 
 /**
- * Applies the chosen slots after the checkpoint, before the replica starts. Awaits `pause` after each chunk, so that
- * the writes caused by applying don't pile up in memory.
+ * Brings the state machine up to date at startup, by applying the chosen log entries that follow the checkpoint.
+ * Applying entries causes disk writes. This awaits `pause` after each chunk of entries, so that those writes don't pile
+ * up in memory.
  */
 export async function replay(
   log: Pick<LogStore, 'read'>,

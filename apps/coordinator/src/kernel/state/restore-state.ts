@@ -8,7 +8,7 @@ export interface RestoreModules<Record = CheckpointRecord> {
   readonly decode: (record: Record) => StateRecord;
 }
 
-/** The longest that restoring blocks the event loop, because this node's heartbeats and polls must continue. */
+/** Restoring yields to the event loop after this long, so that the node keeps exchanging heartbeats with its peers. */
 const SLICE_MS = 4;
 
 /**

@@ -12,23 +12,22 @@ export interface DurableView {
   /** The slot of the member's readable checkpoint, or 0 if it has none. */
   readonly goodCheckpointSlot: Slot;
   /**
-   * True if some data that the member acknowledged, or may have to serve, is not safely on its disk. The causes are: a
-   * lost disk, writes acknowledged before they were durable, damaged log records, a damaged checkpoint, or a lost
-   * checkpoint with the log below it trimmed.
+   * True if the member's disk is missing data that the member acknowledged or may have to serve. That happens if the
+   * disk was lost, a write was acknowledged before it was durable, or a log record or checkpoint is damaged. It also
+   * happens if the checkpoint is lost after the log was trimmed.
    */
   readonly impaired: boolean;
 }
 
 /**
- * Checks that a good copy of every chosen slot remains. The log may be trimmed only up to the checkpoint (I7), a
- * checkpoint may never be ahead of the applied state, and faults must stay within the fault budget.
+ * Checks that the simulated cluster keeps a good copy of every chosen slot. The log may be trimmed only up to the
+ * checkpoint (invariant I7), and a checkpoint may never be ahead of the applied state.
  *
- * The fault budget says that at most a minority of the members is impaired at any time. Every chosen slot was flushed
- * by a quorum, and each member keeps what it flushed in its log or, after a trim, in a checkpoint. So while only a
- * minority is impaired, at least one member of each quorum still holds the slot. Paxos promises no more than that, so
- * faults must not do more damage.
+ * It also limits fault injection: at any time, only a minority of the members may have lost or damaged data. Every
+ * chosen slot was flushed by a quorum, so at least one intact member then still has it, in its log or checkpoint. Paxos
+ * doesn't promise to survive more damage than that.
  *
- * During a membership change, the budget applies to the new members, and to the old members while they are needed.
+ * During a membership change, the limit applies to the new members, and also to the old members while they are needed.
  */
 export class DurabilityChecker {
   private readonly checkpointHashes = new Map<Slot, string>();
@@ -38,20 +37,28 @@ export class DurabilityChecker {
     private readonly views: () => readonly DurableView[],
   ) {}
 
-  /** True if the fault budget allows damaging this node's durable state now. A non-voter can always be damaged. */
+  /**
+   * True if the simulator may damage this node's disk now, because a quorum of voters would still be intact. A
+   * non-voter can always be damaged.
+   */
   mayImpair(node: NodeId): boolean {
     return this.checker.members.inUse.every((set) => {
       return !set.voters.has(node) || this.impairedOf(set, node).length + 1 <= set.voters.size - set.quorum;
     });
   }
 
-  /** True if only a minority of these voters has lost or damaged data, so that they can safely become the members. */
+  /**
+   * True if these nodes can safely become the group's voters, because only a minority of them has lost or damaged data.
+   */
   mayGovern(voters: readonly NodeId[]): boolean {
     const impaired = this.views().filter((view) => view.impaired && voters.includes(view.nodeId));
     return impaired.length * 2 < voters.length;
   }
 
-  /** True if every quorum that could have chosen one of these slots includes a survivor whose data is intact. */
+  /**
+   * True if the `survivors` are sure to have a copy of every chosen slot in the range. That is so if every possible
+   * quorum for these slots includes at least one survivor whose data is intact.
+   */
   meetEachQuorum(survivors: readonly DurableView[], fromSlot: Slot, throughSlot: Slot): boolean {
     return this.checker.members.spans(fromSlot, throughSlot).every(({ set: { voters, quorum } }) => {
       const sound = survivors.filter(({ nodeId, impaired }) => !impaired && voters.has(nodeId));
@@ -82,8 +89,9 @@ export class DurabilityChecker {
   }
 
   /**
-   * Called when the core requests a trim. The durable checkpoint must cover the trimmed slots (I7). Each of them must
-   * also still have enough copies: the quorum size, less the number of members with lost or damaged data.
+   * Checks a node's request to trim its log. The node's durable checkpoint must cover the trimmed slots (invariant I7).
+   * Each trimmed slot must also still exist on enough members: a quorum, minus the members whose data is lost or
+   * damaged.
    */
   onTrim(node: NodeId, from: Slot, throughSlot: Slot, checkpointSlot: Slot): void {
     expectThat(
@@ -95,8 +103,8 @@ export class DurabilityChecker {
   }
 
   /**
-   * Checks after a fault that each chosen slot still has enough copies. That is the quorum size less the number of
-   * members with lost or damaged data, and at least one.
+   * Checks after a fault that each chosen slot still exists on enough members. Enough means a quorum, minus the members
+   * whose data is lost or damaged, but at least one.
    */
   expectGoodCopies(why: string): void {
     this.expectHolders(1, this.checker.chosenThroughSlot, why);
@@ -129,9 +137,9 @@ export class DurabilityChecker {
 }
 
 /**
- * Whether a healed cluster must repair a log record that a host found damaged. No repair is required if it is both
- * unnecessary and impossible: the host's checkpoint (at `checkpointSlot`) covers the slot, and every other host has
- * trimmed the record or has it damaged too. The next trim removes such a record.
+ * Whether a host's damaged log record must get repaired once the simulated faults have stopped. It must if the host's
+ * checkpoint doesn't cover the slot, or if another host still has an intact copy of the record. Otherwise the record
+ * may stay damaged until the next trim removes it.
  */
 export function mustBeRepaired(slot: Slot, checkpointSlot: Slot, others: readonly Pick<DurableView, 'log'>[]): boolean {
   return slot > checkpointSlot || others.some(({ log }) => log.trimmedThroughSlot < slot && !log.damaged.has(slot));

@@ -7,11 +7,12 @@ export interface GroupOrigin {
   readonly clusterId: string;
   /** The cluster ids of the earlier groups that this group's members know about. */
   readonly formerClusterIds: readonly string[];
-  /** The group numbers its slots from this base. */
+  /** The slot number just before the group's first log entry. */
   readonly base: Slot;
   readonly members: MemberSet;
   /**
-   * The checkpoint that the single founding member starts with, at slot `base + 1`. Undefined for a brand-new group.
+   * For a group that was recovered or restored from another: the checkpoint, at slot `base + 1`, that its only member
+   * starts with. Undefined for a brand-new group.
    */
   readonly inherited: StoredCheckpoint | undefined;
   /** The origin of the group from which the state was taken. */

@@ -11,7 +11,10 @@ export function leaders({ hosts }: FaultContext): SimulatedHost[] {
   return hosts.filter(({ leads }) => leads);
 }
 
-/** Picks the node that the plan names, or else the leader with probability `leaderChance`, or else a random host. */
+/**
+ * Picks the host to inject a fault into. If the fault plan names a node, picks that one. Otherwise picks the leader
+ * with probability `leaderChance`, or else a random host.
+ */
 export function anyone(context: FaultContext, leaderChance = 0.3): SimulatedHost {
   const { named, random } = context;
   const [leader] = leaders(context);

@@ -31,8 +31,8 @@ const REFUSAL_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Version 0.1 stored the lists in some replies as strings, with one base-36 digit per element. This table maps each
- * such reply type to the name of its list field, followed by the meanings of the digits 0, 1, 2 and so on.
+ * Decodes the lists in replies that version 0.1 stored as strings, with one base-36 digit per element. The key is the
+ * reply type. The value is the name of the list field, followed by the meanings of the digits 0, 1, 2 and so on.
  */
 const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string | undefined)[]]>> = {
   jobsAssigned: [
@@ -59,7 +59,8 @@ export function replyOf([type, ...values]: Fields): object {
     const [code, ...rest] = values as unknown as readonly [string, ...unknown[]];
     return { type, refusal: { code, ...named(REFUSAL_FIELDS[code] ?? '', rest) } };
   }
-  // Every group now starts at the highest level of the first release, so lower levels are raised to it.
+  // Version 0.1 may have stored a feature level below `FIRST_FEATURE_LEVEL`. That is the lowest level supported, so
+  // raise the stored level to it.
   if (type === 'featureLevelSet') return { type, level: Math.max(FIRST_FEATURE_LEVEL, values[0] as number) };
   const digits = DIGITS[type as string];
   if (digits === undefined) return { type, ...named(FIELDS[type as string] ?? '', values) };

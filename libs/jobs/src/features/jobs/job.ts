@@ -22,7 +22,7 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 export type Base64 = string;
 const base64 = text;
 
-/** Identity of a job, minted when its submission is applied: ids sort by creation. See `mintJobId`. */
+/** The id of a job, generated when its submission is applied. Ids sort in order of creation. See `mintJobId`. */
 export type JobId = string;
 
 export const fencingToken = record({
@@ -30,8 +30,9 @@ export const fencingToken = record({
   counter: count,
 });
 /**
- * Fencing token of an assignment: unique for each, rising within a group. On the wire it is one 64-bit number,
- * generation * 2^48 + counter. Restoring a backup raises the generation.
+ * A number that identifies one assignment of a job to a worker. Each assignment gets a higher token than all earlier
+ * ones, so other systems can reject writes from an outdated attempt. On the wire it is one 64-bit number: generation *
+ * 2^48 + counter. Restoring a backup raises the generation.
  */
 export type FencingToken = ValueOf<typeof fencingToken>;
 
@@ -51,7 +52,7 @@ export type LimitsPolicy = ValueOf<typeof limitsPolicy>;
 const execLimits = record({
   /** File mode bits to clear, 0 to 0o777. Defaults to the agent's umask. */
   umask: optional(count),
-  /** Sorted by name, without duplicates. */
+  /** The process's ulimits, sorted by name, without duplicates. */
   ulimits: list(ulimit),
   memoryMaxBytes: count,
   /** Percent of one processor: 150 means one and a half processors. */
@@ -75,15 +76,18 @@ const execTask = record({
   /** Resource limits for the process. If absent, the process inherits the agent's limits. */
   limits: optional(execLimits),
   /**
-   * Maps environment variables to the names of secret files on the agent. This and the next two fields need feature
-   * level 7.
+   * Maps environment variables to the names of the secret files on the agent that supply their values. From feature
+   * level 7, like `secretEnv` and `secretStdin`.
    */
   secrets: added(labels),
-  /** The names in `env` whose values are hidden from readers. Sorted and not empty. */
+  /**
+   * The variables in `env` whose values are secret, so API responses hide them. If present, the list is sorted and not
+   * empty.
+   */
   secretEnv: added(secretMark(texts)),
   secretStdin: added(secretMark(only(true))),
 });
-/** A command that the agent's guard process runs as the leader of a new process group. */
+/** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
 
 const statusRange = record({ from: count, to: count });
@@ -103,23 +107,26 @@ const httpTask = record({
   requestTimeoutMs: count,
   /** The most redirects to follow. With 0, a redirect is treated like any other response. */
   maxRedirects: count,
-  /** Maps headers to the names of secret files on the agent. This and the next two fields need feature level 7. */
+  /**
+   * Maps HTTP headers to the names of the secret files on the agent that supply their values. From feature level 7,
+   * like `secretHeaders` and `secretBody`.
+   */
   secrets: added(labels),
-  /** The names in `headers` whose values are hidden from readers. Sorted and not empty. */
+  /** The headers whose values are secret, so API responses hide them. If present, the list is sorted and not empty. */
   secretHeaders: added(secretMark(texts)),
   secretBody: added(secretMark(only(true))),
 });
-/** A request over HTTP, made by the worker's guard. It fails unless the status is one of those expected. */
+/** A task in which the worker sends an HTTP request. It fails unless the response has one of the expected statuses. */
 export type HttpTask = ValueOf<typeof httpTask>;
 
 const handlerTask = record({
   kind: only('handler'),
   handler: text,
   payload: base64,
-  /** Set if the payload is hidden from readers. From feature level 7. */
+  /** Set if the payload is secret, so API responses hide it. From feature level 7. */
   secretPayload: added(secretMark(only(true))),
 });
-/** A function that a handler worker registered under a name. */
+/** A task that calls a function, which a worker has registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;
 
 const WORKER_TASKS = { exec: execTask, handler: handlerTask, http: httpTask };
@@ -143,7 +150,8 @@ const retryPolicy = record({
   /** The upper limit for the wait between attempts. */
   maxMs: count,
   /**
-   * Up to this percentage (0 to 100) is subtracted from a wait, so that jobs that failed together don't retry together.
+   * Each retry delay is shortened by a pseudo-random amount of up to this percentage (0 to 100). Jobs that failed
+   * together then don't all retry at the same moment.
    */
   jitterPercent: count,
   /** Exit codes that fail the job without a retry, in ascending order. */
@@ -151,7 +159,10 @@ const retryPolicy = record({
   /** Error types (`AttemptEnd.errorType`, or `timedOut`) that fail the job without a retry. Sorted. */
   notRetriedErrors: texts,
 });
-/** Decides when a job is retried after a failed or timed-out attempt. For lost attempts, see `maxLostAttempts`. */
+/**
+ * Decides when a job is retried after a failed or timed-out attempt. Attempts that are lost with their worker are
+ * limited by `maxLostAttempts` instead.
+ */
 export type RetryPolicy = ValueOf<typeof retryPolicy>;
 
 const releasedSpec = record({
@@ -177,7 +188,10 @@ const releasedSpec = record({
   maxLostAttempts: count,
   /** Parameters of the placement policy. If absent, the policy's defaults apply. */
   placementOptions: optional(placementOptions),
-  /** Set if the job explicitly asks for `leastLoaded`, which then overrides the queue's default placement. */
+  /**
+   * Set if the job explicitly asks for the placement policy `leastLoaded`. Without this flag, `leastLoaded` is only a
+   * default, which the queue's policy replaces.
+   */
   ownPlacement: optional(only(true)),
   /** Jobs with a higher priority are assigned first. -1,000 to 1,000, default 0. */
   priority: optional(integer),
@@ -187,22 +201,25 @@ const releasedSpec = record({
   runAtMs: optional(integer),
   /** The job expires if no worker has started it by this time. */
   expiresAtMs: optional(integer),
-  /** The job expires if no worker starts it within this duration after its submission, or after its delay ends. */
+  /**
+   * The job expires if no worker starts it within this time. The time counts from submission, or from the end of the
+   * job's delay if it has one.
+   */
   scheduleToStartTimeoutMs: optional(count),
   /** Without a retry policy, the first failed attempt fails the job. */
   retry: optional(retryPolicy),
-  /** Jobs of a queue with equal keys share the queue's `maxRunningPerKey`. */
+  /** Groups jobs for a concurrency limit: at most `maxRunningPerKey` jobs of a queue with the same key run at once. */
   limitKey: optional(text),
 });
 
 /** The fields of a job spec that were added with feature level 8. */
 const laterFields = {
   array: added(arraySpec),
-  /** Runs one child job on each worker that matches when the broadcast starts. */
+  /** Makes the job a broadcast: it runs one child job on each worker that meets its requirements when it starts. */
   broadcast: added(only(true)),
-  /** The resources that an attempt reserves on its worker. Not empty. */
+  /** The resources that an attempt reserves on its worker. If present, it has at least one entry. */
   resources: added(amounts),
-  /** Constraints on worker labels, in the syntax of `parseConstraint`. Not empty. */
+  /** Constraints on worker labels, in the syntax of `parseConstraint`. If present, the list is not empty. */
   constraints: added(texts),
   /** Accepts the job even if no known worker could run it. */
   waitForWorker: added(flag),
@@ -216,13 +233,16 @@ const step = record({
   name: text,
   job: innerSpec,
   /**
-   * Maps each step that this step depends on to the required outcome: `succeeded`, `failed` or `finished`. Includes the
-   * steps that `when` and `forEach` read.
+   * The steps that this step depends on, each mapped to the outcome that it must have: `succeeded`, `failed` or
+   * `finished`. Steps that are mentioned in `when` or `forEach` are listed too.
    */
   needs: labels,
   /** The condition under which the step runs, in the syntax of `parseCondition`. */
   when: optional(text),
-  /** The result list to loop over, in the syntax of `parseResultPath`. Cannot be combined with `items`. */
+  /**
+   * Points to a list in an earlier step's result; this step then runs once per element. The syntax is that of
+   * `parseResultPath`. Cannot be combined with `items`.
+   */
   forEach: optional(text),
   items: optional(texts),
 });
@@ -271,7 +291,7 @@ export const attemptEnd = record({
   message: text,
   /** The value that a handler returned, at most 64 KiB. */
   result: base64,
-  /** The end of an exec task's output. */
+  /** The last bytes that the command wrote to stdout. */
   stdoutTail: base64,
   stderrTail: base64,
   /** The error type of a failed attempt, matched against `notRetriedErrors`. Absent if the worker reports none. */
@@ -309,9 +329,9 @@ const attemptRecord = record({
   startedAtMs: orUndefined(integer),
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
-  /** Set once the attempt's draining worker has been asked to stop it. */
+  /** Set once the worker has been asked to stop this attempt because the worker is being drained. */
   evicting: optional(only(true)),
-  /** The indexes (from 0) of the worker's GPUs that the attempt holds. This and the next field need feature level 8. */
+  /** The indexes (from 0) of the worker's GPUs that the attempt holds. From feature level 8, like `choice`. */
   gpus: added(list(count)),
   choice: added(workerChoice),
 });
@@ -328,7 +348,7 @@ export const jobRecord = record({
   cancelRequested: flag,
   cancelReason: text,
   lostAttempts: count,
-  /** Attempts that were ended because their worker was drained; they don't count towards `maxLostAttempts`. */
+  /** How many attempts were stopped because their worker was drained. They don't count towards `maxLostAttempts`. */
   drainedAttempts: count,
   /** The authenticated submitter. Empty without authentication. */
   principal: text,
@@ -338,7 +358,10 @@ export const jobRecord = record({
   failedAttempts: optional(count),
   /** Set while the job is waiting. */
   waitReason: optional(waitReason),
-  /** When the job's wait ends. 0 if `waitReason` is `overlap`, since that wait ends when other jobs finish. */
+  /**
+   * When the job's wait ends. 0 if the job is waiting for earlier runs of its schedule to finish (`waitReason` is
+   * `overlap`).
+   */
   waitsUntilMs: optional(count),
   /** When the job was last retried manually. After a manual retry, its start deadlines no longer apply. */
   retriedAtMs: optional(count),
@@ -348,10 +371,10 @@ export const jobRecord = record({
   terminated: optional(only(true)),
   /** Set if the submitter reported where the job comes from. From feature level 7. */
   source: added(jobSource),
-  /** Set for a child job of a workflow or an array. This and the next field need feature level 8. */
+  /** For a child job of a workflow or an array: its position within the parent. From feature level 8, like `parts`. */
   part: added(childPlace),
   /** The progress of the child jobs. Set for a workflow, an array or a broadcast. */
   parts: added(childrenRecord),
 });
-/** A job as readers see it. The record is immutable: each change to the job produces a new record. */
+/** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

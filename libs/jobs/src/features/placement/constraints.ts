@@ -11,7 +11,8 @@ export interface Constraint {
   /** Tests the label's value, which is undefined if the worker doesn't have the label. */
   readonly accepts: (value: string | undefined) => boolean;
   /**
-   * A value that satisfies the constraint, for hints to the user. Undefined if a worker without the label satisfies it.
+   * An example of a label value that satisfies the constraint, shown in hints to the user. Undefined if the constraint
+   * is satisfied without the label.
    */
   readonly example: string | undefined;
 }

@@ -10,9 +10,9 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 
 /**
- * Applies the scheduled times that the leader found due, schedule by schedule. Each item says up to which time the
- * schedule had been processed when the leader looked (`decidedThroughMs`). If that has changed since, the item is
- * refused, because a scheduled time could otherwise be processed twice or skipped.
+ * Starts or skips the scheduled runs that the leader found to be due. For each schedule, the command says up to which
+ * time the schedule had been processed when the leader looked. If that time has changed since, the schedule's part of
+ * the command is refused. Otherwise a run could be processed twice or left out.
  */
 export function fireSchedules(state: JobsState, entry: EntryContext, command: FireSchedules): StoredReply {
   return { type: 'schedulesFired', refusals: command.due.map((due) => decide(state, entry, due)) };
@@ -42,8 +42,8 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
 }
 
 /**
- * Whether the proposed times are ascending, not yet processed, between the schedule's start and end, and due by
- * `timeMs`.
+ * Checks the run times that the leader proposed for a schedule. They must be ascending, not yet processed, between the
+ * schedule's start and end, and no later than `timeMs`.
  */
 function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: number): boolean {
   const { startAtMs, endAtMs } = schedule.rules;
@@ -57,8 +57,8 @@ function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: num
 }
 
 /**
- * Applies the catch-up policy to the scheduled time `nominalMs`. Returns `fired` (on time), `caughtUp` (runs late), or
- * the reason why the run is missed.
+ * Decides whether the run scheduled for `nominalMs` still starts, according to the schedule's policy for late runs.
+ * Returns `fired` (on time), `caughtUp` (starts late), or the reason why the run is dropped.
  */
 function decideCatchUp(
   schedule: ScheduleEntry,

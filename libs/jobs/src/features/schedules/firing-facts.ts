@@ -1,15 +1,18 @@
 import { unreachable } from '@synod/base';
 import type { Firing, JobSpec, Task } from '../jobs/job.js';
 
-/** The environment variables and headers that tell a job its schedule id and scheduled time. */
+/**
+ * The names of the environment variables and HTTP headers that tell a job which schedule started it, and for which
+ * scheduled time.
+ */
 export const SCHEDULE_ID_ENV = 'SYNOD_SCHEDULE_ID';
 export const NOMINAL_TIME_ENV = 'SYNOD_NOMINAL_TIME_MS';
 export const SCHEDULE_ID_HEADER = 'Synod-Schedule-Id';
 export const NOMINAL_TIME_HEADER = 'Synod-Nominal-Time-Ms';
 
 /**
- * Adds the schedule id and scheduled time to a task's environment or headers. This happens when the spec is sent to a
- * worker, so that stored jobs can share one spec.
+ * Adds the schedule id and scheduled time to a task's environment or headers. This is done only when the spec is sent
+ * to a worker. The stored spec thus stays the same for all of a schedule's jobs, so they can share it.
  */
 export function withFiring(spec: JobSpec, firing: Firing | undefined): JobSpec {
   return firing === undefined ? spec : { ...spec, task: taskOf(spec.task, firing) };

@@ -11,7 +11,8 @@ import { loseAttemptsOf } from '../jobs/transitions.js';
 import { refersTo } from '../jobs/handlers/attempt-ref.js';
 
 /**
- * Brings a new or reconnecting worker online. A restarted worker keeps the attempts that it reports as still held.
+ * Brings a new or reconnecting worker online. If the worker has restarted, it keeps only the attempts that it says it
+ * still has.
  */
 export function openAgentSession(
   state: JobsState,
@@ -33,8 +34,8 @@ export function openAgentSession(
   const { workerId, incarnation } = worker;
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {
-    // The worker's previous process drained itself in order to shut down. After the restart, the worker is active
-    // again.
+    // The worker's previous process had asked to be drained so that it could shut down. That request ends with the
+    // restart, so make the worker active again.
     state.workers.schedule(worker, ACTIVE_SCHEDULING);
     entry.events.push({
       type: 'workerSchedulingChanged',
@@ -49,9 +50,9 @@ export function openAgentSession(
 }
 
 /**
- * Handles a worker's restart. Active attempts that the worker reports as still held move to its new process, and its
- * other active attempts are marked as lost. If it reports an outdated attempt, nothing changes here, because the
- * coordinator tells the worker to stop that attempt.
+ * Handles a worker's restart. `held` lists the attempts that the worker still has. Those continue under its new
+ * process, and its other active attempts are marked as lost. An attempt in `held` that is no longer active is ignored
+ * here; the coordinator separately tells the worker to stop it.
  */
 function takeOver(
   state: JobsState,

@@ -5,7 +5,8 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from './worker-entry.js';
 
 /**
- * Records, for display, that an unreachable worker has just lost these jobs, and how many of them will run elsewhere.
+ * Records that these jobs were lost because their worker became unreachable, and how many of them will run elsewhere.
+ * The record is only shown to users.
  */
 export function recordLoss(
   state: JobsState,

@@ -15,12 +15,13 @@ const schedulingEntry = record({
   scheduling: workerScheduling,
   evictAtMs: orUndefined(count),
   /**
-   * The restart number of the worker process that this setting applies to. Undefined if the setting survives restarts.
+   * Set if the worker itself asked for this setting: the restart number of the process that asked. The setting then
+   * ends when the worker restarts. Undefined if the setting survives restarts.
    */
   incarnation: orUndefined(count),
   reason: text,
 });
-/** Whether a worker is active, cordoned or draining, and why. */
+/** Whether a worker is active, cordoned (gets no new jobs) or draining (is being emptied of jobs), and why. */
 export type SchedulingEntry = ValueOf<typeof schedulingEntry>;
 
 const workerRow = record({
@@ -42,23 +43,29 @@ export const ACTIVE_SCHEDULING: SchedulingEntry = Object.freeze({
   reason: '',
 });
 
-/** The mutable form of a worker, used inside the state machine. Readers get an immutable {@link WorkerRecord}. */
+/**
+ * The mutable form of a worker, used inside the state machine. Queries get an immutable {@link WorkerRecord} instead.
+ */
 export class WorkerEntry extends Row {
   state: WorkerState = 'online';
   coordinatorId = '';
   registeredAtMs = 0;
   /**
-   * A sequence number taken when the worker went offline; 0 while online. The lowest number's record is dropped first.
+   * Orders offline workers by when they went offline; 0 while online. When there are too many, the worker with the
+   * lowest number is forgotten first.
    */
   offlineOrder = 0;
   scheduled = ACTIVE_SCHEDULING;
-  /** Set when the worker becomes unreachable and loses its first job. Cleared when the worker comes online again. */
+  /**
+   * Describes the jobs that this worker lost by becoming unreachable. Set when it loses the first one, and cleared when
+   * it comes online again.
+   */
   loss: WorkerLoss | undefined = undefined;
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
-   * The most attempts that may be active. This is the worker's capacity, unless the worker restarted with a capacity
-   * below the number of attempts that it still held.
+   * The most attempts that may be active on this worker. Normally this is its capacity. It is higher if the worker
+   * restarted with a smaller capacity while it still ran more attempts than that.
    */
   allowance = 0;
   /** The total resources that the worker's active jobs reserve. */
@@ -115,7 +122,7 @@ export class WorkerEntry extends Row {
     return free;
   }
 
-  /** Clears the cached record. Call this after every change to a field that readers see. */
+  /** Clears the cached `WorkerRecord`. Call this after changing any field that the record contains. */
   forgetRecord(): void {
     this.record = undefined;
   }

@@ -2,8 +2,8 @@ import { damaged } from '../../record-declarations/shape.js';
 
 const STATES = ['waiting', 'ready', 'running', 'succeeded', 'failed', 'cancelled', 'skipped'] as const;
 /**
- * The state of a child. `waiting` means that its job is not created yet; `ready` that the job exists but is not
- * assigned.
+ * The state of a child job of a workflow or array. `waiting` means that the job is not created yet. `ready` means that
+ * it exists but is not assigned to a worker.
  */
 export type PartState = (typeof STATES)[number];
 
@@ -23,9 +23,9 @@ export function hasEnded(state: PartState): boolean {
 }
 
 /**
- * The states of all children of one parent. Each chunk of 4,096 children is a run-length encoded string, such as
- * `4000sf95s`, and is expanded to one byte per child only while in use. A million children take about a kilobyte if
- * they all finish the same way, and a megabyte at worst.
+ * Stores the states of all child jobs of one parent compactly. Each chunk of 4,096 children is a run-length encoded
+ * string: `4000sf95s` means 4,000 succeeded, one failed, then 95 succeeded. A chunk is expanded to one byte per child
+ * only while in use. A million children take about a kilobyte if they all finish the same way, and a megabyte at worst.
  */
 export class ChildStates {
   readonly counts: Record<PartState, number> = {
@@ -39,10 +39,13 @@ export class ChildStates {
   };
   private readonly chunks: string[];
   private readonly open = new Map<number, Uint8Array>();
-  /** No child with a lower index is waiting. */
+  /** The index at which the search for a waiting child starts. No child with a lower index is waiting. */
   private lowestWaiting = 0;
 
-  /** Reads the chunks in `written`, or starts with all children waiting. Throws `recordDamaged` for invalid chunks. */
+  /**
+   * Creates the states of `size` children: decoded from `written` if given, and otherwise all `waiting`. Throws
+   * `recordDamaged` if `written` is invalid.
+   */
   constructor(
     readonly size: number,
     written?: readonly string[],
@@ -69,8 +72,8 @@ export class ChildStates {
   }
 
   /**
-   * Moves all children in state `from` to state `to`. Adjacent equal runs are merged, so equal states always encode the
-   * same.
+   * Moves all children in state `from` to state `to`. Neighbouring runs that end up in the same state are merged, so
+   * that the same states always have the same run-length encoding.
    */
   replace(from: PartState, to: PartState): void {
     if (this.counts[from] === 0) return;
@@ -101,7 +104,10 @@ export class ChildStates {
     }
   }
 
-  /** Yields the runs in index order. A run never crosses a chunk boundary. */
+  /**
+   * Yields each run of consecutive children in the same state, in index order. States are stored in chunks, and a run
+   * that spans chunks is yielded in pieces.
+   */
   *runs(): Generator<StateRun> {
     let from = 0;
     for (const chunk of this.write()) {

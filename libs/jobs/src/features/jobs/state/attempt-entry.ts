@@ -3,13 +3,13 @@ import type { WorkerChoice } from '../../placement/placement.js';
 import type { ActiveAttempt } from '../../../state-machine/state-machine-port.js';
 import type { JobEntry } from './job-entry.js';
 
-/** The mutable form of an attempt, used inside the state machine. Readers get an {@link AttemptRecord}. */
+/** The mutable form of an attempt, used inside the state machine. Queries get an {@link AttemptRecord} instead. */
 export class AttemptEntry {
   state: AttemptState = 'assigned';
   startedAtMs: number | undefined = undefined;
   finishedAtMs: number | undefined = undefined;
   end: AttemptEnd | undefined = undefined;
-  /** True once the attempt's draining worker has been asked to stop it. */
+  /** True once the worker has been asked to stop this attempt because the worker is being drained. */
   evicting = false;
   gpus: readonly number[] | undefined = undefined;
   choice: WorkerChoice | undefined = undefined;

@@ -7,7 +7,9 @@ import type { KeyedRow } from '../../../checkpoints/keyed-rows.js';
 import type { RowKind, RowTable } from '../../../checkpoints/rows.js';
 
 const acceptance = record({
-  /** `slot` and `firstIndex` form the id of the first job in this batch of specs. */
+  /**
+   * The log slot that accepted the submission. Together with `firstIndex`, it forms the id of this batch's first job.
+   */
   slot: count,
   firstIndex: count,
   principal: text,
@@ -18,7 +20,9 @@ const stagedSlice = record({
   order: count,
   stagingId: text,
   specs: hashedOnce(list(jobSpec)),
-  /** When this batch of specs was uploaded or, once its submission is accepted, the time of acceptance. */
+  /**
+   * When this batch of job specs was uploaded. Once its submission is accepted, this is the time of acceptance instead.
+   */
   atMs: count,
   accepted: optional(acceptance),
 });
@@ -31,21 +35,23 @@ export const STAGED_ROWS: RowKind<KeyedRow<StagedSlice>, StagedSlice> = {
 };
 
 /**
- * An uploaded batch of specs is dropped if no `submitJobs` command accepts it within this time. Coordinators give up on
- * a submission much earlier. Changing this value needs a new feature level.
+ * How long an uploaded batch of job specs waits for the `submitJobs` command that completes its submission. After that,
+ * the batch is dropped. A coordinator gives up on a submission much sooner, so no live submission is affected. Changing
+ * this value needs a new feature level.
  */
 export const UNCLAIMED_SLICE_LIFETIME_MS = 60_000;
 
 /**
- * Large submissions are uploaded in batches of specs, called slices. This class holds each slice until its jobs are
- * created, or until it is dropped because no `submitJobs` command accepted it.
+ * Holds the parts of large submissions. A large submission is uploaded in batches of job specs, called slices, and a
+ * final `submitJobs` command then accepts it. Each slice stays here until its jobs are created. If that command never
+ * comes, the slice is dropped.
  */
 export class StagedJobs {
-  /** The number of jobs in all slices. */
+  /** The number of job specs in all uploaded batches. */
   jobCount = 0;
-  /** The number of jobs in accepted slices. */
+  /** The number of job specs whose submission was accepted, but which have not been turned into jobs yet. */
   acceptedJobCount = 0;
-  /** The slice that is due first, to be turned into jobs or dropped. */
+  /** The uploaded batch that is next in line to be turned into jobs or dropped. */
   private first: StagedSlice | undefined = undefined;
   private readonly slices: KeyedRows<number, StagedSlice>;
 
@@ -57,12 +63,15 @@ export class StagedJobs {
     return this.first && dueMs(this.first);
   }
 
-  /** Returns the first due slice. The caller creates its jobs if it was accepted, and drops it otherwise. */
+  /**
+   * Returns the next uploaded batch that is due by `timeMs`. If its submission was accepted, the caller creates its
+   * jobs. Otherwise the batch has expired, and the caller drops it.
+   */
   firstDue(timeMs: number): StagedSlice | undefined {
     return this.first !== undefined && dueMs(this.first) <= timeMs ? this.first : undefined;
   }
 
-  /** Returns all slices in the order in which they were staged. */
+  /** Returns all batches of job specs, in the order in which they were uploaded. */
   all(): readonly StagedSlice[] {
     return this.slices.all();
   }
@@ -71,7 +80,10 @@ export class StagedJobs {
     return this.all().filter((slice) => slice.stagingId === stagingId && slice.accepted === undefined);
   }
 
-  /** Whether the job with this slot and index is accepted but not yet created. */
+  /**
+   * Whether a job is still waiting to be created although its submission was accepted. `slot` and `index` are the parts
+   * of the job's id.
+   */
   awaits(slot: number, index: number): boolean {
     return this.all().some(
       ({ accepted, specs }) =>
@@ -80,8 +92,8 @@ export class StagedJobs {
   }
 
   /**
-   * Stores a batch of specs that was just uploaded or accepted. Hashes it right away, so that no later log entry has to
-   * hash all batches at once.
+   * Stores a batch of job specs that was just uploaded or accepted. The batch is added to the state hash right away.
+   * Otherwise a single later log entry would have to hash all batches, which is slow.
    */
   set(slice: StagedSlice): void {
     this.slices.set(slice);
@@ -94,7 +106,7 @@ export class StagedJobs {
     this.recount();
   }
 
-  /** Restores a slice from a checkpoint. Returns undefined if the slice already exists. */
+  /** Restores an uploaded batch of job specs from a checkpoint. Returns undefined if the batch already exists. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
     return this.slices.restore(slice);
   }
