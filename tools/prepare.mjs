@@ -1,10 +1,11 @@
-// npm's `prepare` script. It builds the programs when npm packs this folder, as for `npm install git+…`, `npm install
-// -g .` and `npm pack`. npm also runs it after each install and before `npx` in a checkout. Then it does nothing,
-// because `npm start` and `npm test` build what they need.
+// npm's `prepare` script. It builds the programs when npm packs this folder, which happens for `npm install git+…`,
+// `npm install -g .` and `npm pack`. npm also runs this script during ordinary development in a checkout. In that case
+// it does nothing, because `npm start` and `npm test` build what they need.
 import { fail, install, requireNode, run } from './lib/ensure.mjs';
 import { isPacked, PROGRAMS } from './lib/packing.mjs';
 
-// Without --install-links, a global install from git would report success but leave a link to npm's temporary clone.
+// Refuse a global install from git that lacks --install-links. npm would report success, but would install only a
+// symlink to a temporary clone that it then deletes.
 const { _PACOTE_NO_PREPARE_: fromGit, npm_config_global: isGlobal, npm_config_install_links: copies } = process.env;
 if (fromGit !== undefined && isGlobal === 'true' && copies !== 'true')
   fail('npm installs globally from git only with one more flag: npm install -g --install-links git+…');

@@ -4,12 +4,15 @@ import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 const MIB = 1024 * 1024;
 /**
- * On a disk this small, a coordinator won't lead with less than 10 % free, and stops writing with less than 3 % free.
+ * The size of the small test disk. At this size, a coordinator gives up leadership below 10 % free space, and stops
+ * writing below 3 %.
  */
 const DISK_MIB = 512;
 const LOW_BYTES = 30 * MIB;
 const ROOMY_BYTES = DISK_MIB * MIB;
-/** A flush hangs until the test ends the fault: no test lasts this long. */
+/**
+ * How long the injected fault blocks a disk flush. It is longer than any test, so the flush appears to hang forever.
+ */
 const HUNG_FLUSH_MS = 1_200_000;
 
 const noStrace = straceMissing();
@@ -88,7 +91,7 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
     async () => {
       const load = await start(true);
       disk?.leaveFree(LOW_BYTES);
-      // The replica learns of the low disk on its next tick, shortly after the disk monitor does.
+      // c1 reports the low disk first, and marks itself unfit to lead a moment later. Wait for both.
       await until('c1 to say that its disk is low, and not to lead for that', async () => {
         const reported = await member('c1');
         return reported?.diskState === 'low' && !reported.happy && reported.unfitReason === 'disk' ? true : undefined;
@@ -103,8 +106,8 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       });
       await load.servesAgain();
       expect(await cluster.leader()).not.toBe('c1');
-      // If c1 notices the full disk in time, it stops participating. If a write is in progress, c1 exits, possibly just
-      // after reporting the full disk. It never hangs.
+      // Two outcomes are correct. If c1 notices the full disk before its next write, it stays up and reports the
+      // problem. If a write hits the full disk first, c1 exits. It must never hang.
       await untilPasses('c1 to report its full disk, or to have ended', async () => {
         expect(await member('c1')).toMatchObject(
           cluster.process('c1').isRunning ? { diskState: 'full' } : { role: 'unreachable' },
@@ -135,7 +138,8 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await load.servesAgain();
       const clientOfC1 = new SynodClient({ addresses: [cluster.addressOf('c1')] });
       const spec = { exec: { command: 'true' } };
-      // The client retries until its deadline, and then reports the last refusal. A busy coordinator may not have answered by then.
+      // The client retries for one second and then throws the last error from c1. On a busy machine c1 may not answer
+      // at all within that second, so repeat until it does.
       const outcome = await until('an answer from c1', async () => {
         const result = await clientOfC1.submit(spec, { deadlineMs: 1_000 }).catch((error: unknown) => error);
         if (result instanceof SynodClientError && result.facts.reason !== 'DISK_FULL') throw result;

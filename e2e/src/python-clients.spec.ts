@@ -59,7 +59,8 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
     ask.stdout.on('data', (data: Buffer) => (stdout += data.toString()));
     ask.stderr.on('data', (data: Buffer) => (stderr += data.toString()));
     const ended = new Promise<number | null>((resolve) => ask.once('close', resolve));
-    // Finished jobs count too, because on a busy machine a poll may never see a job running.
+    // Wait until the script has submitted a few jobs. Finished jobs count too, because a job may start and finish
+    // between two checks.
     await until('some jobs', async () => ((await jobsEver()) > jobsBefore + 5 ? true : undefined));
     await cluster.process(leader).end('SIGKILL');
     expect({ status: await ended, stdout, stderr }).toEqual({ status: 0, stdout: '2450 1\n', stderr: '' });

@@ -77,7 +77,8 @@ describe('the troubleshooting page (3 coordinators, 2 agents)', () => {
     'A disk is full': async () => {
       if (disk === undefined) return {};
       disk.leaveFree(1_000_000);
-      // c3 may be unreachable instead: it exits if a write hits the full disk before the disk monitor notices.
+      // Accept either message. If a write hits the full disk before c3 notices that it is full, c3 exits and is
+      // reported as unreachable.
       return untilHealthSummary(/^disk of c3 is full|^c3 can't be reached/);
     },
     'No leader': async () => {

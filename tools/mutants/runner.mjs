@@ -1,5 +1,5 @@
-// Tests one mutant (a deliberate bug). It must first pass the checks that inject no faults, which shows that the bug is
-// subtle. Then a simulation or a test must catch it.
+// Tests one mutant, which is a deliberate bug in the source. First, tests that inject no faults must miss the bug,
+// which shows that it is subtle. Then a simulation or a test must catch it.
 import { join } from 'node:path';
 import { ROOT } from '../lib/workspace.mjs';
 import { mutatedFiles } from './edits.mjs';
@@ -11,8 +11,8 @@ import { runTests, testsAt } from './unit.mjs';
 const QUIET_SEEDS = 3;
 
 /**
- * One variant of the source, mutated or original. It caches its simulator bundles and test results. The spec files that
- * a mutant needs from one project run in a single jest call.
+ * One version of the source code, either mutated or original. Caches the simulators built from that version and the
+ * results of the tests run against it.
  */
 class SourceVariant {
   #files;
@@ -58,9 +58,12 @@ export class MutantRunner {
   }
 
   /**
-   * Tests one mutant. Its `outcome` is `killed` (with the `killer`), `survived`, or `loud` if a check without faults
-   * already caught it. A control (a harmless edit) must pass every check. Throws if the text to mutate is not found, or
-   * if the original source fails in the same way.
+   * Tests one mutant (a deliberate bug). The result's `outcome` is one of these:
+   * - `killed`: a test caught the bug, and `killer` says which.
+   * - `survived`: no test caught it. This is the required outcome for a control, which is a harmless edit.
+   * - `loud`: even a test that injects no faults caught it, so the bug is too obvious.
+   *
+   * Throws if the text to mutate is not found, or if the unmodified source fails the same test.
    */
   async test(mutant) {
     const startedMs = performance.now();

@@ -17,7 +17,8 @@ const POLL_INTERVAL_MS = 50;
  * when they are gone. They are also killed if this process ends without calling it.
  */
 function startReaper() {
-  // The id is part of the name, so that a run inside another run keeps both markers.
+  // The random id goes in the environment variable's name, not its value. A test run started by another test run then
+  // adds its own variable instead of overwriting that of the outer run.
   const marker = `TEST_RUN_${randomBytes(8).toString('hex')}`;
   const reaper = spawn(process.execPath, [__filename, marker], {
     // The reaper must not receive the terminal's Ctrl-C.
@@ -44,8 +45,8 @@ function readProcess(pid) {
 }
 
 /**
- * Finds the processes with the marker in their environment, and their descendants. Descendants are included because a
- * job's process starts with a clean environment.
+ * Finds the processes that have the environment variable `marker`, and all their descendants. A Synod job starts with a
+ * clean environment and so lacks the variable. It can be found only as a descendant.
  */
 function findMarked(marker) {
   const processes = readdirSync('/proc')

@@ -20,7 +20,7 @@ export interface LinkConditions {
 }
 
 const PERFECT: LinkConditions = { cut: false, delayMs: 0, jitterMs: 0, lossChance: 0 };
-/** Linux's minimum retransmission timeout, which applies when no later segment reveals the loss. */
+/** How long a simulated packet loss stalls a connection. This is Linux's minimum TCP retransmission timeout. */
 const RETRANSMISSION_MS = 200;
 /** When this many bytes are buffered, the proxy stops reading from the sender until some have been forwarded. */
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
@@ -159,7 +159,7 @@ class Pipe {
     });
   }
 
-  /** Forwards the chunks that are due. An undefined chunk closes the connection, and is delayed or held like data. */
+  /** Forwards the buffered chunks whose delay has passed. A chunk without data stands for the end of the connection. */
   pump(): void {
     clearTimeout(this.timer);
     for (let head = this.waiting[0]; head !== undefined; head = this.waiting[0]) {

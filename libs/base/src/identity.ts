@@ -6,8 +6,8 @@ export type ProcessRole = (typeof PROCESS_ROLES)[number];
 export interface Identity {
   readonly role: ProcessRole;
   /**
-   * The id of a coordinator or worker, or any name for other roles. An agent's name may end in `*` to match all ids
-   * with that prefix.
+   * The process's name. For a coordinator or worker it must be the process's id. An agent's name may end in `*`, which
+   * allows any id that starts with the text before the `*`.
    */
   readonly name: string;
 }
@@ -31,12 +31,16 @@ export function identityUri({ role, name }: Identity): string {
   return `${SCHEME}//${role}/${name}`;
 }
 
-/** The identity given to a certificate with a malformed Synod URI, or several. Its empty name matches no caller. */
+/**
+ * The identity used for a certificate whose `synod://` URI is malformed, or that has several such URIs. Its name is
+ * empty, so it can't act as any named process.
+ */
 export const ANONYMOUS: Identity = { role: 'client', name: '' };
 
 /**
- * Extracts the identity from a certificate's subject alternative names, in Node's format. Returns undefined if there is
- * no Synod URI. Node quotes names that contain commas, so one name can't pose as two.
+ * Extracts the identity from the `synod://` URI among a certificate's subject alternative names. Returns undefined if
+ * there is no such URI. Node supplies the names as one comma-separated string and quotes any name that contains a
+ * comma, so a crafted name can't smuggle in a second one.
  */
 export function identityIn(subjectAltNames: string | undefined): Identity | undefined {
   const uris: string[] = [];

@@ -12,21 +12,22 @@ interface Fetch {
 }
 
 /**
- * The requesting side of catch-up. Fetches the chosen entries that this replica lacks, one bounded chunk and one peer
- * at a time. Moves on to the next peer when a peer doesn't answer or has less than it reported.
+ * Fetches the chosen (committed) log entries that this replica is missing. It asks one peer at a time for one chunk of
+ * entries. It moves on to the next peer if a peer doesn't answer or doesn't have the entries.
  *
- * A gap revealed by the leader's `accept` or `chosen` message is fetched at once, because the missing accept won't
- * arrive. A gap revealed only by a poll is fetched if it persists, because the leader's message is usually in flight.
+ * When the fetch starts depends on how the missing entries were noticed. If a message from the leader skips them, they
+ * were lost on the way, so the fetch starts at once. If a peer's periodic status report shows them, the leader's
+ * message is probably still on its way, so the fetch starts only if they are still missing a little later.
  */
 export class Catchup {
-  /** The `chosenThroughSlot` that each peer last reported. */
+  /** For each peer, the log slot up to which it last reported all entries as chosen (committed). */
   private readonly chosenAt = new Map<NodeId, Slot>();
-  /** The highest `trimmedThroughSlot` that each peer has reported. */
+  /** For each peer, the log slot up to which it has deleted its old entries. It can't supply those entries any more. */
   private readonly trimmedAt = new Map<NodeId, Slot>();
   /**
-   * Peers that didn't answer a fetch and have sent nothing since. They are still asked for entries, but a snapshot is
-   * requested without waiting for them. Otherwise catch-up could hang on a dead peer that seems to be the only one that
-   * still has the needed entries (P19).
+   * Peers that didn't answer a request for log entries and have sent nothing since. Such a peer may be dead. It is
+   * still asked for entries, but if no responsive peer has those entries, a snapshot is requested as well. Otherwise
+   * this replica could wait for a dead peer forever (pitfall P19).
    */
   private readonly silent = new Set<NodeId>();
   private readonly heardAtMs = new Map<NodeId, number>();
@@ -35,8 +36,8 @@ export class Catchup {
   private fetch: Fetch | undefined;
   private nextPeer = 0;
   /**
-   * After a reply that made no progress, the next fetch waits until this time. A fetch from the peer that has just
-   * revealed a gap in the log doesn't wait.
+   * The earliest time for the next fetch. It is set after a reply without usable entries, to avoid a busy loop. It
+   * doesn't apply when `start` is given a specific peer that is known to be ahead.
    */
   private notBeforeMs = 0;
   private laggingSinceMs: number | undefined;
@@ -90,7 +91,9 @@ export class Catchup {
     this.heardAtMs.set(peer, this.env.nowMs);
   }
 
-  /** Starts a fetch unless one is outstanding. `preferred` is the peer that revealed the gap. */
+  /**
+   * Requests missing log entries, unless a request is already in progress. `preferred` is the peer to ask if possible.
+   */
   start(preferred?: NodeId): void {
     if (this.fetch !== undefined || this.acceptor.installingSlot !== undefined || !this.env.mayWrite) return;
     if (preferred === undefined && this.env.nowMs < this.notBeforeMs) return;
@@ -151,8 +154,8 @@ export class Catchup {
   }
 
   /**
-   * True if this node is a non-voter and is so far behind that a snapshot is faster than replaying the log. Always
-   * false once a snapshot has been installed, because the remaining entries are faster to fetch from the log.
+   * True if this node doesn't vote yet and is so far behind that fetching a snapshot is faster than fetching the log.
+   * Always false once the node has installed a snapshot, because it then fetches the rest from the log.
    */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
@@ -162,18 +165,19 @@ export class Catchup {
   }
 
   /**
-   * Whether fetched entries may be stored. During a snapshot install nothing is applied, so they would pile up in
-   * memory. After a lost checkpoint they are useless until a snapshot arrives, because the log is empty below its trim
-   * point.
+   * Whether fetched log entries may be stored now. They may not be in these cases:
+   * - This node can't write to its disk.
+   * - A snapshot is being installed. No entries are applied meanwhile, so they would pile up in memory.
+   * - This node has lost its checkpoint. It has no state to apply the entries to until a snapshot arrives.
    */
   private get mayTake(): boolean {
     return this.env.mayWrite && this.acceptor.installingSlot === undefined && !this.acceptor.checkpointLost;
   }
 
   /**
-   * Picks the peer to ask for the entries from `fromSlot` on. If every peer that is ahead has trimmed that slot,
-   * requests a snapshot instead. If only unresponsive peers still have the slot, picks one of them and also requests a
-   * snapshot.
+   * Picks the peer to ask for the log entries from `fromSlot` on. If all peers have already deleted that slot from
+   * their logs, requests a snapshot instead. If only unresponsive peers still have the slot, picks one of them and also
+   * requests a snapshot.
    */
   private choosePeer(fromSlot: Slot, preferred: NodeId | undefined): NodeId | undefined {
     const { env } = this;
@@ -190,8 +194,8 @@ export class Catchup {
   }
 
   /**
-   * Finds the peers that have `fromSlot` in their log (`able`) and the peers to ask for a snapshot (`holders`). An
-   * unresponsive peer is asked for a snapshot only if it can't be asked for log entries.
+   * Finds the peers that this replica can catch up from. `able` lists the peers that still have `fromSlot` in their
+   * log. `holders` lists the peers to ask for a snapshot. It omits any unresponsive peer that is already in `able`.
    */
   private sourcesOf(fromSlot: Slot): {
     readonly able: NodeId[];

@@ -191,7 +191,7 @@ describe('members', () => {
     );
     cluster.runUntil(() => joining.status.chosenThroughSlot >= leader.status.chosenThroughSlot, 5_000);
     cluster.isolate(leaving);
-    // `next` flushes the new member set, and receives nothing else.
+    // Drop every message to the member `next`, except the one that carries the membership change.
     cluster.drop = ({ header, body }) =>
       header.to === next && !(body.type === 'accept' && body.entries.some(({ entry }) => entry.kind === 'members'));
     change(cluster, (members) => [
@@ -220,7 +220,7 @@ describe('members', () => {
     cluster.start();
     const { leader: first } = cluster;
     const [leaving = '', second = ''] = cluster.ids.filter((id) => id !== first.nodeId);
-    // Three slots that reach only the member that is about to leave.
+    // Propose three commands, one per log slot, and let them reach only the member `leaving`.
     first.holdFlushes = true;
     cluster.drop = ({ header }) => header.to !== leaving;
     cluster.propose(first.nodeId, 'a', 'b', 'c');
@@ -233,7 +233,8 @@ describe('members', () => {
     cluster.runUntil(() => cluster.findLeader() !== undefined, 3_000);
     const { leader } = cluster;
     const next = leader === first ? second : first.nodeId;
-    // The second of those slots replaces `leaving`. `next` flushes that entry, and receives nothing else.
+    // Replace the member `leaving` with n4. The change takes the log slot in which `leaving` accepted command 'b'. The
+    // member `next` receives only the message that carries the change.
     const joining = cluster.join(
       'n4',
       nextSet(leader, (members) => [...members, member('n4', true)]),
@@ -296,7 +297,7 @@ describe('members', () => {
     const { cluster, leader, former, other, staying, joined, replace } = replacing();
     const [late = '', informed = ''] = staying;
     const deaf = [late, former];
-    // `late` and `former` miss the change, and `informed` misses everything after it.
+    // Drop all messages to the members `late` and `former`, so that they miss the membership change.
     cluster.drop = ({ header }) => deaf.includes(header.to);
     change(cluster, replace);
     cluster.run(200);
@@ -327,7 +328,8 @@ describe('members', () => {
       change(cluster, (members) => [...members, successor(former)]),
     );
     cluster.run(500);
-    // The returning member hears only from the new node that reuses the id `former`, and never receives a member list.
+    // Restart the member `away`, and let it hear only from the new node that reuses the id `former`. Also drop member
+    // lists sent to `away`, so that it can't learn that the id now belongs to a different node.
     cluster.drop = ({ header, body }) => header.to === away && (header.from !== former || body.type === 'members');
     cluster.restart(away);
     cluster.run(1_000);
@@ -348,7 +350,7 @@ describe('members', () => {
     cluster.run(500);
     const sharedSlots = leader.status.chosenThroughSlot;
     cluster.isolate(away);
-    // This command is chosen by the leader and by the member that is about to leave.
+    // The member `away` is cut off, so only the leader and the member `former` vote for this command.
     const id = cluster.propose(leader.nodeId, 'kept');
     cluster.run(500);
     expect([leader.answered.includes(id), joining.status.chosenThroughSlot > sharedSlots]).toEqual([true, true]);
@@ -359,8 +361,8 @@ describe('members', () => {
     cluster.run(500);
     cluster.wipe(former);
     const contacts = change(cluster, (members) => [...members, successor(former)]);
-    // The new node that reuses the id `former` gets only as much of the log as the isolated member has. Afterwards
-    // these two nodes can reach only each other.
+    // A new node is about to join under the id `former`. Drop its log entries above `sharedSlots`, so that it knows no
+    // more of the log than the isolated member `away` does.
     cluster.drop = ({ header, body }) => {
       const entries = 'entries' in body ? body.entries : [];
       return header.to === former && entries.some(({ slot }) => slot > sharedSlots);

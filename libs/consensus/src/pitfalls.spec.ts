@@ -1,10 +1,7 @@
 import { ballot, commands, TestCluster, text } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 
-/**
- * Tests each known pitfall (P1, P2, ...), in a whole cluster where needed. The components have their own tests of the
- * same claims.
- */
+/** Tests the known mistakes in Paxos implementations, which docs/internals/mutants.md lists as P1, P2 and so on. */
 describe('pitfalls', () => {
   it('P1 (N=3): an accept whose flush is lost at a crash was never counted', () => {
     const cluster = new TestCluster();

@@ -129,7 +129,7 @@ export class Solo {
     return messages.map(({ header, body }) => ({ to: header.to, body }));
   }
 
-  /** Answers the present poll round as a peer would. */
+  /** Delivers a peer's reply to the replica's latest poll (its periodic request for the peers' status). */
   reply(from: NodeId, answer: Partial<BodyOf<'pollReply'>> = {}): readonly Effect[] {
     const polls = this.effects.flatMap((effect) => (effect.type === 'send' ? [effect.message.body] : []));
     const last = polls.filter((body): body is BodyOf<'poll'> => body.type === 'poll').at(-1);
@@ -162,7 +162,7 @@ export class Solo {
     });
   }
 
-  /** Makes c1 a candidate whose promise is flushed. */
+  /** Makes the replica under test start an election, and completes its pending disk writes. Returns its ballot. */
   stand(): Ballot {
     this.tick();
     for (const peer of this.peers) {
@@ -172,7 +172,7 @@ export class Solo {
     return this.status.ballot;
   }
 
-  /** Makes c1 a serving leader, by having just enough peers promise and accept its no-op. */
+  /** Makes the replica under test the leader, by faking the replies of just enough peers to form a majority. */
   lead(): Ballot {
     const own = this.stand();
     const needed = Math.floor((this.peers.length + 1) / 2);
@@ -185,7 +185,7 @@ export class Solo {
     return own;
   }
 
-  /** Delivers a leader's accept with one entry per value, starting at `fromSlot`. */
+  /** Delivers a Paxos `accept` message from a leader, with one log entry per value, starting at `fromSlot`. */
   accept(
     from: NodeId,
     at: Ballot,

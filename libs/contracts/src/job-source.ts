@@ -2,7 +2,7 @@ import type { SubmitJobs } from '@synod/jobs';
 import { SOURCE_FILE_RULE, SUBMITTER_RULE } from './rules.js';
 import type { Violations } from './violations.js';
 
-/** The source fields of a request. They are optional because clients of the first release send neither. */
+/** The request fields that say who submitted a job and from which file. Optional, because old clients omit them. */
 export interface GivenSource {
   readonly submitter?: string;
   readonly file?: string;

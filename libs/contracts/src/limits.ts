@@ -5,7 +5,7 @@ import { PAYLOAD_MAX_BYTES } from '@synod/wire';
 
 const KIB = 1024;
 
-/** The maximum size of one job spec in the log. This fits the largest payload (as base64) plus 170 KiB. */
+/** The maximum encoded size of one job spec. It leaves 170 KiB for other fields beside the largest allowed payload. */
 export const SPEC_MAX_BYTES = 512 * KIB;
 
 /** The maximum size of a workflow with all its steps in the log. Values that the steps share are stored once. */
@@ -14,7 +14,9 @@ export const WORKFLOW_MAX_BYTES = 3 * 1024 * KIB;
 /** The maximum size of the encoded commands in one log entry. A single command must fit. */
 export const LOG_ENTRY_MAX_BYTES = 4 * 1024 * KIB;
 
-/** The maximum stored size of the specs in one SubmitJobs command. It leaves room in the log entry for the envelope. */
+/**
+ * The maximum total size of the job specs in one SubmitJobs command. The other 4 KiB are for the command's metadata.
+ */
 export const SUBMIT_MAX_BYTES = LOG_ENTRY_MAX_BYTES - 4 * KIB;
 
 assert(PAYLOAD_MAX_BYTES * (4 / 3) < SPEC_MAX_BYTES, 'a payload of the largest size fits a spec as base64');

@@ -33,9 +33,9 @@ export function nominalTimes(timing: Timing): NominalTimes {
 }
 
 /**
- * An LRU cache of parsed timings, keyed by their text. Parsing a cron expression takes about 60 us, which is too slow
- * to repeat on every use. The result takes 80 KiB, which is too large to keep for every schedule. Throws like {@link
- * parseTiming}; the texts were validated when the schedule was set.
+ * An LRU cache of parsed schedule timings (cron expressions or intervals), keyed by their text. Parsing a cron
+ * expression takes about 60 us, which is too slow to repeat on every use. A parsed expression takes 80 KiB, which is
+ * too large to keep for every schedule. A lookup of invalid text throws, as {@link parseTiming} does.
  */
 export class KeptTimes {
   private readonly kept = new Map<string, NominalTimes>();
@@ -71,10 +71,7 @@ export function previewTimes(times: NominalTimes, afterMs: number, count: number
   return found;
 }
 
-/**
- * Serializes a timing as one line of text, which can be stored without being understood. Equal timings give equal
- * texts.
- */
+/** Serializes a schedule's timing (cron expression or interval) as one line of text. Equal timings give equal texts. */
 export function formatTiming(timing: Timing): string {
   return timing.kind === 'every'
     ? JSON.stringify({ everyMs: timing.everyMs, offsetMs: timing.offsetMs })
@@ -99,7 +96,9 @@ export function parseTiming(text: string): Timing {
   throw unreadable(undefined);
 }
 
-/** Returns a shared clock for the zone, because clocks cache their segments and many schedules use the same zone. */
+/**
+ * Returns the one shared `ZoneClock` for a time zone, so that all schedules in the zone share its cached UTC offsets.
+ */
 function clockOf(timeZone: string): ZoneClock {
   const known = clocks.get(timeZone);
   if (known !== undefined) return known;

@@ -8,8 +8,8 @@ import { HealthTracker } from './store-health.js';
 /** The operations that differ between node store backends. `DrivenNodeStore` implements everything else. */
 export interface StoreDriver {
   /**
-   * Registers or renews a node once, for `node.ttlMs`. Any error other than a DiscoveryError counts as
-   * `storeUnavailable`.
+   * Makes one attempt to register the node, or to renew its registration, for `node.ttlMs`. If this throws anything
+   * other than a DiscoveryError, the store is treated as unavailable.
    */
   renew(node: NodeRecord): Promise<void>;
   /** Removes the node's registration, unless it has a higher incarnation (restart number) than the given one. */

@@ -1,7 +1,10 @@
 import { Ring } from './ring.js';
 
 const VIRTUAL_NODES = 128;
-/** With v virtual nodes, shares on a random ring deviate by about 1/sqrt(v). The test allows 25 % more. */
+/**
+ * The largest relative standard deviation allowed in the nodes' shares of the hash ring. Theory predicts about
+ * 1/sqrt(VIRTUAL_NODES) for randomly placed points, and the test allows 25 % more than that.
+ */
 const MAX_DEVIATION = 1.25 / Math.sqrt(VIRTUAL_NODES);
 const MAX_SHARE_OF_MEAN = 1.5;
 
@@ -9,8 +12,8 @@ const nodesOf = (count: number, weight: (at: number) => number = () => 1) =>
   Array.from({ length: count }, (_, at) => ({ nodeId: `worker-${at}`, weight: weight(at) }));
 
 /**
- * Measures the relative standard deviation of shares, and the worst share, over many seeds. Shares are exact arc
- * lengths, not sampled.
+ * Measures how evenly a hash ring is divided among `count` nodes, over one ring per seed. Returns the standard
+ * deviation of the nodes' shares and the largest share, both relative to the mean share.
  */
 function measure(count: number, seeds: number): { readonly deviation: number; readonly worst: number } {
   let squares = 0;

@@ -8,9 +8,11 @@ export interface SignalSettings {
   readonly logger: Logger;
 }
 
-/** Starts the graceful stop without a signal. */
+/** Lets a program trigger the same graceful shutdown that SIGTERM would. */
 export interface Stopper {
-  /** Calls `status` immediately to get the exit status for a successful stop. Does nothing if already stopping. */
+  /**
+   * Starts the shutdown, unless it has already begun. `status` returns the exit status to use if the shutdown succeeds.
+   */
   stop(status: () => number): void;
 }
 

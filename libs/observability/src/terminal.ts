@@ -10,7 +10,8 @@ export function outliveTerminal(onClosed: () => void = () => undefined): void {
 }
 
 /**
- * Closes the standard streams. On exit, Node resets the terminal of each open one, and aborts if the terminal is gone.
+ * Closes stdin, stdout and stderr. When Node exits, it restores the terminal settings of each of these that is still
+ * open. If the terminal has been closed, that fails and Node aborts.
  */
 function closeStreams(): void {
   for (const fd of [0, 1, 2]) {

@@ -12,7 +12,10 @@ jest.useFakeTimers(STEPPED_TIME);
 const bench = new Bench();
 afterEach(() => bench.close());
 
-/** A server whose GetJob admits only coordinators and returns the caller. CancelJob admits only the named worker. */
+/**
+ * Starts a test server. Only coordinators may call its GetJob, which returns the caller's identity. Only the worker
+ * named in the request may call its CancelJob.
+ */
 function serve(security: RpcSecurity): Promise<string> {
   const guard = onlyFor(['coordinator'], security);
   return bench.serve(
@@ -85,7 +88,8 @@ describe('a method for coordinators', () => {
       expect(await outcome(old, unnamed)).toBe('taken');
       expect(await outcome(old, w2)).toBe('UNREACHABLE');
       expect(await outcome(old, { ...w2, allowUnidentified: true })).toBe('WRONG_ROLE');
-      // The server's new certificate has a role, but it requires roles of its callers only after a restart.
+      // Give the running server a certificate that names a role. It must keep accepting callers whose certificates have
+      // no role. Only a server that starts with such a certificate rejects them.
       const other = authority.foreign('other', 'IP:127.0.0.1');
       copyFileSync(c2.tlsCertFile, unnamed.tlsCertFile);
       copyFileSync(c2.tlsKeyFile, unnamed.tlsKeyFile);

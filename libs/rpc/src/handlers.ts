@@ -62,9 +62,12 @@ export function encodedUnary<Request, Response>(
 }
 
 /**
- * Answers with a stream. If the handler returns a promise, the stream ends when the promise settles, with the error if
- * it rejects. If it returns nothing, it must call `stream.end()` or `call.fail(error)` itself. So an `async` handler
- * whose listeners still have messages to send must not return yet: it should await {@link closed}.
+ * Creates a handler that answers one request with a stream of responses.
+ *
+ * If `handle` returns a promise, the stream ends when the promise settles, and a rejection fails the call. An `async`
+ * handler that sends from event listeners must therefore await {@link closed}, or the stream ends too early.
+ *
+ * If `handle` returns nothing, it must end the stream itself, with `stream.end()` or `call.fail(error)`.
  */
 export function serverStream<Request, Response>(
   handle: ServerStreamHandler<Request, Response>['handle'],
@@ -119,8 +122,8 @@ type MethodNames<Definition> = keyof {
   string;
 
 /**
- * One handler for each method of a service, by its camelCase name. (No `as` clause here: TypeScript gives the functions inside a
- * generic mapped type with renamed keys no contextual types.)
+ * One handler for each method of a service, keyed by the method's camelCase name. Don't rename the keys with an `as`
+ * clause: TypeScript would then stop inferring the parameter types of the handler functions.
  */
 export type Handlers<S extends ServiceConstructor> = {
   readonly [Name in Uncapitalize<MethodNames<S['service']>>]:

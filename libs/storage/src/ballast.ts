@@ -8,8 +8,8 @@ import { flushDirectory, renameDurably, writeAll } from './durable-file.js';
 
 export interface BallastOptions extends DiskHealthOptions {
   /**
-   * Size of the file that reserves disk space. Default: 64 MiB or 3 % of the disk, whichever is less, like the
-   * threshold for a `full` disk.
+   * The size of the ballast file, which reserves disk space for emergencies. Defaults to 64 MiB or 3 % of the disk,
+   * whichever is less.
    */
   readonly ballastBytes?: number;
 }
@@ -24,9 +24,9 @@ const BALLAST_FILE = 'ballast';
 const STEP_BYTES = 2 ** 20;
 
 /**
- * Deletes the ballast file if the disk counts as `full`. That file only reserves space, so that a full disk can't keep
- * a node from starting: recovery has to write at least a few pages. With the freed space the node can start, report the
- * problem, and trim its log.
+ * Deletes the ballast file if the disk is full. The ballast file exists only to reserve disk space for this case. A
+ * node has to write a few pages in order to start, so it couldn't start on a full disk. With the freed space it can
+ * start, report the problem, and delete old log entries.
  *
  * Call this before opening the stores in `directory`, which must exist.
  */
@@ -74,8 +74,8 @@ async function fill(path: string, bytes: number): Promise<void> {
 }
 
 /**
- * Allocates the space without writing it, so that the node's first commits don't queue behind it. Returns false if that
- * fails.
+ * Reserves disk space for a file with `fallocate`, and returns false if that fails. `fallocate` writes no data, so it
+ * doesn't delay the node's log writes as filling the file would.
  */
 async function reserve(path: string, bytes: number): Promise<boolean> {
   // Check the result, not the exit status: `fallocate` may be missing, and some file systems succeed without

@@ -7,8 +7,8 @@ const SEED = 7;
 const BATCHES = 40;
 
 /**
- * Creates the checkpoint whose bits are flipped. It has two-level trees, overflow pages, free pages and several
- * commits.
+ * Writes the checkpoint that the bit-flip test corrupts. To cover every kind of LMDB page, the checkpoint is built in
+ * several commits and has branch pages, overflow pages and free pages.
  */
 export async function writeCheckpointSubject(directory: string): Promise<void> {
   const image = await openCheckpoint(directory);
@@ -17,9 +17,12 @@ export async function writeCheckpointSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit, copies the checkpoint, flips that bit in the copy, and reads the whole copy. Reports `start <bit>` and
- * then `right`, `older` (the intact checkpoint of an earlier batch), `damaged` (found while reading), `absent <why>` or
- * `wrong <why>`.
+ * For each of `bits`, flips that bit in a copy of the checkpoint and reads the copy. Prints `start <bit>`, and then:
+ * - `right` if the content is correct;
+ * - `older` if the content is an intact earlier version of the checkpoint;
+ * - `damaged` if reading detected the corruption;
+ * - `absent <why>` if the store opened without a checkpoint;
+ * - `wrong <why>` if the content is incorrect or the error is unexpected.
  */
 export async function flipImageAndCheck(
   subject: string,

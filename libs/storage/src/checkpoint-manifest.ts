@@ -1,7 +1,7 @@
 import type { Slot } from '@synod/consensus';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 
-/** `whole`: the records are a complete checkpoint. `discarded`: they must not be used. */
+/** Whether the stored checkpoint is usable: `whole` if it is complete, and `discarded` if it must not be used. */
 export type CheckpointPhase = 'whole' | 'discarded';
 
 /** Which of two alternating LMDB trees holds the current checkpoint. A replacement is built in the other tree. */
@@ -18,17 +18,18 @@ export interface CheckpointManifest {
    */
   readonly recordSum: number;
   readonly stateHash: string;
-  /** The node that the checkpoint belongs to; see `OpenCheckpointStoreOptions`. */
+  /** Identifies the node that wrote the checkpoint. A node ignores a checkpoint that has a different owner. */
   readonly owner: string;
 }
 
 const VERSION = 2;
 const PHASES: readonly CheckpointPhase[] = ['whole', 'discarded'];
-/**
- * One byte stores both the phase (lower four bits) and which of the two trees holds the checkpoint (upper four bits).
- */
+/** The bit offset of the manifest's `side` field within the byte that it shares with the `phase` field. */
 const SIDE_SHIFT = 4;
-/** Field sizes in bytes: checksum 4, version 1, phase and side 1, slot 8, record count 8, record sum 4. */
+/**
+ * The size of the manifest's fixed-length header: checksum (4 bytes), version (1), `phase` and `side` (1), `slot` (8),
+ * `records` (8) and `recordSum` (4).
+ */
 const HEAD_BYTES = 26;
 
 export function encodeCheckpointManifest(manifest: CheckpointManifest): Buffer {

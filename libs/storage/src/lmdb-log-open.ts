@@ -36,10 +36,13 @@ import { promiseDamaged, StorageError, storeDamaged, unsupportedFormat } from '.
 import type { Ballot, NodeId } from '@synod/consensus';
 
 /**
- * The log's LMDB trees. `head` holds the node's identity, its Paxos promise and the manifest. `peers` holds the peers'
- * storage ids and flush counts. `entries` holds the log entries by slot, and `digests` holds their checksums in blocks
- * of 128 slots. The peers record may be large, so it isn't in `head`, which must fit in one page (see
- * snapshot-check.ts).
+ * The names of the log's LMDB trees (named databases):
+ * - `head`: the node's identity, its Paxos promise, and the manifest that describes the log.
+ * - `peers`: each peer's storage id and the number of disk flushes that it has reported.
+ * - `digests`: the checksums of the log entries, in blocks of 128 slots.
+ * - `entries`: the log entries, by slot.
+ *
+ * `head` must fit in one page (see snapshot-check.ts), so data that can grow large needs its own tree.
  */
 export type LogTreeName = 'head' | 'peers' | 'digests' | 'entries';
 export const LOG_TREE_NAMES: readonly LogTreeName[] = ['head', 'peers', 'digests', 'entries'];
@@ -72,9 +75,10 @@ export function isFormatted(directory: string): boolean {
 }
 
 /**
- * Opens the log's LMDB environment in `directory`, which the caller has locked, and formats the directory if it is new.
- * Formatting writes the file `identity` last. So if that file exists but the log is missing or blank, data was lost,
- * and the directory is not formatted again (P3).
+ * Opens the log's LMDB environment in `directory`, which the caller has locked. Initializes a new directory first.
+ *
+ * The last step of initialization writes the file `identity`. If that file exists but the log is missing or blank, the
+ * log was lost. No new log is created then, because the node would have forgotten its Paxos votes (pitfall P3).
  */
 export async function openLogEnvironment(
   directory: string,
@@ -174,8 +178,8 @@ function readHead(environment: LogEnvironment, directory: string): LogHead {
 }
 
 /**
- * Reads the peers' storage ids. Throws if the record is damaged: a node that forgot a peer's storage id would not
- * notice that peer returning with a different disk (I10).
+ * Reads each peer's storage id, which identifies the peer's disk. Throws if the record is damaged. Without the ids,
+ * this node wouldn't notice a peer that comes back with a different disk (invariant I10).
  */
 function readPeers(environment: LogEnvironment, directory: string, manifest: Manifest): ReadonlyMap<NodeId, string> {
   const bytes = getBytes(environment.trees.peers, PEERS_KEY);

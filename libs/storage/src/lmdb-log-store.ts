@@ -35,11 +35,11 @@ import { StorageError, storeClosed } from './storage-error.js';
 export interface OpenLogStoreOptions {
   /** The node's data directory. The log is stored in its subdirectory `log`. */
   readonly directory: string;
-  /** Called only if the directory is new. The returned `formatVersion` is replaced by the current one. */
+  /** Supplies the identity to store in a new log. Not called for an existing log. Its `formatVersion` is ignored. */
   readonly identityIfNew: () => LogIdentity;
   /** The initial size of LMDB's memory map, which grows automatically. Default 1 GiB. */
   readonly mapSizeBytes?: number;
-  /** The maximum number of appends waiting for a flush. Default 65,536, far above the consensus core's own windows. */
+  /** The maximum number of appends waiting for a flush. Default 65,536, far more than the Paxos code has in flight. */
   readonly maxQueuedAppends?: number;
   /** Called when a commit fails; the process must not carry on. Default: sends SIGKILL to this process. */
   readonly onFatal?: (error: Error) => void;
@@ -61,7 +61,7 @@ interface PendingAppend {
   readonly heard: Buffer | undefined;
 }
 
-/** An append without writes. Committing it still rewrites the manifest. */
+/** An empty append. Submit it to force a commit, which always rewrites the log's metadata record (the manifest). */
 const NOTHING: PendingAppend = {
   entries: [],
   promised: undefined,
@@ -113,20 +113,23 @@ class LmdbLogStore implements LogStore {
   readonly #reader: LogReader;
   readonly #garbage: LogGarbage;
   /**
-   * False if the startup scan found damage. LMDB's highest key is then unreliable, so entries are written without
-   * MDB_APPEND, which relies on that key.
+   * Whether new entries may be written with LMDB's MDB_APPEND flag. That flag relies on the highest key in the tree
+   * being correct, so this is false if the log was found damaged at startup.
    */
   readonly #mayAppend: boolean;
-  /** The manifest that the next commit builds on. It equals the durable manifest while no flush is running. */
+  /** The log's metadata record (the manifest). Each commit writes an updated copy, and then replaces this field. */
   #manifest: Manifest;
-  /** This field and the next three hold the latest values, including those of writes that are not yet flushed. */
+  /** The highest Paxos ballot promised. Like the next three fields, it includes writes that are not yet on disk. */
   #promised: Ballot;
   #chosenThroughSlot: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** The flush counts of this node and of its peers, as read from disk when the log was opened. */
+  /**
+   * How many times this node and each of its peers had flushed their logs, as stored on disk when the log was opened.
+   * The counts reveal a node whose disk was replaced with an older copy.
+   */
   readonly #found: { readonly flushes: number; readonly heardFlushes: ReadonlyMap<string, number> };
-  /** The slot through which `recover` found that the log must count as trimmed. The next commit stores it. */
+  /** Set by `recover`: all slots up to this one must be treated as deleted. The next commit saves that to disk. */
   #recoveredTrim: Slot = 0;
   #isClosed = false;
 
@@ -157,8 +160,8 @@ class LmdbLogStore implements LogStore {
   }
 
   /**
-   * Commits the node's new restart number and the damage that the startup scan found. This must finish before the node
-   * sends its first message.
+   * Saves to disk the node's incremented restart number, and which log slots were found damaged at startup. This must
+   * finish before the node sends its first message.
    */
   async start(): Promise<void> {
     await this.#commits.submit(NOTHING);
@@ -257,9 +260,7 @@ class LmdbLogStore implements LogStore {
     this.#lock.release();
   }
 
-  /**
-   * Writes all queued appends in one transaction: the entries, their digests, the promise, the peers and the manifest.
-   */
+  /** Writes all queued appends to LMDB in one transaction, together with the updated checksums and log metadata. */
   async #commit(appends: readonly PendingAppend[]): Promise<void> {
     const before = this.#manifest;
     const latest = merge(appends, Math.max(before.trimmedThroughSlot, this.#recoveredTrim));
@@ -298,11 +299,11 @@ class LmdbLogStore implements LogStore {
     if (garbage.isMore) this.#collectMore();
   }
 
-  /** Schedules another commit to delete more trimmed entries. It shares its flush with any concurrent appends. */
+  /** Schedules another commit, to delete more of the obsolete entries. Each commit deletes only a limited number. */
   #collectMore(): void {
     this.#commits.submit(NOTHING).catch((error: unknown) => {
-      // If the store is closed or its queue is full, a later commit resumes deleting. A failed commit has already
-      // called `onFatal`.
+      // A StorageError is safe to ignore here. If the commit was only refused, a later commit deletes the entries. If
+      // the commit itself failed, `onFatal` has already been called.
       if (!(error instanceof StorageError)) throw error;
     });
   }
@@ -324,7 +325,7 @@ interface Merged {
   readonly heard: Buffer | undefined;
 }
 
-/** Merges appends into one: later writes replace earlier ones, and entries at or below the trim point are dropped. */
+/** Merges appends into one. Later writes replace earlier ones, and entries for already deleted slots are dropped. */
 function merge(appends: readonly PendingAppend[], trimmedBefore: Slot): Merged {
   const entries = new Map<Slot, EncodedEntry>();
   let { promised, trimmedThroughSlot, peers, heard } = { ...NOTHING, trimmedThroughSlot: trimmedBefore };

@@ -2,8 +2,8 @@ import type { Slot } from '@synod/consensus';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 
 /**
- * How many slots share one digest record. A higher value makes each append write more; a lower value needs more
- * records.
+ * How many log slots have their checksums stored together in one record. Each append rewrites that record, so a higher
+ * value means more bytes written per append. A lower value means more records.
  */
 export const SLOTS_PER_BLOCK = 128;
 
@@ -24,20 +24,20 @@ export function firstSlotOf(block: number): Slot {
   return block * SLOTS_PER_BLOCK + 1;
 }
 
-/** The block of the first slot above `slot`. */
+/** Returns the number of the 128-slot block that contains the slot after `slot`. */
 export function firstBlockAbove(slot: Slot): number {
   return blockOf(slot + 1);
 }
 
-/** The block of `slot`; -1 when there is no slot yet. */
+/** Returns the number of the 128-slot block that contains `slot`, or -1 for slot 0, which means an empty log. */
 export function lastBlockThrough(slot: Slot): number {
   return slot === 0 ? -1 : blockOf(slot);
 }
 
 /**
- * A summary of 128 consecutive log slots: whether each slot is filled, empty or damaged ("unknown"), and the checksum
- * of each stored record. It is kept in a different LMDB tree from the records, so it reveals a record that has vanished
- * or reverted to an older version.
+ * A summary of 128 consecutive log slots. For each slot it records whether the slot is filled, empty or damaged, and
+ * the checksum of its entry. The summary is stored apart from the entries, so comparing the two reveals an entry that
+ * has vanished or reverted to an older version.
  */
 export class SlotDigest {
   readonly #states = new Uint8Array(SLOTS_PER_BLOCK);
@@ -67,9 +67,7 @@ export class SlotDigest {
     return slot - firstSlotOf(this.block);
   }
 
-  /**
-   * Encodes the digest. The first 4 bytes are its checksum, and the log's manifest stores the sum of these checksums.
-   */
+  /** Encodes the digest as bytes. The first 4 bytes are a checksum of the rest. */
   encode(): Buffer {
     const bytes = Buffer.alloc(RECORD_BYTES);
     bytes.writeUInt8(VERSION, 4);

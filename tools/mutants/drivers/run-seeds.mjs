@@ -3,11 +3,11 @@
 import { overridePlan } from '../../../apps/simulator/src/common/world.ts';
 
 /**
- * Runs a simulation for the range of seeds in the process's arguments: FIRST LAST [faultFree].
+ * Runs a simulation for each seed in the range given on the command line: FIRST LAST [faultFree].
  *
- * A fault-free run checks that an ordinary test would miss the mutant. An ordinary test sees responses, reads, states
- * and the core's own assertions. It can't inspect disks, or values that are chosen but not yet announced.
- * `disableInternalChecks` is therefore called before a fault-free run, to turn off the checks that inspect those.
+ * A run with `faultFree` imitates an ordinary test, to show that such a test would miss the injected bug. An ordinary
+ * test can't inspect disks or internal Paxos state, but some of the simulator's checks do. `disableInternalChecks` is
+ * called before such a run to turn those checks off.
  */
 export async function runSeeds(world, disableInternalChecks = () => undefined) {
   const [first, last, kind] = process.argv.slice(2);

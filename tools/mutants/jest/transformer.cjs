@@ -1,5 +1,5 @@
-// A wrapper of @swc/jest that substitutes the mutated text for the files that a mutant changes. The cache key uses that
-// text too.
+// A jest transformer for mutation testing. It wraps @swc/jest, and compiles the mutated text of a file in place of the
+// text on disk. Jest's cache key is computed from the mutated text too.
 const { readFileSync } = require('node:fs');
 const swc = require('@swc/jest');
 

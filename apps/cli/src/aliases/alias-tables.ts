@@ -3,8 +3,8 @@ export interface Resource {
   /** Other names of the resource, separated by spaces. */
   readonly names: string;
   /**
-   * Maps each synod command to the verbs that other tools use for it. A trailing `?` marks a verb whose command would
-   * change something: the CLI only suggests that command and doesn't run it.
+   * Maps each synod command to the verbs that other tools use for it. Typing such a verb runs the command. If the verb
+   * ends in `?` here, the command would change something, so the CLI only suggests it.
    */
   readonly commands: Readonly<Record<string, string>>;
 }

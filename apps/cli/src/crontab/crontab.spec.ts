@@ -22,10 +22,10 @@ function imported(text: string, { system = false, ...changes }: Partial<ImportOp
   return crontabSchedules(parseCrontab(text, { system }), { ...OPTIONS, ...changes });
 }
 
-/** The `sh` arguments that change to the home directory. The crontab's shell and command follow them. */
+/** Arguments that make `sh` change to the home directory and then run the command `$1` with the shell `$0`. */
 const FROM_HOME = ['-c', 'cd "$HOME" 2>/dev/null; exec "$0" -c "$1"'];
 
-/** A reference implementation: the two loops of cron's do_command.c, character by character. */
+/** Splits a crontab command at `%` into the command and its stdin. Ported from cron's do_command.c as a reference. */
 function asCronDoes(line: string): { command: string; stdin: string } {
   const command: string[] = [];
   let at = 0;

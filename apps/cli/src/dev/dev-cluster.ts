@@ -6,7 +6,7 @@ import { DevFiles } from './files.js';
 import { planCluster, type DevOptions, type DevRole, type PlannedProcess } from './plan.js';
 import type { ClusterProbe } from './probe.js';
 
-/** Long enough for a cold start on a slow machine. A warm start takes a second or two. */
+/** How long to wait for the local cluster to start. It usually takes a second or two, but longer on a slow machine. */
 const START_TIMEOUT_MS = 60_000;
 /**
  * The shutdown order, with a deadline per role. Agents stop first, so that they can still report to the coordinators.
@@ -16,7 +16,7 @@ const STOP_STAGES: readonly { readonly role: DevRole; readonly deadlineMs: numbe
   { role: 'registry', deadlineMs: 3_000 },
   { role: 'coordinator', deadlineMs: 6_000 },
 ];
-/** How long to wait for the processes of a killed `dev` to exit. Agents first have to stop their jobs. */
+/** How long to wait for processes left over from a killed `synod dev` to exit. Agents first have to stop their jobs. */
 const LEFTOVERS_MS = 10_000;
 const FIRST_RESTART_MS = 500;
 const LONGEST_RESTART_MS = 10_000;
@@ -28,7 +28,7 @@ export interface DevModules {
   readonly appsDir: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly probe: ClusterProbe;
-  /** How long to wait for the processes of a killed `dev` to exit. Default: 10,000 ms. */
+  /** How long to wait for processes left over from a killed `synod dev` to exit. Default: 10,000 ms. */
   readonly leftoversMs?: number;
   /** Prints a warning for the user. */
   readonly note: (line: string) => void;

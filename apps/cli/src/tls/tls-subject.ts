@@ -11,8 +11,8 @@ export interface Subject extends Identity {
 /** Added to every server certificate, so that local clients can connect by these names. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
 /**
- * Prefixes that turn the host's name into a default process id. One host may run a process of each role, and their ids
- * must differ, because discovery identifies processes by id alone.
+ * For each role, the prefix that is added to the host name to form the default process id. Ids must be unique across
+ * roles, and the prefix keeps them so when one host runs several roles.
  */
 const NAME_PREFIXES = { coordinator: 'c-', registry: 'r-', agent: '', client: '' } as const;
 export const NAME_HELP =

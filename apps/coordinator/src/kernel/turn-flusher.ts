@@ -1,6 +1,6 @@
 /**
- * Batches sends by turn of the event loop. The first item of a turn is flushed at once, to keep the latency of a lone
- * request low. Later items of the same turn are flushed together at its end.
+ * Combines the messages that are queued in one event loop iteration into few sends. The first message is sent at once,
+ * so that a single request isn't delayed. The other messages are sent together when the iteration ends.
  */
 export class TurnFlusher {
   private requested = false;

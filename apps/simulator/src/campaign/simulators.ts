@@ -1,7 +1,7 @@
 import type { BasePlan, PlanOverrides, RunReport, World } from '../common/world.js';
 import { overridePlan } from '../common/world.js';
 
-/** Runs the seeds of a campaign, either in this thread or in worker threads. */
+/** Runs simulations, one per random seed, either in this thread or in worker threads. */
 export interface Simulators {
   /** The most seeds that run in parallel. */
   readonly jobs: number;

@@ -2,8 +2,8 @@ import type { JobSpec, Step } from '@synod/jobs';
 import type { SimulatedResult } from './workflow-shapes.js';
 
 /**
- * The state of a step or array task. `due`: its job should be created now. `open`: its job, or a step that it needs,
- * has not finished.
+ * The state of a workflow step or array task. `due` means that its job should be created now. `open` means that it is
+ * still waiting for an earlier step, or that its own job has not finished.
  */
 export type Standing = 'open' | 'due' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 

@@ -16,11 +16,14 @@ export interface HostDevices {
   readonly canLimit: boolean;
 }
 
-/** Servers refuse requests whose headers pass 8 or 16 KiB. */
+/** The maximum length of a header value added to an HTTP task. Servers commonly allow 8 or 16 KiB for all headers. */
 const MAX_HEADER_CHARACTERS = 4_096;
 const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0, pidsMax: 0, policy: 'prefer' };
 
-/** Merges an assignment's array index, item, GPUs and limits into the task, as variables, headers or limits. */
+/**
+ * Returns the job spec to run for one assignment. Adds the array index, the item and the reserved GPUs to the task, as
+ * environment variables or HTTP headers. Turns reserved CPU and memory into process limits.
+ */
 export function assignedSpec(
   spec: JobSpec,
   { part, gpus }: Pick<WireAssignment, 'part' | 'gpus'>,
@@ -67,9 +70,9 @@ function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Res
 }
 
 /**
- * Adds headers to an HTTP task: the values that a command would get as environment variables, and the results of
- * earlier steps. Values that are too long are left out. A workflow step that has no request body also sends the results
- * and its item as a JSON body.
+ * Adds the inputs of a workflow step or array task to its HTTP request. The inputs, such as the array index and the
+ * results of earlier steps, become headers unless they are too long. If a step's POST, PUT or PATCH request has no
+ * body, the results and the step's list item are also sent as a JSON body.
  */
 function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
   const results = `{${Object.entries(part.results)

@@ -1,6 +1,6 @@
 import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StartOrder, StopOrder } from '../guard/guard-protocol.js';
 
-/** An attempt that the guard runs: either a command or an HTTP request. */
+/** A running command or HTTP request, as seen by the guard (the process that supervises an agent's jobs). */
 export interface GuardedWork {
   readonly order: StartOrder;
   readonly ended: boolean;
@@ -9,15 +9,21 @@ export interface GuardedWork {
   snapshot(): AttemptSnapshot;
   /** Resolves when the attempt has ended; never rejects. */
   run(): Promise<void>;
-  /** Stops the attempt. The first order determines the outcome; a later order can only speed up the stop. */
+  /**
+   * Stops the attempt. If called again, the first call still decides the reported outcome, such as cancelled or timed
+   * out. A later call can only make the attempt stop sooner.
+   */
   stop(order: StopOrder): void;
-  /** Called when the service manager is stopping all processes of the service with this signal. */
+  /** Called when the service manager, such as systemd, is sending `signal` to the agent and all its job processes. */
   unitStops?(signal: NodeJS.Signals): void;
 }
 
 export interface AttemptListener {
   started(process: AttemptProcess): void;
-  /** Called when the command died of SIGKILL. A stop order given during this call still determines the outcome. */
+  /**
+   * Called when the command was killed by SIGKILL, before the attempt's outcome is decided. The listener can still set
+   * that outcome by calling `stop` from within this callback.
+   */
   killed(): void;
   ended(key: string, ending: AttemptEnding): void;
 }

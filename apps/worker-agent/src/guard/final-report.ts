@@ -12,18 +12,20 @@ import type { AttemptSnapshot } from './guard-protocol.js';
 import type { FinalReport } from './guard.js';
 
 /**
- * How long the guard retries its report. By then the cluster has declared the attempts lost anyway, unless their jobs
- * set a longer `lostAfterMs`.
+ * How long to keep trying to tell the cluster that the agent died. Trying for longer is rarely useful: by then the
+ * cluster has noticed the missing heartbeats itself, except for jobs with an unusually long `lostAfterMs`.
  */
 const REPORT_DEADLINE_MS = 60_000;
 
 /** Deadline for a call to one coordinator. */
 const CALL_DEADLINE_MS = 5_000;
 
-/** The most reports in one message, the same as for the agent. */
+/** The most attempt reports to send in one message. The agent uses the same limit. */
 const MAX_BATCH = 256;
 
-/** Higher than any sequence number that the agent can have used. */
+/**
+ * The first sequence number for reports sent on behalf of a dead agent. It is above any that the agent can have used.
+ */
 const FIRST_SEQUENCE = 2 ** 50;
 
 export interface FinalReportModules {
@@ -32,9 +34,9 @@ export interface FinalReportModules {
 }
 
 /**
- * Reports to a coordinator that the agent died and its attempts were killed, so that the jobs can run elsewhere at
- * once. Unreported results are delivered first, in a session like the agent's own; otherwise those attempts would count
- * as lost and run twice. Never rejects.
+ * Tells a coordinator that the agent died and its running attempts were killed, so that their jobs can run elsewhere at
+ * once. First delivers the results of attempts that had finished but that the agent hadn't reported yet. Otherwise the
+ * cluster would consider those attempts lost and run their jobs a second time. Never rejects.
  */
 export async function reportGuardEnded(
   report: FinalReport,
@@ -116,7 +118,7 @@ function deliver(
       ...reports.map((it) => attemptRefToWire(it)),
       ...ended.map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken })),
     ];
-    // `runsExec: false` keeps the cluster from assigning new work to the capacity that these results free up.
+    // Connect as a worker that can't run anything. Otherwise the cluster would assign new jobs to this dead agent.
     call.write({ hello: { workerId, incarnation, ...target.worker, runsExec: false, handlers: [], held } });
   }).finally(() => {
     signal.removeEventListener('abort', abort);

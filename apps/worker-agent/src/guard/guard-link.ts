@@ -37,19 +37,25 @@ export interface GuardListener {
   ended(key: string, ending: AttemptEnding): void;
 }
 
-/** A guard that doesn't answer within this time is considered frozen or broken. */
+/** How long to wait for the guard (the process that supervises jobs) to answer before treating it as broken. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
 /** Base delay between tries to start a guard. It applies only after a start has failed. */
 const RETRY_MS = 250;
 const MAX_RETRY_MS = 5_000;
 
-/** At startup the agent gives up after this many tries, because the cause is probably its configuration. */
+/**
+ * How many times a starting agent tries to start its guard (the process that supervises jobs). After that it gives up,
+ * because the cause is probably a configuration error.
+ */
 const START_TRIES = 3;
 
 const MAX_LOG_BYTES = 1024 * 1024;
 
-/** The agent's connection to its guard. Connects to the running guard or starts one, and reconnects when needed. */
+/**
+ * The agent's connection to its guard, the separate process that supervises its jobs. Connects to the running guard or
+ * starts one, and reconnects when needed.
+ */
 export class GuardLink {
   #socket: Socket | undefined;
   #target: ReportTarget;
@@ -65,17 +71,17 @@ export class GuardLink {
     this.#target = options.target;
   }
 
-  /** Whether a guard has welcomed this agent. */
+  /** Whether the agent is connected to its guard (the process that supervises jobs) and has completed the handshake. */
   get connected(): boolean {
     return this.#socket !== undefined;
   }
 
-  /** Whether the connected guard has this feature. A guard can be of an older release than its agent. */
+  /** Whether the connected guard process has this feature. The guard may run an older Synod version than the agent. */
   supports(feature: GuardFeature): boolean {
     return this.#features.has(feature);
   }
 
-  /** Resolves when a guard has welcomed the agent. Throws `guardUnusable` if no guard can be started. */
+  /** Connects to the guard process, starting it if necessary. Throws `guardUnusable` if no guard can be started. */
   async start(): Promise<void> {
     await this.#obtain(START_TRIES);
   }
@@ -91,14 +97,17 @@ export class GuardLink {
     this.send({ type: 'target', target });
   }
 
-  /** Disconnects. With `retire` the guard kills its attempts and exits; with `leave` it waits for the next agent. */
+  /**
+   * Disconnects from the guard, the process that supervises jobs. `retire` makes the guard kill its jobs and exit.
+   * `leave` keeps the guard and its jobs running, so that a restarted agent can reconnect.
+   */
   async stop(how: 'leave' | 'retire'): Promise<void> {
     this.#stopped = true;
     const socket = this.#socket;
     if (socket === undefined) return;
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     if (how === 'retire') this.send({ type: 'retire' });
-    // A retired guard closes the connection by exiting.
+    // After a `retire` message, the guard process exits and so closes the socket. For `leave`, we must close it.
     if (how === 'leave') socket.end();
     await Promise.race([closed, this.#wait(WELCOME_TIMEOUT_MS)]);
     socket.destroy();
@@ -177,11 +186,15 @@ export class GuardLink {
     this.#socket = undefined;
     if (this.#stopped) return;
     this.modules.log.warn({}, 'connection to the guard lost');
-    // Retry forever: the agent cleans up a dead guard's attempts only after a new guard has connected.
+    // Never stop trying to reconnect. If the guard process died, its jobs may still be running, and the agent kills
+    // them only once it has connected to a new guard.
     void this.#obtain(Number.POSITIVE_INFINITY);
   }
 
-  /** Kills a guard that is running but unusable. Its attempts are lost, and the agent kills their processes. */
+  /**
+   * Kills a guard (the process that supervises jobs) that is running but unusable, so that a new one can start. The
+   * attempts that it supervised count as lost, and the agent later kills their processes.
+   */
   #replace(error: unknown): void {
     const holder = readJsonFile(join(this.options.directory.guard, 'guard.lock')) as
       | { readonly pid: number; readonly identity: string }
@@ -204,7 +217,9 @@ export class GuardLink {
     child.unref();
     const { stdout } = child;
     await new Promise<void>((resolve, reject) => {
-      // The guard prints a line when it is ready. Status 75 means that another guard runs: connect to that guard.
+      // Wait until the new guard process prints a line, which means that it is ready. If it exits with status 75
+      // instead, another guard is already running. That also counts as success, because the agent can connect to that
+      // one.
       stdout?.once('data', () => resolve());
       child.once('error', reject);
       child.once('exit', (code) => {

@@ -56,11 +56,14 @@ export type DiskState = 'ok' | 'low' | 'full' | 'slow' | 'unknown';
 
 /**
  * How a schedule handles local times that a daylight saving change skips or repeats.
- * - `cron`: Behaves like Debian's cron(8): `both` if the second, minute or hour field has a star, and `once`
- * otherwise.
- * - `skip`: A skipped time doesn't fire. A repeated time fires at its first occurrence.
- * - `once`: A skipped time fires once, when the clock jumps. A repeated time fires at its first occurrence.
- * - `both`: A skipped time doesn't fire. A repeated time fires at both occurrences.
+ * - `cron`: Behaves like Debian's cron(8). Uses DST_RULE_BOTH if the cron expression has `*` in its second,
+ * minute or hour field, and DST_RULE_ONCE otherwise.
+ * - `skip`: If a daylight saving change skips the scheduled time, the schedule doesn't fire. If the change
+ * repeats the time, the schedule fires at the first occurrence.
+ * - `once`: If a daylight saving change skips the scheduled time, the schedule fires when the clock jumps. If
+ * the change repeats the time, the schedule fires at the first occurrence.
+ * - `both`: If a daylight saving change skips the scheduled time, the schedule doesn't fire. If the change
+ * repeats the time, the schedule fires at both occurrences.
  */
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
@@ -205,7 +208,10 @@ export type WorkerState = 'online' | 'lost' | 'left' | 'unknown';
 
 /** Makes a job an array, which runs one task for each index, starting at 0. */
 export interface ArraySpec {
-  /** The number of tasks, from 1 to 1,000,000. Omit it with `broadcast`, `forEach` and `items`. */
+  /**
+   * The number of tasks, from 1 to 1,000,000. Omit it if the job uses `broadcast`, `forEach` or `items` to create
+   * tasks.
+   */
   readonly size?: number;
   /** The maximum number of tasks in progress at the same time. By default (0), there is no limit. */
   readonly maxRunning?: number;
@@ -274,8 +280,8 @@ export interface ExecTaskSpec {
   readonly secrets?: Readonly<Record<string, string>>;
   /**
    * The names of the variables in `env` whose values are secret. Anyone who reads the job sees `[synod:secret]`
-   * instead of the value. When a schedule is updated, that placeholder keeps the stored value. Anywhere else, the
-   * placeholder is rejected.
+   * instead of the value. Sending `[synod:secret]` back when updating a schedule keeps the stored value. Any
+   * other request with that value is rejected.
    */
   readonly secretEnv?: readonly string[];
   /** Marks `stdin` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
@@ -302,8 +308,8 @@ export interface HttpTaskSpec {
   readonly requestTimeoutMs?: number;
   /**
    * The maximum number of redirects to follow, up to 20. By default (0), a redirect is treated like any other
-   * response. A redirect to a private network address is followed only if it stays on the same origin and
-   * address, unless the worker is configured to allow such redirects.
+   * response. A redirect to a private network address is not followed, unless it stays on the same origin and IP
+   * address or the worker is configured to allow it.
    */
   readonly maxRedirects?: number;
   /**
@@ -459,8 +465,8 @@ export interface PlacementOptions {
   /** For `powerOfChoices`: how many workers to sample, from 2 to 16. The default (0) is 2. */
   readonly choices?: number;
   /**
-   * For `boundedHash`: a worker's maximum load, in percent of the capacity-weighted mean, from 101 to 1,000. The
-   * default (0) is 125.
+   * For `boundedHash`: the highest load that a worker may have, as a percentage of the average load. The average
+   * is adjusted for each worker's capacity. From 101 to 1,000. The default (0) is 125.
    */
   readonly loadFactorPercent?: number;
   /**
@@ -483,8 +489,8 @@ export interface QueueSettings {
   /** The placement policy for jobs that don't set their own, including jobs that are already queued. */
   readonly placement?: PlacementPolicy | undefined;
   /**
-   * The `lostAfterMs` for newly submitted jobs that don't set their own, from 3,000 to 86,400,000. 0 means the
-   * cluster's default.
+   * How long a worker may miss heartbeats before its attempt counts as lost, from 3,000 to 86,400,000. Applies to
+   * newly submitted jobs that don't set their own value. 0 means the cluster's default.
    */
   readonly lostAfterMs?: number;
   readonly placementOptions?: PlacementOptions | undefined;
@@ -499,7 +505,10 @@ export interface RateLimit {
   readonly tokens: number;
   /** The length of the period, from 1 to 86,400,000. */
   readonly perMs: number;
-  /** The size of the bucket, from 1 to 1,000,000. The default (0) is the value of `tokens`. */
+  /**
+   * The most attempts that may start at once after an idle period, from 1 to 1,000,000. The default (0) is
+   * `tokens`.
+   */
   readonly burst?: number;
 }
 
@@ -544,7 +553,10 @@ export interface ShowPlacementQuery {
    * is 5.
    */
   readonly count?: number;
-  /** For drawing the hash ring: the number of evenly spaced positions whose owners are returned, at most 4,096. */
+  /**
+   * How many evenly spaced positions on the hash ring to sample, at most 4,096. The response names the worker
+   * that owns each position, so that a client can draw the ring.
+   */
   readonly ringPlaces?: number;
 }
 
@@ -676,8 +688,8 @@ export interface Attempt {
   /** The attempt's number, starting at 1. */
   readonly attempt: number;
   /**
-   * A 64-bit number that is unique to the assignment and increases with each assignment: generation * 2^48 +
-   * counter.
+   * A 64-bit number that is higher for each new assignment. An external system can use it to reject writes from
+   * an attempt that has been replaced. It is computed as generation * 2^48 + counter.
    */
   readonly fencingToken: string;
   readonly workerId: string;
@@ -706,8 +718,9 @@ export interface Attempt {
   /** The end of the attempt's standard error. */
   readonly stderrTail: Uint8Array;
   /**
-   * The type of a failed attempt's error, such as the name of the error that a handler threw. Empty if unknown. A
-   * successful attempt has `outputLost` here if its worker could not keep all of its output.
+   * The type of a failed attempt's error, such as the name of the error that a handler threw. Empty if unknown.
+   * As a special case, it is `outputLost` for a successful attempt whose output the worker could not store in
+   * full.
    */
   readonly errorType: string;
 }
@@ -773,8 +786,8 @@ export interface BulkResult {
     readonly reason: string;
   }[];
   /**
-   * True if more jobs match the filter. To continue a bulk retry, use a narrower filter: a job that was retried
-   * and has already finished would match the same filter again.
+   * True if more jobs match the filter than one call can handle. To continue a bulk retry, narrow the filter
+   * first. With the same filter, a job that was just retried and has failed again would be retried once more.
    */
   readonly more: boolean;
 }
@@ -813,16 +826,19 @@ export interface ClusterMember {
   readonly incarnation: number;
   readonly version: string;
   /**
-   * Why the member is unfit to lead, such as `disk`, `diskFull`, `eventLoop` or `clock`. Empty if the member is
-   * fit.
+   * Why the member is too unhealthy to be the leader, such as `disk`, `diskFull`, `eventLoop` or `clock`. Empty
+   * if the member is healthy.
    */
   readonly unfitReason: string;
   /** The slot of the member's latest durable checkpoint, or 0 if it has no checkpoint. */
   readonly imageSlot: number;
-  /** The last slot that was trimmed from the member's log. */
+  /** The log slot up to which the member has deleted its old log entries. */
   readonly trimmedThroughSlot: number;
   readonly logBytes: number;
-  /** True if the member can't catch up from any log, and is waiting for a snapshot or fetching one. */
+  /**
+   * True if the member is waiting for a snapshot or fetching one, because no other member has the log entries it
+   * lacks.
+   */
   readonly needsSnapshot: boolean;
   /**
    * The feature level in effect on the member: a version number that determines which features the cluster may
@@ -856,24 +872,24 @@ export interface ClusterMember {
   readonly httpAddress: string;
 }
 
-/** The effects of releasing a cluster that was restored from a backup. */
+/** The effects of letting a cluster start jobs again after it was restored from a backup. */
 export interface ClusterRelease {
   /** False if the cluster was not waiting to be released after a restore, in which case nothing changed. */
   readonly wasHeld: boolean;
   /**
-   * The number of at-most-once jobs that the release marks as failed, because they may have started since the
-   * backup.
+   * The number of at-most-once jobs that this call marks as failed. They may have run after the backup was taken,
+   * so running them now could run them twice.
    */
   readonly failedJobs: number;
-  /** The number of schedules, which resume from the current time. */
+  /** The number of schedules in the restored cluster. They resume from the current time. */
   readonly schedules: number;
   /** The number of jobs that are ready to start. */
   readonly readyJobs: number;
   /** When the backup was created, in Unix milliseconds by the cluster's clock. */
   readonly backupMs: number;
   /**
-   * The earliest time at which the cluster can be released. Until then, workers may still be running jobs that
-   * the restored cluster doesn't know about.
+   * The earliest time at which the restored cluster may start jobs again. Until then, workers may still be
+   * running jobs from before the restore.
    */
   readonly notBeforeMs: number;
 }
@@ -944,7 +960,10 @@ export interface FiringDecision {
   readonly reason: string;
   readonly fromMs: number;
   readonly throughMs: number;
-  /** The number of scheduled times that this record covers. 0 if the outcome is `notTaken`. */
+  /**
+   * The number of scheduled times that this record covers. 0 for times that were ignored because the schedule was
+   * paused or redefined (outcome `notTaken`).
+   */
   readonly count: number;
   /** The job that was submitted for the scheduled time. Unset if no job was submitted. */
   readonly jobId: string | undefined;
@@ -966,13 +985,13 @@ export interface Hindrance {
   readonly untilMs: number | undefined;
 }
 
-/** The status of a cluster that was restored from a backup and starts no jobs until it is released. */
+/** The status of a cluster that was restored from a backup. It starts no jobs until ReleaseCluster is called. */
 export interface Hold {
   /** When the backup was created, in Unix milliseconds by the cluster's clock. */
   readonly backupMs: number;
   /**
-   * The earliest time at which the cluster can be released. Until then, workers may still be running jobs that
-   * the restored cluster doesn't know about.
+   * The earliest time at which the restored cluster may start jobs again. Until then, workers may still be
+   * running jobs from before the restore.
    */
   readonly notBeforeMs: number;
 }
@@ -1025,8 +1044,8 @@ export interface Job {
   /** Why the job is waiting. Unset if it is not waiting. */
   readonly waitReason: 'delay' | 'backOff' | 'overlap' | undefined;
   /**
-   * When the wait ends, in Unix milliseconds. 0 if the reason is `overlap`: the job then waits for earlier jobs
-   * of its schedule.
+   * When the job's wait ends, in Unix milliseconds. 0 if `waitReason` is `overlap`, because the job then waits
+   * for earlier jobs of its schedule and the end is unknown.
    */
   readonly waitsUntilMs: number | undefined;
   /** When the job was last retried manually, in Unix milliseconds. */
@@ -1047,7 +1066,10 @@ export interface Job {
   readonly file: string;
   /** For a workflow step or an array task, the id of the parent job. */
   readonly parent?: string | undefined;
-  /** The step's name or the array task's index. Requests accept `PARENT.PART` in place of this job's id. */
+  /**
+   * For a workflow step, its name. For an array task, its index. Requests can identify this job as `PARENT.PART`,
+   * that is, the parent's id, a dot and this value.
+   */
   readonly part?: string | undefined;
   /** True for a step that was skipped. Its state is `cancelled`. */
   readonly skipped?: boolean | undefined;
@@ -1090,8 +1112,8 @@ export interface JobEvent {
   readonly exitCode: number | undefined;
   readonly message: string;
   /**
-   * The schedule that the event is about, or that submitted the job. For jobs, it is set only on the events for
-   * submission and completion.
+   * For a schedule event, the schedule's id. For a job's submission or completion event, the id of the schedule
+   * that submitted the job. Empty for other events.
    */
   readonly scheduleId: string;
   /**
@@ -1132,8 +1154,8 @@ export interface JobStats {
   /** The most recent job that failed or expired in the period. Empty if there is none. */
   readonly lastFailedJobId: string;
   /**
-   * True if older data points undercount. This happens while the coordinator is still reading its history, such
-   * as after a restart, or if it has too many queues to keep a day of data for each.
+   * True if the older data points are missing some jobs. This happens after a restart, until the coordinator has
+   * read its job history. It also happens if there are too many queues to keep a day of data for each.
    */
   readonly partial: boolean;
 }
@@ -1150,8 +1172,8 @@ export interface KeyMove {
 /** Where a placement key sends its jobs. */
 export interface KeyPlacement {
   /**
-   * The first worker in the preference list that can run the job and accepts work, even if that worker is full.
-   * Unset if there is none.
+   * The worker that the key belongs to: the first worker in `preferred` that can run the job and accepts work,
+   * even if it is full right now. Unset if there is none.
    */
   readonly owner: string | undefined;
   /** The worker that would receive a job with this key now. Unset if no worker could take the job. */
@@ -1185,14 +1207,15 @@ export interface LogChunk {
   readonly position: number;
   readonly data: Uint8Array;
   /**
-   * True if bytes before `position` are missing, because they were rotated away, the worker's disk rejected them,
-   * or only the end of the output remains. If the end of the stream is missing, `data` is empty.
+   * True if some output just before `position` is missing. It may have been deleted by log rotation, or never
+   * written because of a disk error, or only the end of the output may have been kept. If the missing part is the
+   * end of the output, `data` is empty.
    */
   readonly truncated: boolean;
   /**
-   * When the bytes in `data` were captured on the worker, in order of position. Each entry applies from its
-   * position up to the next entry's position. The first entry may start before `data`. Empty if the times are
-   * unknown.
+   * Timestamps for the bytes in `data`, sorted by byte offset. Each entry gives the time at which the worker
+   * captured the bytes from its offset up to the next entry's offset. The first entry's offset may lie before
+   * `data`. Empty if the times are unknown.
    */
   readonly times: readonly LogTime[];
 }
@@ -1212,16 +1235,20 @@ export interface LogLine {
 
 /** The byte range of an output stream that a call has scanned. */
 export interface LogSpan {
-  /** The offset from which to continue reading backwards, with `tail`. */
+  /**
+   * The byte offset at which the scanned range starts. To read earlier lines, pass it in the next request with
+   * `tail`.
+   */
   readonly from: number;
   /**
-   * The offset from which to continue reading forwards, with `limit`. If the last line may still grow, the offset
-   * is before that line, so the next call returns the line again.
+   * The byte offset at which the scanned range ends. To read later lines, pass it in the next request with
+   * `limit`. If the job is still writing the last line, the offset is the start of that line, so the next call
+   * returns it again.
    */
   readonly to: number;
   /** The total number of bytes that the attempt wrote to the stream. */
   readonly sizeBytes: number;
-  /** True if the call needed output before `from` that is no longer retained. */
+  /** True if earlier output was requested, but the output before the offset `from` has been deleted. */
   readonly truncated: boolean;
 }
 
@@ -1285,7 +1312,10 @@ export interface PlacementSimulation {
   readonly moves: readonly KeyMove[];
   /** The fraction of all possible keys that would move. */
   readonly movedShare: number;
-  /** A lower bound for `movedShare`: the fraction of keys that must move for each worker to get its new share. */
+  /**
+   * The smallest fraction of keys that would have to move to balance the workers after the change. Compare it
+   * with `movedShare` to see how close to ideal the placement policy is.
+   */
   readonly leastShare: number;
   /** The number of ready jobs in the simulation, which covers the oldest 10,000. */
   readonly jobs: number;
@@ -1307,7 +1337,7 @@ export interface PlannedJob {
   readonly index: number;
   /** The step's name. Empty if the job is not a workflow step. */
   readonly step: string;
-  /** How many times the job would run. Unset if that depends on an earlier step's result. */
+  /** How many tasks the job or step would run. Unset if that depends on the result of an earlier workflow step. */
   readonly runs: number | undefined;
   /** One of `starts`, `waits` and `refused`. */
   readonly outcome: string;
@@ -1316,7 +1346,7 @@ export interface PlannedJob {
   readonly workers: WorkerSearch | undefined;
 }
 
-/** A worker in a placement key's preference list. */
+/** One of the workers that are tried, in order, for a placement key. */
 export interface PreferredWorker {
   readonly workerId: string;
   readonly verdict: PlacementVerdict;
@@ -1518,7 +1548,10 @@ export interface WorkerSearch {
   readonly online: number;
   /** The number of online workers that meet the job's requirements. */
   readonly fitting: number;
-  /** How many attempts of the job could start now on the workers that meet its requirements. */
+  /**
+   * How many copies of the job could start now, given the free capacity of the workers that meet its
+   * requirements.
+   */
   readonly room: number;
   /** The requirements that some workers don't meet. A worker is counted once for each requirement that it fails. */
   readonly rejections: readonly {

@@ -20,8 +20,8 @@ export interface HandlerOptions<Payload, Result, Input> extends JobOptions {
 export interface HandlerDefinition<Payload, Result, Input = Payload> {
   readonly name: string;
   /**
-   * Creates a job spec for `client.run`, `client.submit`, a submitter, a schedule or `onFailure`. `options` override
-   * the definition's options.
+   * Creates the spec of a job that calls this handler with `payload`. Use it wherever a job spec is expected, such as
+   * in `client.submit` or a schedule. `options` override the options given to `defineHandler`.
    * @throws SynodClientError `invalidArgument` if the payload doesn't match the schema
    */
   job(
@@ -60,7 +60,10 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
   };
 }
 
-/** Validates a payload after a JSON round trip, as the worker will see it. Async schemas are left to the worker. */
+/**
+ * Validates a payload before it is submitted. The payload is converted to JSON and back first, because that is how the
+ * worker receives it. If the schema validates asynchronously, only the worker checks the payload.
+ */
 function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): void {
   const seen: unknown = payload === undefined ? undefined : JSON.parse(JSON.stringify(payload));
   const validation = schema['~standard'].validate(seen);

@@ -6,11 +6,13 @@ interface Sent {
   readonly sizeBytes: number;
 }
 
-/** The leader's stream of accepts to one follower: its position, and its window of unacknowledged slots. */
+/**
+ * Tracks how far the leader has replicated its log to one follower: which slots it sent, and which are unacknowledged.
+ */
 export class FollowerProgress {
   /** Next slot to send. */
   nextSlot: Slot;
-  /** The highest `chosenThroughSlot` sent to this follower. */
+  /** The highest log slot that the leader has announced to this follower as chosen (committed). */
   sentChosenThroughSlot: Slot = 0;
   /** True if the follower timed out or disconnected. Nothing is streamed to it until it sends a message again. */
   stalled = false;
@@ -20,7 +22,10 @@ export class FollowerProgress {
   private progressedAtMs: number;
   private answeredThrough: Slot = 0;
 
-  /** `bit` is the follower's bit in `OpenSlot.answered`. `index` is undefined for a learner, which has no vote. */
+  /**
+   * `bit` identifies this follower in the bit mask of members that have acknowledged a slot (`OpenSlot.answered`).
+   * `index` is the follower's position among the voters, or undefined if it has no vote.
+   */
   constructor(
     readonly nodeId: NodeId,
     readonly index: number | undefined,
@@ -52,7 +57,10 @@ export class FollowerProgress {
     this.unansweredBytes += sizeBytes;
   }
 
-  /** Stops counting the slots through `slot` as in flight. This is flow control only; `Phase2` counts the votes. */
+  /**
+   * Records that the follower has acknowledged all slots up to `slot`, which makes room to send it more. This doesn't
+   * count the follower's vote for those slots: the class `Phase2` does that.
+   */
   noteAnswered(slot: Slot, nowMs: number): void {
     this.progressedAtMs = nowMs;
     this.answeredThrough = Math.max(this.answeredThrough, slot);

@@ -16,14 +16,13 @@ interface Transfer {
 }
 
 /**
- * Leadership transfer (Ongaro's thesis, section 3.10, adapted to ballots). The leader stops taking proposals, proposes
- * the queued ones, waits until they are all chosen and the target has them, and then asks the target to become a
- * candidate at once.
+ * Transfers leadership to another member, the target (Ongaro's Raft thesis, section 3.10, adapted to Paxos).
  *
- * New proposals are refused as `transferring`, because the next leader isn't known yet. Queued proposals are still
- * proposed: their number is bounded, and their callers get an answer instead of having to retry.
+ * The leader first refuses new proposals, with the reason `transferring`. It still commits the proposals that it has
+ * already queued, so that their callers don't have to retry. Once the target has every log entry, the leader asks the
+ * target to start an election immediately.
  *
- * Safety doesn't depend on this class, because the target uses a new ballot and runs its own phase 1.
+ * A bug here can't break Paxos safety, because the target still has to win a normal election.
  */
 export class LeadershipTransfer {
   private current: Transfer | undefined;
@@ -47,7 +46,10 @@ export class LeadershipTransfer {
     this.current = { transferId, to: target, ballot: phase2.ballot, startedMs: nowMs, handedOverAtMs: undefined };
   }
 
-  /** Returns the fit voter with the highest chosen slot. Ties go to the lowest node id. */
+  /**
+   * Picks the best next leader: among the healthy voting peers, the one with the most committed log entries. Ties go to
+   * the lowest node id.
+   */
   furthest(): NodeId | undefined {
     let best: NodeId | undefined;
     for (const peer of this.env.membership.peers) {
@@ -57,14 +59,17 @@ export class LeadershipTransfer {
     return best;
   }
 
-  /** Sends `handOver` once the target has every entry, and resends it until the target takes over. */
+  /**
+   * Once the target member has every log entry, sends it `handOver`, which tells it to start an election. Resends the
+   * message until the target has become the leader.
+   */
   settle(phase2: Phase2, queue: ProposalQueue): void {
     const { current } = this;
     if (current === undefined) return;
-    // This node was deposed and re-elected with a new ballot, so it abandons the transfer.
+    // A different ballot means that this node lost leadership and was re-elected since the transfer began. Give up.
     if (!equalBallots(phase2.ballot, current.ballot)) return this.end('timedOut');
-    // Check that the target is fit to lead only before the hand-over. Afterwards the target is a candidate, and briefly
-    // reports that it has no working leader, which would fail the check.
+    // Check the target's health only until `handOver` is sent. That message makes the target start an election. During
+    // the election it reports that it has no leader, which this check would mistake for bad health.
     if (current.handedOverAtMs === undefined && !this.mayLead(current.to)) return this.end('unfitTarget');
     const { nowMs, options, counters, outbox } = this.env;
     const repeats = current.handedOverAtMs !== undefined;
@@ -82,7 +87,10 @@ export class LeadershipTransfer {
     this.end('timedOut');
   }
 
-  /** Called for each `accept` or `chosen` from a leader. A higher ballot completes the transfer. */
+  /**
+   * Called with the ballot of each message from a leader. A ballot above the one with which the transfer began means
+   * that a new leader has taken over, so the transfer ends successfully.
+   */
   onLeader(ballot: Ballot): void {
     const { current } = this;
     if (current === undefined || compareBallots(ballot, current.ballot) <= 0) return;

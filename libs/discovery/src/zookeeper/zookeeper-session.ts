@@ -53,7 +53,9 @@ const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
 const DEFAULT_REQUEST_TIMEOUT_MS = 3_000;
 const FIRST_RETRY_MS = 50;
 const LONGEST_RETRY_MS = 1_000;
-/** No expected response is this large, so a greater length means that the server is not ZooKeeper. */
+/**
+ * The largest response to accept. ZooKeeper's are far smaller, so a larger one means that the server isn't ZooKeeper.
+ */
 const MAX_MESSAGE_BYTES = 64 * 2 ** 20;
 
 export interface Reply {
@@ -236,7 +238,7 @@ export class ZooKeeperSession {
     await token(answerChallenge(await token(''), auth));
   }
 
-  /** Sends an authentication request, which has to go out before the session is ready for `call`. */
+  /** Sends an authentication request. It can't use `call`, because `call` waits until authentication is complete. */
   private ask(message: Buffer, xid?: number): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const settle = (reply: Reply | Error): void => {

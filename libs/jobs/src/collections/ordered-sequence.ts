@@ -4,16 +4,17 @@ const CHUNK_SIZE = 256;
 const SPARSE_SIZE = CHUNK_SIZE / 8;
 
 /**
- * A sorted sequence of items with unique sort keys, stored in chunks. An item's sort key (its `Place`) must not change
- * while the item is in the sequence. Any object with the fields of a `Place` can be used for a lookup.
+ * A sorted collection of items with unique sort keys, stored as a list of small arrays (chunks). `Place` is the type of
+ * the sort key. An item's key must not change while the item is in the collection.
  *
- * Nearly all inserts are at the end, because ids increase, and nearly all removals are near the start. Other cases (a
- * job that returns with its old id after a lost attempt, a cancelled job deep in the backlog) cost two binary searches
- * and a move within one chunk. A million jobs therefore cost a million pointers. A Map would stall for 100 ms when it
- * grows, and a heap would have to skip removed entries later.
+ * It is built for queues of a million jobs. Job ids increase, so nearly all inserts are at the end and nearly all
+ * removals are near the start. Any other insert or removal costs two binary searches and a move within one chunk.
+ *
+ * A Map is not used because it stalls for 100 ms when it grows at that size. A heap is not used because it would keep
+ * removed items until they reach the top.
  */
 export class OrderedSequence<Item extends Place, Place> {
-  /** No chunk is empty. */
+  /** The items in sorted order, split into arrays of at most `CHUNK_SIZE`. None of the arrays is empty. */
   private readonly chunks: Item[][] = [];
   private count = 0;
 
@@ -64,13 +65,16 @@ export class OrderedSequence<Item extends Place, Place> {
     return item !== undefined && !this.isBefore(place, item) ? item : undefined;
   }
 
-  /** Binary search for the first item that matches. `isBehind` must be false up to some item and true from there on. */
+  /**
+   * Returns the first item for which `isBehind` is true. This is a binary search, so `isBehind` must also be true for
+   * every later item.
+   */
   firstThat(isBehind: (item: Item) => boolean): Item | undefined {
     const chunk = this.chunks[firstIndex(this.chunks, (it) => isBehind(it[it.length - 1] as Item))];
     return chunk?.[firstIndex(chunk, isBehind)];
   }
 
-  /** Counts the items that sort before `place`. Walks the chunks, so it suits user queries but not the planner. */
+  /** Counts the items that sort before `place`. Takes time linear in the number of chunks, so avoid it on hot paths. */
   countBefore(place: Place): number {
     const chunkAt = this.chunkOf(place);
     let before = 0;

@@ -23,7 +23,7 @@ function note<Declared extends object>(shape: Declared, arbitrary: fc.Arbitrary<
 const anyText = fc.oneof(fc.constantFrom('', 'a', '\ud800', '__proto__'), fc.string({ unit: 'binary', maxLength: 5 }));
 const small = { maxLength: 3 };
 
-/** Wraps `cells.js` so that each of its shapes is registered with a generator. */
+/** Wraps the module `cells.js`, so that each field type that it defines gets a generator of random test values. */
 export function notedCells(cells: typeof Cells): typeof Cells {
   note(cells.text, anyText);
   note(cells.integer, fc.maxSafeInteger());
@@ -46,7 +46,7 @@ export function notedCells(cells: typeof Cells): typeof Cells {
   };
 }
 
-/** Wraps `records.js` so that each shape that it creates is registered with a generator. */
+/** Wraps the module `records.js`, so that each record type that it creates gets a generator of random test values. */
 export function notedRecords(records: typeof Records): typeof Records {
   return {
     ...records,

@@ -1,7 +1,7 @@
 import type { JobEvent } from './events.js';
 import type { ChildPlace } from '../features/workflows/records.js';
 
-/** Working state while one log entry is applied. Handlers add events; the caller collects replies and retired jobs. */
+/** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
   readonly slot: number;
   /** The state machine's clock at the current command: the highest command timestamp so far. */
@@ -9,7 +9,10 @@ export interface EntryContext {
   readonly events: JobEvent[];
   /** Index of the next job that this entry creates, counted across all of its commands. */
   nextJobIndex: number;
-  /** How many characters of step results this entry has read for `when` and `forEach`. Absent means 0. */
+  /**
+   * How many characters of workflow step results were read while applying this log entry, to evaluate `when` and
+   * `forEach`. Used to limit the work done per entry. Absent means 0.
+   */
   readUnits?: number;
 }
 

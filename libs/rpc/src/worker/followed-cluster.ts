@@ -10,8 +10,8 @@ export interface Followed {
 }
 
 /**
- * The error for a coordinator whose cluster has since been restored elsewhere. Workers raise it as well as
- * coordinators, because older coordinators don't check for this.
+ * Creates the error for a coordinator that is out of date, because a cluster restored from a backup has replaced its
+ * cluster. The coordinator normally raises this error itself. Older versions don't, so workers also raise it.
  */
 export function clusterOutdated(): Error {
   return unavailable(
@@ -25,9 +25,9 @@ const NONE: Followed = { clusterId: '', base: 0, token: 0 };
 const SAVE_INTERVAL_MS = 10_000;
 
 /**
- * Remembers which cluster a worker serves and the highest fencing token it has seen. A restored or recovered cluster
- * starts its counters at a higher value (`base`) than before. If the old coordinators come back, the worker recognizes
- * them by their lower `base` and refuses them.
+ * Remembers which cluster a worker serves and the highest fencing token it has seen, so that the worker can refuse an
+ * outdated cluster. Each cluster reports a number, `base`, that rises with every restore or recovery. If coordinators
+ * from before a restore come back, their `base` is lower than the remembered one, and the worker refuses them.
  */
 export class FollowedCluster {
   private savedAtMs = -Infinity;

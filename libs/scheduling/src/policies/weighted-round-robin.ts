@@ -11,7 +11,9 @@ import type { PlacementStrategy } from './strategy.js';
  * Each turn visits every worker, which takes 2 µs for 2,000 workers.
  */
 export class WeightedRoundRobin implements PlacementStrategy {
-  /** Each worker's credit by id, carried over from one plan to the next. */
+  /**
+   * Each worker's round-robin credit, by worker id. It is kept between planning rounds so that the rotation continues.
+   */
   private earned = new Map<string, number>();
   private round: PlanRound | undefined;
   private workerIndexes: readonly number[] = [];
@@ -47,8 +49,8 @@ export class WeightedRoundRobin implements PlacementStrategy {
   }
 
   /**
-   * Saves the credits of the last plan's workers. Other workers are dropped, so one that leaves and returns starts at
-   * 0.
+   * Saves each worker's credit at the end of a planning round, for use in the next. Workers that weren't in that round
+   * are forgotten, so a worker that leaves and returns starts again with no credit.
    */
   private saveCredits(): void {
     this.earned = new Map(this.ids.map((workerId, index) => [workerId, this.credits[index] as number]));

@@ -7,8 +7,8 @@ const DIGESTS = 40;
 
 /**
  * Maps keys to servers with ketama, the consistent hash ring of libmemcached. Adding or removing a server moves only
- * its share of the keys. A server's points come from `MD5(host:port-i)`, omitting the default port, and a key's from
- * `MD5(key)`.
+ * that server's share of the keys. A key's position on the ring comes from `MD5(key)`. A server's positions come from
+ * `MD5("host:port-i")` for i = 0, 1, and so on, where `:port` is left out for the default port.
  */
 export class KetamaRing {
   private readonly points: readonly { readonly at: number; readonly server: number }[];

@@ -3,9 +3,9 @@ import type { TaskRecord } from '../task-store.js';
 const LENGTH_BYTES = 4;
 
 /**
- * Packs all records into one argument for a Lua script. Passing four arguments per record would cost the client library
- * more than twice as much. Each record starts with its id, finish time and expiry time as zero-terminated strings. A
- * 4-byte length and the record's bytes follow.
+ * Packs all records into one buffer, to pass as a single argument to a Lua script. Separate arguments for each field
+ * would take the Redis client more than twice as long to send. Each record is laid out as its id, finish time and
+ * expiry time (zero-terminated strings), then a 4-byte length, then that many bytes of data.
  */
 export function packRecords(records: readonly TaskRecord[], keptForMs: number): Buffer {
   const parts = records.map(({ jobId, finishedAtMs, bytes }) => ({

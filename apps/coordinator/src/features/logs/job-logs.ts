@@ -16,7 +16,9 @@ export interface JobLogsModules {
   readonly findJob: (jobId: string) => Promise<JobRecord | undefined>;
   readonly session: (workerId: string) => Pick<AgentSession, 'tail'> | undefined;
   readonly coordinatorOf: (workerId: string) => string | undefined;
-  /** Forwards a log request to another coordinator, usually the one that holds the worker's session. */
+  /**
+   * Forwards a request for job output to another coordinator, usually the one that the job's worker is connected to.
+   */
   readonly relay: (
     coordinatorId: string,
     request: TailRequest,
@@ -31,7 +33,10 @@ export interface JobLogsModules {
 }
 
 export interface JobLogsRequest extends JobLogsQuery {
-  /** True if another coordinator forwarded the request. Only local sessions and the local archive are used then. */
+  /**
+   * True if another coordinator forwarded the request. It is then not forwarded again: the output must come from a
+   * worker connected to this coordinator, or from this coordinator's archive.
+   */
   readonly relayed: boolean;
 }
 
@@ -43,8 +48,8 @@ export class JobLogs {
   constructor(private readonly modules: JobLogsModules) {}
 
   /**
-   * Streams the output of the requested attempt, or else of the latest attempt and, when following, of later ones. Ends
-   * when `signal` aborts.
+   * Streams a job's output until it ends or `signal` aborts. Reads the attempt named in the request, or by default the
+   * latest attempt. If no attempt is named and `follow` is set, also reads any later attempts.
    */
   async *read(request: JobLogsRequest, signal: AbortSignal): AsyncGenerator<WireGetJobLogsResponseInput> {
     const { jobId, follow, lossless, endsOnly } = request;
@@ -94,7 +99,8 @@ export class JobLogs {
       if (!isMissing(attempt, position)) return 'complete';
       if (relayed) {
         const isComplete = yield* this.readArchive(attempt, tail, position);
-        // Fail, or the requesting member would mistake a partial copy for the whole log.
+        // If only part of the log was sent, throw. The coordinator that forwarded the request would take a normal end
+        // of the stream to mean that it has the whole log.
         if (!isComplete && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
         return 'complete';
       }
@@ -141,8 +147,8 @@ export class JobLogs {
       const before = position.stdout + position.stderr;
       try {
         yield* trackPosition(this.modules.relay(member, rest, signal), position);
-        // An empty reply doesn't mean that the log is complete. The other member may have asked the worker, which sends
-        // nothing once it has deleted its log files.
+        // Count the read as successful only if it returned data. The other coordinator also ends the stream normally,
+        // but with no data, when the worker has deleted its log files and there is no archived copy.
         if (position.stdout + position.stderr > before) return true;
       } catch {
         // This member has no complete copy or is unreachable. Try the next member.

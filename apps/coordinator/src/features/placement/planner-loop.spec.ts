@@ -15,7 +15,8 @@ interface Proposed {
 }
 
 /**
- * A planner loop over a real state machine, planner and liveness record. The test decides which proposals are applied.
+ * Runs the loop that assigns jobs to workers, with a real state machine, planner and heartbeat tracker. Commands that
+ * the loop proposes take effect only when the test applies them.
  */
 class TestLoop {
   readonly clock = new VirtualClock();
@@ -46,7 +47,7 @@ class TestLoop {
     declarer: this.declarer,
     evictor: new WorkerEvictor({ view: this.state.machine, clock: this.clock, logger: quiet, propose: this.propose }),
     view: this.state.machine,
-    // Each read advances this clock by `msPerRead`, to simulate a slow pass.
+    // Each read advances this clock by `msPerRead`, so that a test can make planning appear slow.
     clock: { monotonicMs: () => (this.readMs += this.msPerRead) },
     timers: this.clock,
     propose: this.propose,
@@ -61,7 +62,7 @@ class TestLoop {
     return this.proposed.map(({ command }) => (command as AssignJobs).assignments?.length ?? 0);
   }
 
-  /** Applies the oldest proposal, as the log would. */
+  /** Applies the oldest command that the planner has proposed, as if it had been committed to the replicated log. */
   async applyNext(): Promise<void> {
     const next = this.proposed.shift();
     if (next === undefined) throw new Error('nothing was proposed');

@@ -2,15 +2,21 @@ import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { AppliedEntry, JobId, JobRecord, JobsView } from '@synod/jobs';
 
 const BATCH_SIZE = 200;
-/** The most job ids that are tracked while the store is unreachable. Beyond this, the state is rescanned instead. */
+/**
+ * The most ids of unsent jobs to keep in memory, for example while the external task store is unreachable. Above this
+ * count the ids are discarded, and the finished jobs are later found by scanning the replicated state.
+ */
 const MAX_TRACKED = 20_000;
 
 /**
- * Tracks finished jobs that stay in the replicated state, such as dead letters, until they are sent to the task store.
- * Other finished jobs are sent from the history, but these move to the history only much later.
+ * Tracks which finished jobs in the replicated state still have to be copied to the external task store. Most finished
+ * jobs move to the on-disk history at once and are copied from there. Some, such as failed jobs that are kept for a
+ * retry, stay in the replicated state for a long time, so they are copied through this class.
  */
 export class RetainedJobs {
-  /** Undefined means that every finished job in the state has to be sent. */
+  /**
+   * The ids of the finished jobs not yet sent to the task store. Undefined means that all finished jobs must be sent.
+   */
   private unsent: Set<JobId> | undefined;
 
   constructor(private readonly view: Pick<JobsView, 'job' | 'listJobs'>) {}
@@ -26,7 +32,7 @@ export class RetainedJobs {
     if (this.unsent.size > MAX_TRACKED) this.reset();
   }
 
-  /** Marks all jobs as unsent. Called when the store's contents are no longer known. */
+  /** Marks all finished jobs as unsent. Called when it is no longer known which jobs the task store already has. */
   reset(): void {
     this.unsent = undefined;
   }

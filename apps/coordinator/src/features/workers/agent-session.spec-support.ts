@@ -45,7 +45,10 @@ export class TestStream {
   }
 }
 
-/** A coordinator's sessions over a real state machine. Proposals stay pending until the test applies them. */
+/**
+ * Test double for a coordinator: real worker sessions and a real state machine, but no Paxos. Commands that the
+ * sessions propose wait until the test applies them.
+ */
 export class TestCoordinator {
   readonly state = new TestState('c1');
   readonly proposed: { command: Command; resolve: (reply: CommandReply) => void; reject: (error: Error) => void }[] =
@@ -86,8 +89,8 @@ export class TestCoordinator {
     const next = this.proposed.shift();
     if (next === undefined) throw new Error('nothing was proposed');
     const applied = this.state.apply(next.command);
-    // The order matters: the reply is resolved before the sessions see the entry, but the code awaiting the reply runs
-    // afterwards.
+    // Keep these two lines in this order, with no `await` between them. The sessions then see the applied log entry
+    // before the code that awaits the reply continues.
     next.resolve(applied.replies[0] as CommandReply);
     this.sessions.applied(applied);
   }

@@ -21,7 +21,10 @@ export interface ChildReaderModules {
   readonly findJob: FindJob;
 }
 
-/** The job states that correspond to each child state. The first is used for a child that has no job record. */
+/**
+ * Maps the state that a workflow or array records for a child to the states that the child's own job can be in. If the
+ * child has no job record, it is shown with the first state in the list.
+ */
 export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobState[]]>> = {
   waiting: ['waiting'],
   ready: ['ready', 'waiting'],
@@ -33,7 +36,7 @@ export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobSt
 };
 
 const RECORDS_AT_ONCE = 1_000;
-/** The history indexes children in groups of consecutive indexes. At most this many pages are read per group. */
+/** The most result pages to read from the job history when listing one range of an array's child jobs. */
 const MAX_PAGES = 8;
 
 /** Extends `findJob` to also resolve the names of child jobs, such as `ID.load`, `ID.17` and `ID.load.17`. */
@@ -48,8 +51,8 @@ export function findingChildren(modules: ChildReaderModules): FindJob {
 }
 
 /**
- * Reads the children of one workflow or array as job records. A child that never became a job, or left no record, gets
- * a placeholder built from its parent's data, with its name as the id.
+ * Reads the children of one workflow or array as job records. Some children have no record, because no job was created
+ * for them or their record wasn't kept. For those, a placeholder record is built from the parent's data.
  */
 export class ChildReader {
   readonly states: ChildStates;
@@ -85,11 +88,15 @@ export class ChildReader {
     const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
     const newest = this.group.ended.find(({ part }) => part?.index === index);
-    // Ignore a record whose state doesn't match what the parent says about this child. It is from before a retry.
+    // If the record's state differs from the state that the parent job has for this child, the record is left over from
+    // before the child was retried. Ignore it.
     return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
   }
 
-  /** Returns the finished children in one group of indexes, newest first. */
+  /**
+   * Reads finished child jobs from the job history, newest first. The history groups a parent's children into ranges of
+   * consecutive indexes, and `partGroup` is the number of the range to read.
+   */
   private async endedOf(partGroup: number): Promise<readonly JobRecord[]> {
     const { jobId: parent, submittedAtMs: sinceMs } = this.parent;
     const filter = { states: [...FINAL_JOB_STATES], queue: '', parent, partGroup, sinceMs };

@@ -20,8 +20,8 @@ interface Pending {
   /** The number of the batch in which the command was last sent; 0 if it was never sent. */
   batch: number;
   /**
-   * How many times the command was sent. A command that was sent more than once must not be refused as `overloaded`,
-   * because an earlier send may have put it in the log.
+   * How many times the command was sent. The error `overloaded` promises the caller that the command had no effect. It
+   * can't be used after a resend, because the earlier send may have put the command in the log.
    */
   sends: number;
 }
@@ -32,19 +32,22 @@ export interface GatewayModules {
   readonly logger: Logger;
   /** Encodes a command for the log. Throws if no log entry may hold the command. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
-  /** True while this replica is far behind. A command that it hasn't applied yet is then not presumed lost. */
+  /**
+   * True while this replica is far behind the leader. Commands are then slow to be applied here even if they reached
+   * the log, so they are not resent for being late.
+   */
   readonly isCatchingUp: () => boolean;
 }
 
 /**
- * Gets this coordinator's commands into the log exactly once. Towards the state machine, it acts as one client session
- * that lasts until this process exits.
+ * Sends this coordinator's commands to the leader, and makes sure that each takes effect only once.
  *
- * Each command gets a sequence number and is encoded once. After a leader change, a broken link or a refusal, the same
- * bytes are resent until this replica has applied the command. The state machine ignores duplicates (P9). The reply
- * comes from the local state machine, so a caller never gets an answer before the local state shows its effect.
+ * Each command gets a sequence number. After a leader change, a broken connection or a refusal, the command is resent
+ * with the same number until this replica has applied it. The state machine uses the number to ignore duplicates
+ * (pitfall P9). The numbers may have gaps, so a command that certainly never reached the log can simply be dropped.
  *
- * A command that certainly was not proposed may be dropped, because the state machine tolerates gaps in the sequence.
+ * The reply comes from the local state machine. A caller therefore never gets an answer before the local state shows
+ * the command's effect.
  */
 export class CommandGateway {
   /** The commands that are not settled (applied or dropped) yet, in sequence order. */
@@ -81,9 +84,11 @@ export class CommandGateway {
   }
 
   /**
-   * Resolves with the reply once this replica has applied the command. Rejects with the error that `encode` throws, or
-   * with a {@link RequestRefusedError}: `outcomeUnknown`, or one of `overloaded`, `noLeader` and `shuttingDown`, which
-   * guarantee that the command was not proposed.
+   * Submits a command to the replicated log, and resolves with its reply once this replica has applied it.
+   *
+   * Rejects if the command can't be encoded, or with a {@link RequestRefusedError}. The code `outcomeUnknown` means
+   * that the command may still take effect. The codes `overloaded`, `noLeader` and `shuttingDown` guarantee that it
+   * won't.
    */
   propose(body: Command, options: ProposeOptions): Promise<CommandReply> {
     if (this.stopped) return Promise.reject(refused('shuttingDown'));
@@ -111,8 +116,9 @@ export class CommandGateway {
   }
 
   /**
-   * Called when a snapshot has replaced this replica's state. The snapshot may include pending commands whose replies
-   * never arrived here, so all of them are resent. The state machine answers duplicates with the stored reply (P9).
+   * Resends all pending commands after a snapshot has replaced this replica's state. The snapshot may already include
+   * some of them. This replica would never apply those itself, so their callers would get no reply. Resending is safe:
+   * the state machine answers a duplicate with its original reply (pitfall P9).
    */
   stateReplaced(): void {
     this.routeChanged(this.route);
@@ -186,8 +192,8 @@ export class CommandGateway {
   }
 
   /**
-   * Fails the caller's promise. A command that was already sent stays pending, because it may still be applied. Until
-   * then, the gateway must not tell the state machine that it is done with that sequence number.
+   * Rejects the caller's promise when a command times out. A command that was never sent is dropped. A command that was
+   * already sent stays in `pending`, because it may still be applied and its sequence number must stay in use.
    */
   private timedOut(pending: Pending): void {
     if (pending.sends > 0) return pending.reject(refused('outcomeUnknown'));
@@ -256,9 +262,10 @@ export class CommandGateway {
   }
 
   /**
-   * Handles a refused batch. Commands that may be refused under load are dropped if they certainly weren't proposed,
-   * and so are commands that must not be sent twice. The rest are resent after a backoff. A command that was resent
-   * meanwhile is skipped, because its newer batch will report its own outcome.
+   * Handles a batch that the leader refused or didn't answer. Its commands are resent after a pause, except for these:
+   * - A `sheddable` command (one that may be rejected under load) fails if it certainly never reached the log.
+   * - A `once` command (one that must never be sent twice) fails with `outcomeUnknown`.
+   * - A command that was already resent in a newer batch is left alone, because that batch gets its own outcome.
    */
   private refusedBatch(batch: number, commands: readonly Pending[], outcome: 'shed' | 'unknown'): void {
     for (const pending of commands) {
@@ -311,17 +318,20 @@ export class CommandGateway {
 }
 
 /**
- * When no command at all is being applied, only this many of the oldest commands are resent. The rest are resent once
- * commands get through again. Resending thousands each time would swamp a host that is short of CPU.
+ * The most commands to resend at a time while no commands are being applied. The oldest go first, and the rest follow
+ * once commands are applied again. The stall may be due to a lack of CPU, and resending thousands of commands would
+ * make that worse.
  */
 const MAX_RESENT_WHILE_STALLED = 64;
-/** The first backoff after a refusal: short enough to go unnoticed after a leader change, long enough not to spin. */
+/**
+ * How long sending pauses after the leader first refuses a batch. Clients don't notice it, but it avoids a busy loop.
+ */
 const BACKOFF_MIN_MS = 20;
 const BACKOFF_MAX_MS = 500;
 /**
- * The backoff limit for the first `ELECTION_REFUSALS` refusals, about one second in all. A new leader refuses commands
- * for up to a few hundred milliseconds, and a freely growing backoff could double that wait for callers. Refusals that
- * last longer have another cause than an election.
+ * The longest pause between resends while an election may be the cause of the refusals, that is, for the first
+ * `ELECTION_REFUSALS` refusals in a row (about one second). A new leader refuses commands for a few hundred
+ * milliseconds. If the pause kept doubling meanwhile, callers would still be waiting long after the leader was ready.
  */
 const BACKOFF_IN_ELECTION_MS = 40;
 const ELECTION_REFUSALS = 25;

@@ -24,7 +24,10 @@ interface Peer {
   breaksAfter: number;
 }
 
-/** A history with missing blocks, and peers to fetch them from. Job `n` left the state in slot n + 1. */
+/**
+ * Test setup: a coordinator whose history of finished jobs is incomplete, and peers that can supply the missing jobs.
+ * Job number `n` was moved to the history by the log entry in slot n + 1.
+ */
 class Harness {
   readonly clock = new VirtualClock();
   readonly store = new MemoryHistoryStore();

@@ -1,6 +1,6 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 
-/** A peer counts as unreachable after this long without a message, which is several poll rounds. */
+/** A peer counts as unreachable after this long without a message. Peers are polled several times in this period. */
 export const UNREACHABLE_AFTER_MS = 2_000;
 
 /** Human-readable text for each reason why a member may not lead (`unfitReason`). */
@@ -18,7 +18,8 @@ export function isReachable({ heardAtMs }: PeerStatus, nowMs: number): boolean {
 }
 
 /**
- * Lists each member's obstacle to an election, such as "c1: disk full, c3: not heard for 12 s"; empty if none is known.
+ * Explains why no leader has been elected, such as "c1: disk full, c3: not heard for 12 s". Returns an empty string if
+ * no cause is known.
  */
 export function whyNoLeader(nodeId: string, status: ReplicaStatus | undefined, nowMs: number): string {
   if (status === undefined) return '';

@@ -41,9 +41,9 @@ export interface CatchUp {
   readonly server: SnapshotServer;
   readonly fetcher: SnapshotFetcher;
   readonly gap: HistoryGap;
-  /** Finds a job in the active state or the local history. While the history has a gap, also asks the other members. */
+  /** Finds a job in memory or in the local history of finished jobs. If that history is incomplete, also asks peers. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
-  /** Streams this member's history to a member that misses part of it. */
+  /** Streams this coordinator's records of finished jobs to another coordinator that is missing some of them. */
   readonly serveHistory: (request: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
@@ -119,8 +119,8 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
 }
 
 /**
- * Brings the checkpoint up to date before serving a snapshot of it. The checkpoint may be seconds old, and the receiver
- * would otherwise have to apply all later entries.
+ * Returns a snapshot source that first writes a fresh checkpoint and then serves it. The existing checkpoint may be
+ * seconds old. A member that received it would still have to fetch and apply all the log entries written since.
  */
 function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
   return {

@@ -4,10 +4,10 @@ import type { VirtualClock } from '@synod/testkit';
 const HEALTHY: HostHealth = Object.freeze({ happy: true, reason: '' });
 const FULL: HostHealth = Object.freeze({ happy: false, reason: 'diskFull', mayWrite: false });
 
-/** A flush that takes longer than this means that the disk is hung (P17). */
+/** A flush that takes longer than this means that the disk is hung (pitfall P17). */
 const FLUSH_TIMEOUT_MS = 400;
 
-/** Computes the health that a host reports to its replica, from flush age, disk space and injected faults. */
+/** Computes a simulated host's health from how long its disk flushes take, its free disk space and injected faults. */
 export class HostHealthMonitor {
   /** The reason set by an injected `unhealthy` fault, or empty if there is none. */
   unhealthyReason = '';

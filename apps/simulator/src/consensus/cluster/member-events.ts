@@ -2,7 +2,7 @@ import type { Counts } from '../../common/counts.js';
 import type { Checker } from './checker.js';
 import type { GoverningSet } from './governing-sets.js';
 
-/** Counts the membership changes of a run as events. */
+/** Counts the membership changes in a simulation run by kind (added, removed, replaced), and adds them to `events`. */
 export function countChanges(events: Counts, checker: Checker): void {
   const { all } = checker.members;
   all.slice(1).forEach((after, index) => {

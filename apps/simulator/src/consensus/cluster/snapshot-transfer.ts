@@ -56,7 +56,7 @@ export class SnapshotTransfer {
     return this.asking?.peer;
   }
 
-  /** Starts fetching a snapshot newer than `aboveSlot` from a peer, at the core's request. */
+  /** Starts fetching a snapshot newer than `aboveSlot` from a peer. Called when the Paxos replica asks for one. */
   fetch(peer: NodeId, aboveSlot: Slot): void {
     this.transfers += 1;
     if (this.partial !== undefined && this.partial.slot <= aboveSlot) this.partial = undefined;
@@ -65,7 +65,7 @@ export class SnapshotTransfer {
     this.ask(this.asking);
   }
 
-  /** Removes and returns the received snapshot, when the core decides to install or discard it. */
+  /** Removes and returns the received snapshot. Called when the Paxos replica decides to install or discard it. */
   take(slot: Slot): StoredCheckpoint | undefined {
     const { whole } = this;
     if (whole?.slot !== slot) return undefined;

@@ -2,7 +2,8 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ReportMessage } from './commands.js';
 import type { IncidentRecord, OutboxMessage } from './records.js';
 
-// Changing any of these constants needs a new feature level.
+// All replicas must use the same values for these constants, or their states would diverge. So a change needs a new
+// feature level (the cluster-wide version number that switches on new behaviour).
 export const MAX_OUTBOX_MESSAGES = 5_000;
 /** The most delivery attempts for one message. With back-off they span about ten hours. */
 export const MAX_TRIES = 50;
@@ -31,8 +32,8 @@ export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isR
   if (error === '') {
     outbox.delete(message);
     if (message.phase !== 'over') return;
-    // The receiver now knows that the incident is over, so drop its undelivered earlier messages. If one were resent
-    // later, the receiver would reopen the incident and never see it end.
+    // The receiver has just been told that the incident is over. Delete any earlier messages to it about this incident
+    // that are still undelivered. If one arrived now, the receiver would consider the incident open again, forever.
     for (const older of outbox.all())
       if (older.incident.order === message.incident.order && older.to === message.to) outbox.delete(older);
     return;

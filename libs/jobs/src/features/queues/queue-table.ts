@@ -9,7 +9,7 @@ import type { QueueRow } from './queue-setup.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import type { TimerIndex } from '../../collections/timer-index.js';
 
-/** All queues that have settings or jobs. Jobs that exist only in history don't count. */
+/** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
 export class QueueTable {
   private readonly byName = new Map<string, QueueEntry>();
   private setups = 0;
@@ -47,8 +47,8 @@ export class QueueTable {
   }
 
   /**
-   * Replaces a queue's settings. `keyed` yields the ready and active jobs with a limit key, and is called only if the
-   * per-key limit changes.
+   * Replaces a queue's settings. `keyed` must return the queue's ready and running jobs that have a `limitKey`. It is
+   * called only if `maxRunningPerKey` changes, to apply the new limit to those jobs.
    */
   set(entry: QueueEntry, settings: QueueSettings, timeMs: number, keyed: () => Iterable<JobEntry>): void {
     const setup = this.setUp(entry);
@@ -87,7 +87,7 @@ export class QueueTable {
     this.rows.change(setup);
   }
 
-  /** Refills the queue's bucket when its next token is due, so that rate-limited jobs can be planned again. */
+  /** Refills the token bucket of a rate-limited queue when its next token is due, so that its jobs can start again. */
   fireTimer(setup: QueueSetup, timeMs: number): void {
     setup.settle(timeMs, 0);
     this.timers.set(setup, setup.nextDueMs);
@@ -103,8 +103,8 @@ export class QueueTable {
   }
 
   /**
-   * Restores a queue's settings from a checkpoint. Returns undefined for a duplicate. `QueueEntry.regroup` restores the
-   * per-key limits later.
+   * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The limit
+   * `maxRunningPerKey` isn't applied to the queue's jobs until `QueueEntry.regroup` is called.
    */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);

@@ -9,7 +9,7 @@ const rateLimit = record({
   tokens: count,
   /** The length of the period. 1 to 86,400,000. */
   perMs: count,
-  /** The capacity of the bucket. 1 to 1,000,000. */
+  /** The most jobs that may start at once after an idle period (the token bucket's capacity). 1 to 1,000,000. */
   burst: count,
 });
 /**
@@ -26,10 +26,13 @@ export const queueSettings = record({
   rate: orUndefined(rateLimit),
   /** The placement for jobs that specify none, including jobs already in the queue. Undefined means `leastLoaded`. */
   placement: orUndefined(placement),
-  /** The `lostAfterMs` for jobs that specify none. 0 means the cluster's default. */
+  /**
+   * How long a worker may miss heartbeats before its attempt counts as lost, for jobs that don't set their own value. 0
+   * means the cluster's default.
+   */
   lostAfterMs: count,
 });
-/** A queue's limits and defaults. A queue without settings has neither. */
+/** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
 
 export const NO_QUEUE_SETTINGS: QueueSettings = Object.freeze({
@@ -40,7 +43,7 @@ export const NO_QUEUE_SETTINGS: QueueSettings = Object.freeze({
   lostAfterMs: 0,
 });
 
-/** A queue as readers see it. A queue exists while it has jobs or settings. */
+/** A queue as returned by queries. A queue exists while it has jobs or settings. */
 export interface QueueRecord {
   readonly queue: string;
   readonly settings: QueueSettings;
@@ -49,13 +52,13 @@ export interface QueueRecord {
   readonly pauseReason: string;
   /** Increases with each change to the settings. 0 if the queue has no settings. */
   readonly revision: number;
-  /** The queue's jobs, counted by job state. Jobs that exist only in history are not included. */
+  /** The queue's jobs, counted by job state. Finished jobs that have moved to the on-disk history are not counted. */
   readonly counts: Readonly<Record<JobState, number>>;
-  /** The number of ready jobs that the per-key limit holds back. */
+  /** The number of ready jobs that must wait because `maxRunningPerKey` is reached for their `limitKey`. */
   readonly waitingForKey: number;
   /** How many starts the rate limit allows at the state machine's current time. Undefined without a rate limit. */
   readonly tokens: number | undefined;
-  /** When the next token is available. Set only while `tokens` is 0. */
+  /** When the rate limit next allows a job to start. Set only while `tokens` is 0. */
   readonly nextTokenMs: number | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { RowTable } from '../../checkpoints/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
 
-/** The unfinished jobs of one schedule id. Derived from the jobs, which can outlive their schedule. */
+/** The unfinished jobs that one schedule has submitted. They are still tracked after the schedule is deleted. */
 class UnfinishedJobs {
   readonly active = new Set<JobEntry>();
   readonly waiting = new Set<JobEntry>();
@@ -84,7 +84,10 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
   }
 
-  /** The schedule's active jobs, sorted by id because the insertion order differs after a restart. */
+  /**
+   * Returns the schedule's active jobs. They are sorted by id so that the order is the same on every replica, even on
+   * one that has restarted and rebuilt its index.
+   */
   active(scheduleId: string): readonly JobEntry[] {
     return inOrder(this.unfinished.get(scheduleId)?.active);
   }

@@ -19,14 +19,14 @@ import type { Timed } from '../../../collections/timer-index.js';
 const { source, part, parts, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
 const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts });
-/** The replicated data of a job: its record and, once it has finished, its position in the finishing order. */
+/** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
 
 const NO_ATTEMPTS: readonly AttemptEntry[] = Object.freeze([]);
 
 /**
- * Fields that most waiting jobs leave at their defaults. They are kept in a separate object to save memory with a
- * million waiting jobs.
+ * The fields of a job that usually keep their default values until the job runs. They are in a separate object so that
+ * all jobs with the defaults can share one instance, which saves memory.
  */
 interface JobPast {
   finishedAtMs: number | undefined;
@@ -55,18 +55,20 @@ const TERMINATED = 2 * FIRST_FREE_FLAG;
 const PARKED = 4 * FIRST_FREE_FLAG;
 const PACKABLE = 8 * FIRST_FREE_FLAG;
 
-/** The mutable form of a job, used inside the state machine. Readers get an immutable {@link JobRecord}. */
+/** The mutable form of a job, used inside the state machine. Queries return an immutable {@link JobRecord} instead. */
 export class JobEntry extends Row implements Timed {
   state: JobState = 'waiting';
   revision = 0;
-  /** Set while the job waits. `waitsUntilMs` is the end of the wait. */
+  /** Why the job is waiting, or undefined if it is not waiting. */
   waitReason: WaitReason | undefined = undefined;
   waitsUntilMs = 0;
   dueMs = 0;
   timerPlace = -1;
-  /** Points to the shared `NO_PAST` until one of its fields is set. */
+  /**
+   * Fields that rarely change before the job runs. To save memory, jobs share the `NO_PAST` object until they set one.
+   */
   private past: JobPast = NO_PAST;
-  /** The kept attempts, oldest first. Jobs without attempts share one empty array. */
+  /** The job's most recent attempts, oldest first. Jobs without attempts share one empty array. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
 
   /**
@@ -74,7 +76,7 @@ export class JobEntry extends Row implements Timed {
    * save memory.
    */
   terms: JobTerms;
-  /** Holds the task and labels in serialized form, to save memory. If undefined, `terms` is the whole spec. */
+  /** Holds the spec's task and labels in serialized form, to save memory. Undefined if they are not serialized. */
   private packed: SpecPack | undefined = undefined;
   private placeInPack = 0;
   /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
@@ -147,8 +149,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * Whether the spec may be serialized to save memory. The specs of parents, child jobs and started jobs are read too
-   * often for that.
+   * Whether the job's spec may be kept in serialized form to save memory. A serialized spec must be decoded on every
+   * read, so this is false where reads are frequent: for workflows, arrays, their child jobs and started jobs.
    */
   get isPackable(): boolean {
     const waits = this.state === 'waiting' || this.state === 'ready';
@@ -178,7 +180,7 @@ export class JobEntry extends Row implements Timed {
     return this.origin.firing;
   }
 
-  /** The principal and source that jobs created by this job inherit. */
+  /** Who submitted this job, and from which file. Any job that this job creates gets the same values. */
   get submittedBy(): Pick<JobOrigin, 'principal' | 'source'> {
     return this.origin;
   }
@@ -197,8 +199,9 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * True if the job needs no record of its own, because its parent's record says everything. That applies to a task of
-   * a very large array whose first attempt succeeded without output or result.
+   * True if this finished job doesn't need to be stored in the job history. That is the case for a task of a very large
+   * array that succeeded on its first attempt with no output and no result. The array's own record already shows that
+   * the task succeeded.
    */
   get leavesNoRecord(): boolean {
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
@@ -223,7 +226,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * True if the job is ready but held back by its queue's per-key limit. Derived from the other jobs with the same key.
+   * True if the job is ready but can't be assigned, because its queue limits how many jobs with the same `limitKey` may
+   * run at once and other jobs use up that limit.
    */
   get parked(): boolean {
     return this.hasFlag(PARKED);
@@ -242,7 +246,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * The job's position in the order of finishing, or 0 while unfinished. Jobs that finished first are removed first.
+   * The job's rank in the order in which jobs finished, or 0 while it is unfinished. When finished jobs have to be
+   * removed from memory, the lowest rank goes first.
    */
   get finishedOrder(): number {
     return this.past.finishedOrder;
@@ -340,7 +345,10 @@ export class JobEntry extends Row implements Timed {
     return expiryMs(terms, this.submittedAtMs);
   }
 
-  /** When the job's timer is due (end of a wait, expiry or a parent's timer), or undefined if it needs no timer. */
+  /**
+   * The next time at which this job needs handling, or undefined if there is none. That is when its wait ends or when
+   * it expires. For a running workflow or array, it is the time at which its child jobs need handling.
+   */
   get nextDueMs(): number | undefined {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const expiry = this.expiryMs;
@@ -348,7 +356,7 @@ export class JobEntry extends Row implements Timed {
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
   }
 
-  /** Appends an attempt. Returns the oldest attempt if that had to be dropped to stay within `maxKept`. */
+  /** Appends an attempt. If the job already has `maxKept` attempts, removes the oldest one and returns it. */
   addAttempt(attempt: AttemptEntry, maxKept: number): AttemptEntry | undefined {
     const forgotten = this.attempts.length < maxKept ? undefined : this.attempts[0];
     this.attempts = [...this.attempts.slice(-(maxKept - 1)), attempt];
@@ -393,6 +401,7 @@ export const JOB_ROWS: RowKind<JobEntry, JobRow> = {
   letter: 'j',
   shape: jobRow,
   valueOf: (job) => job.toRow(),
-  // Pages are small because long-waiting jobs change in any order, and each change rewrites the whole page.
+  // A checkpoint stores jobs in pages, and changing one job rewrites its whole page. Job changes are scattered over
+  // many pages, so small pages keep the amount written low.
   rowsPerPage: 32,
 };
