@@ -95,8 +95,8 @@ export default tseslint.config(
     rules: boundaries({ forTests: true }),
   },
   {
-    // The simulator is the only project that runs whole apps in its own process. nx forbids importing apps regardless
-    // of tags, so they are allowed by name.
+    // The simulator is the only project that imports other apps, to run them inside its own process. nx normally
+    // forbids importing an app, so each one must be allowed by name.
     files: ['apps/simulator/**/*.ts'],
     rules: boundaries({ forTests: true, allow: ['@synod/coordinator', '@synod/worker-agent', '@synod/registry'] }),
   },

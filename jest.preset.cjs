@@ -21,7 +21,8 @@ const bySwc = (moduleOptions) => [
 ];
 
 module.exports = {
-  // This limit only ends a test that hangs. It is above HANG_LIMIT_MS of libs/testkit, whose errors name what was awaited.
+  // This timeout exists only to end a test that hangs. It is longer than HANG_LIMIT_MS in libs/testkit, so that the
+  // testkit's more helpful timeout error comes first.
   testTimeout: 600_000,
   maxWorkers: '100%',
   globalSetup: join(__dirname, 'tools/test/global-setup.cjs'),

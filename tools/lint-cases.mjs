@@ -37,8 +37,8 @@ async function reportedFor({ as, code, rule }) {
 
 const passing = [];
 
-// The real sources of a core project and of an adapter must pass. Lint them first, because the cases substitute other
-// text for real files.
+// Lint the real sources of two projects, which must pass. Do this before linting the test cases, because those reuse
+// the paths of real files with different content.
 for (const root of ['libs/hashing', 'libs/observability']) {
   const results = await eslint.lintFiles([`${root}/src/**/*.ts`]);
   const reported = results.flatMap(({ filePath, messages }) => messages.map((it) => ({ ...it, filePath })));

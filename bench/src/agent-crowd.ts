@@ -15,8 +15,8 @@ const OPENED_AT_ONCE = 25;
 const TURN_MS = 20;
 
 /**
- * A process that simulates many agents, each with its own connections for its session and heartbeats. Their handler
- * `hold` never finishes. Usage: `node agent-crowd.cjs ADDRESSES PREFIX COUNT CAPACITY LOST_AFTER_MS`.
+ * A process that simulates many worker agents, each with its own connections. Each agent offers one job handler, named
+ * `hold`, whose jobs never finish. Usage: `node agent-crowd.cjs ADDRESSES PREFIX COUNT CAPACITY LOST_AFTER_MS`.
  */
 async function main(): Promise<void> {
   const [addresses = '', prefix = '', count = '', capacity = '', lostAfterMs = ''] = process.argv.slice(2);
@@ -48,7 +48,10 @@ async function main(): Promise<void> {
   sendToParent({ ready: agents.length });
 }
 
-/** Spreads the agents' heartbeats evenly over the heartbeat interval. A late tick catches up on missed heartbeats. */
+/**
+ * Spreads the agents' heartbeats evenly over the heartbeat interval. If the timer fires late, it also sends the
+ * heartbeats that were missed.
+ */
 function beatInTurns(agents: readonly ThinAgent[]): void {
   const startedAtMs = performance.now();
   let sent = 0;

@@ -13,7 +13,10 @@ export interface ChurnOptions {
 
 const FEW = 3;
 const MANY = 5;
-/** The number of coordinator ids. At least two are always unused, and the ids unused for longest join next. */
+/**
+ * The number of coordinator ids that the benchmark uses. At most five are members at once, and the id that has been
+ * unused for longest joins next.
+ */
 const PLACES = 7;
 const CHANGE_EVERY_MS = 10_000;
 const KILL_EVERY_MS = 15_000;
@@ -21,8 +24,9 @@ const KILL_EVERY_MS = 15_000;
 const PLAIN_KILLS = 20;
 
 /**
- * Switches the cluster between three and five members every 10 seconds, at half the load that five members can carry.
- * Measures the latency that clients see with and without random kills, and with kills alone.
+ * Measures client latency while the cluster switches between three and five members every 10 seconds. The load is half
+ * of what five members can handle. There are three phases: membership changes only, changes plus random kills of
+ * members, and kills only.
  */
 export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: FEW, joining: PLACES - FEW, agents: 0 });

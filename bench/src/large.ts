@@ -18,7 +18,7 @@ const JOBS_OF_A_FILE = 10_000;
 const OTHERS_PER_S = 200;
 /** Time for the JIT compiler to warm up and for queues to settle. */
 const WARM_UP_MS = 5_000;
-/** Time for the follow-up work of a file, such as checkpointing its jobs, to finish. */
+/** How long to keep measuring after a file is submitted, to include follow-up work such as checkpointing its jobs. */
 const FOLLOW_UP_MS = 1_000;
 /**
  * How long baseline latency is measured just before each file is submitted, so that machine conditions are the same.
@@ -85,8 +85,8 @@ function writeJobs(file: string, commandOf: (job: number) => readonly string[]):
 }
 
 /**
- * Submits a file through the CLI. In production the CLI has its own host, so here `chrt` gives it only the CPU time
- * that the other processes leave (SCHED_IDLE).
+ * Submits a job file through the CLI. In production the CLI runs on another host and takes no CPU time from the
+ * coordinators. To imitate that, `chrt` runs it at idle priority.
  */
 async function submitFile(cluster: LocalCluster, file: string): Promise<void> {
   const program = [process.execPath, appMain('cli'), 'submit', file];

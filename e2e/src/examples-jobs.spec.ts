@@ -54,7 +54,8 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
         return attempts.slice(1).map(({ assignedAtMs }, at) => assignedAtMs - (attempts[at]?.finishedAtMs ?? 0));
       }),
     );
-    // Finish times come from the worker's clock and assignment times from the log's. On one host they are comparable.
+    // The gaps below compare the worker's clock with the leader's clock. That is valid here, because both run on the
+    // same host.
     const least = [
       [300, 300],
       [300, 600],
@@ -69,8 +70,8 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
   });
 
   it('timeouts.yaml: what runs for too long is ended, tried again only where that is of use, and not started too late', async () => {
-    // On a busy machine the timeout can fire before the shell has set its SIGTERM trap. Retry until the line that the
-    // shell writes after the trap appears.
+    // On a busy machine, the job's timeout can fire before its shell has started to ignore SIGTERM. The shell prints a
+    // line once it ignores the signal, so resubmit the job until that line appears.
     const jobIds = await until('a stubborn job that ignores SIGTERM', async () => {
       const submitted = await examples.submit('timeouts.yaml');
       await examples.ended(submitted);

@@ -70,7 +70,7 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   it('all three coordinators killed with work under way, and restarted: nothing acknowledged is lost, nothing runs twice', async () => {
     const gate = new Gate(cluster.directory);
     const held: string[] = [];
-    // The leases outlast the restart, however long it takes.
+    // Use a very long `lostAfterMs`, so that no attempt is declared lost during the restart, however slow it is.
     const options = { lostAfterMs: HANG_LIMIT_MS };
     for (let index = JOBS; index < JOBS + 60; index += 10) held.push(await submitTen(index, gate.waitCommand, options));
     await untilRunning(cluster.client, held.slice(0, 1));

@@ -4,8 +4,8 @@ import { LocalCluster } from './harness/cluster.js';
 
 const CLIENTS = 50;
 /**
- * `BEFORE` clients get a response before the leader is killed, and `MEANWHILE` clients submit during the kill. The rest
- * submit afterwards.
+ * The number of clients that get their response before the leader is killed. Another `MEANWHILE` clients submit during
+ * the kill, and the rest afterwards.
  */
 const BEFORE = 10;
 const MEANWHILE = 25;

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import type { PlacementPolicy } from '@synod/client';
 import { LocalCluster, SteadyLoad, until } from './index.js';
 
-/** This gives 40 jobs a second, of 100 ms each, so that jobs are always running and arriving during a change. */
+/**
+ * The time between a client's submissions. It keeps jobs arriving and running throughout each change that the test
+ * makes.
+ */
 const INTERVAL_MS = 50;
 const JOBS_BETWEEN_CHANGES = 40;
 /** A client stops submitting while it has this many unanswered submissions, to avoid overloading a busy machine. */
@@ -115,7 +118,8 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     const jobIds = loads.flatMap((load) => load.jobIds);
     const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.wait(jobId)));
     expect(jobs.filter(({ state }) => state !== 'succeeded')).toEqual([]);
-    // A worker that shuts down returns its newest assignments. Those attempts never started, so they aren't counted.
+    // Count only attempts that started. A worker that shuts down hands back the assignments that it hasn't started, and
+    // those leave extra attempts in the job's record.
     const started = jobs.map(({ attempts }) => attempts.filter(({ startedAtMs }) => startedAtMs !== undefined).length);
     expect(new Set(started)).toEqual(new Set([1]));
     expect(journal.startedAttempts.map(({ jobId }) => jobId).sort()).toEqual([...jobIds].sort());

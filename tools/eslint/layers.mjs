@@ -24,7 +24,8 @@ const SCOPES = {
   cron: ['base'],
   observability: ['base'],
   config: ['base'],
-  // The published client must not depend on core projects. The same goes for rpc, because the client imports it.
+  // `client` is published on npm and must not depend on core projects. It imports `rpc`, so `rpc` must not depend on
+  // them either.
   rpc: ['base', 'wire'],
   client: ['base', 'wire', 'rpc'],
   certificates: ['base'],

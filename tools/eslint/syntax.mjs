@@ -2,8 +2,8 @@
 import { builtinModules } from 'node:module';
 
 /**
- * Applies to all code. Every `no-restricted-syntax` list must repeat this entry, because a later list replaces an
- * earlier list.
+ * Bans `export *` in all code. Every `no-restricted-syntax` list must include this entry, because ESLint replaces an
+ * earlier list with a later one instead of merging them.
  */
 export const NO_EXPORT_STAR = {
   selector: 'ExportAllDeclaration',
@@ -55,10 +55,7 @@ export const NO_MARKUP_FROM_TEXT = {
 
 const pure = (what) => `Core is a pure, synchronous function of state and input: no ${what}.`;
 
-/**
- * Bans asynchronous and locale-dependent syntax in core projects. `CORE_PROPERTIES` bans machine-dependent floating
- * point.
- */
+/** Bans asynchronous and locale-dependent syntax in core projects, whose code must be deterministic. */
 export const CORE_SYNTAX = [
   { selector: 'AwaitExpression', message: pure('await') },
   { selector: 'ForOfStatement[await=true]', message: pure('await') },
@@ -137,8 +134,8 @@ export const CORE_GLOBALS = [
 ].map((name) => ({ name, message: pure(name) }));
 
 /**
- * Core projects may import only relative files and workspace projects, never npm packages or Node modules. The nx rule
- * doesn't see Node's built-in modules.
+ * Bans imports of npm packages and Node modules in core projects. This rule is needed in addition to nx's module
+ * boundary rule, because that rule ignores Node's built-in modules.
  */
 export const CORE_IMPORTS = {
   paths: builtinModules.map((name) => ({ name, message: pure(`Node module (${name})`) })),

@@ -68,8 +68,8 @@ function isRuntimeFile(path) {
 }
 
 /**
- * An esbuild plugin. gRPC's packages load .proto files relative to their own location, so it redirects them to copies
- * next to the bundle.
+ * Returns an esbuild plugin that makes gRPC's packages load their .proto files from copies next to the bundle. The
+ * packages normally look in their own folders, which don't exist after bundling.
  */
 export function protoAssets(outdir) {
   return {
@@ -81,8 +81,7 @@ export function protoAssets(outdir) {
           const code = readFileSync(path, 'utf8');
           if (!code.includes('__dirname')) return undefined;
           const [root] = path.split(/[\\/]build[\\/]src[\\/]/);
-          // Both packages load their protos from `__dirname + '../../proto'`, starting in build/src or
-          // build/src/implementations.
+          // Find the package's .proto files the way the package does: in `../../proto`, relative to its source file.
           const proto = join(dirname(path), '../../proto');
           if (!existsSync(proto)) throw new Error(`${path}: its .proto files are not where they were`);
           const place = join('proto-assets', basename(root));
@@ -96,9 +95,9 @@ export function protoAssets(outdir) {
 }
 
 /**
- * Copies files from npm packages that a program serves unchanged. `assets` is `synod.assets` from its package.json,
- * which maps each output folder to a package and files in it. `from` is the project's folder. The packages' folders are
- * added to `seen`.
+ * Copies static files that a program serves, such as web assets, from npm packages into `outdir`. `assets` maps each
+ * output folder to a package and a list of its files. It comes from `synod.assets` in the program's package.json.
+ * `from` is the program's project folder. The folder of each package that is used is added to the set `seen`.
  */
 export function copyAssets(assets, from, outdir, seen) {
   for (const [place, { package: name, files }] of Object.entries(assets)) {

@@ -1,11 +1,12 @@
 /**
- * How often to check that npm is still running. npm forwards SIGINT and SIGTERM to a script, but can't forward SIGKILL.
+ * How often to check that the parent npm process is still running. Polling is needed because npm can't forward SIGKILL
+ * to this script, as it does SIGINT and SIGTERM.
  */
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Calls `onKilled` once if the parent npm is killed. A closing terminal doesn't count: its SIGHUP ends npm, but this
- * process ignores it.
+ * Calls `onKilled` once if the parent npm process is killed. It is not called if npm ends because the terminal was
+ * closed (SIGHUP).
  */
 export function whenNpmIsKilled(onKilled) {
   const npm = process.ppid;

@@ -35,8 +35,8 @@ const NOT_RUN = [
 ];
 
 /**
- * Splits a shell line into words, up to the first shell operator or comment. Quotes are honoured, and a substitution
- * counts as a word.
+ * Splits a shell command line into words, and stops at the first shell operator or comment. A quoted string or a `$(…)`
+ * substitution is not split.
  */
 function wordsOf(line: string): string[] {
   const words: string[] = [];

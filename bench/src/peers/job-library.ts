@@ -10,8 +10,8 @@ export interface JobSource {
   /** Adds this many jobs in one call, and resolves when the server has confirmed them. */
   add(jobs: number): Promise<unknown>;
   /**
-   * Resolves when the server has recorded all jobs as finished. Only needed if the worker reports completions earlier
-   * than that.
+   * Resolves when the server has recorded all jobs as finished. Needed only for a library whose worker reports a job as
+   * finished before the server has recorded that.
    */
   readonly settled?: () => Promise<void>;
   close(): Promise<unknown>;

@@ -34,8 +34,8 @@ export function measurePlacement({ rounds, docs }: PlacementBenchOptions): Row[]
 const MIN_LOOKUPS_PER_SECOND = 2e6;
 const MAX_UPDATE_MS = 1;
 /**
- * The required speedup over other libraries, for id keys. With longer keys, reading the characters dominates, and that
- * costs all libraries the same.
+ * How many times faster than other libraries a ring lookup must be, when the keys are as short as ids. Longer keys have
+ * no such target, because every library then spends most of its time reading the key.
  */
 const MIN_TIMES_FASTER = 5;
 

@@ -14,7 +14,10 @@ export interface FreshReadsOptions {
 /** The most reads in flight per coordinator. A hung coordinator would otherwise accumulate them without limit. */
 const MAX_IN_FLIGHT = 64;
 const READ_DEADLINE_MS = 10_000;
-/** A read that fails within this time is assumed to have failed to connect, rather than waited for a response. */
+/**
+ * The time that separates connection failures from timeouts. A read that fails sooner than this is assumed to have
+ * found no connection.
+ */
 const NO_CONNECTION_MS = 500;
 /**
  * A coordinator counts as down only if it has answered no read for this long. A refused connection isn't enough,
@@ -86,8 +89,8 @@ export class FreshReads {
   }
 
   /**
-   * Aborts the reads of a coordinator that is down instead of retrying them. A new read follows shortly and checks
-   * newer state.
+   * Aborts the pending reads from a coordinator that appears to be down, so that they aren't retried. Retrying is
+   * pointless, because a new read starts shortly anyway.
    */
   private giveUpUnconnected({ address, said, sinceMs }: UnavailableNotice): void {
     const silentMs = performance.now() - (this.lastAnswerMs.get(address) ?? 0);

@@ -8,7 +8,8 @@ import { until } from './until.js';
 const CLIENTS = 4;
 const SUBMIT_INTERVAL_MS = 20;
 /**
- * Each coordinator gets at most one read per this many submissions. Reads are only a check and shouldn't add much load.
+ * The number of submissions, at least, between two reads from the same coordinator. The reads only check for stale data
+ * and shouldn't add much load.
  */
 const SUBMISSIONS_PER_READ = 1.5;
 const READ_INTERVAL_MS = 30;
@@ -27,7 +28,10 @@ export interface LoadOutcome {
   readonly staleReads: readonly string[];
   /** Acknowledged jobs that did not succeed, each with its state. */
   readonly notSucceeded: readonly string[];
-  /** The ids of jobs where one attempt ran twice, or that ran again although no attempt was lost. */
+  /**
+   * The ids of jobs that ran more often than allowed: either the same attempt ran twice, or a second attempt ran
+   * although the first was not lost.
+   */
   readonly ranTwice: readonly string[];
   /** The ids of jobs with more than one attempt. */
   readonly reassigned: readonly string[];
@@ -154,5 +158,5 @@ export class LoadUnderTest {
   }
 }
 
-/** The outcome that every load must have, whatever faults the cluster suffered. */
+/** The expected result of every load test, whatever faults were injected into the cluster. */
 export const NO_VIOLATIONS = { failures: [], staleReads: [], notSucceeded: [], ranTwice: [], stateHashes: 1 } as const;

@@ -2,7 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Set by jest.environment.cjs. Benchmarks and the chaos campaign use this harness without jest. */
+/**
+ * A hook through which jest.environment.cjs takes over the removal of a work directory. It is undefined in benchmarks
+ * and chaos runs, which don't use jest.
+ */
 const { adoptWorkDirectory } = globalThis as { adoptWorkDirectory?: (path: string) => void };
 
 /**
@@ -15,7 +18,10 @@ export function createWorkDirectory(prefix: string): string {
   return path;
 }
 
-/** Removes a work directory. Under jest this does nothing, because the test may still fail. */
+/**
+ * Removes a work directory. Under jest this does nothing: jest's environment removes the directory later, and keeps it
+ * if a test has failed.
+ */
 export function releaseWorkDirectory(path: string): void {
   if (adoptWorkDirectory === undefined) rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 }

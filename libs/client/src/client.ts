@@ -75,8 +75,8 @@ export interface SynodClientOptions {
   /** The total time allowed for one call, including retries. Defaults to 30,000. */
   readonly deadlineMs?: number;
   /**
-   * How long to keep trying while no coordinator has ever responded to this client. Every address is tried at least
-   * once. Defaults to `deadlineMs`.
+   * A separate time limit for calls that are made before any coordinator has ever responded to this client. Every
+   * address is tried at least once, even if that takes longer. Defaults to `deadlineMs`.
    */
   readonly connectDeadlineMs?: number;
   /** A name that is stored with each submitted job, such as the program's name or `anna@web1`. Defaults to none. */
@@ -120,12 +120,15 @@ export interface SubmitResult {
 
 const DEFAULT_DEADLINE_MS = 30_000;
 /**
- * How much time a submission is allowed per job. This is several times what an idle cluster needs, because a timeout
- * would resend thousands of jobs to a cluster that is already busy.
+ * The time that a submission is allowed for each of its jobs before it times out. It is several times what an idle
+ * cluster needs, because after a timeout the client resends all the jobs to a cluster that is already busy.
  */
 const TIMEOUT_PER_JOB_MS = 1;
 
-/** Removing a member can be slow, because the remaining coordinators may first have to respond and catch up. */
+/**
+ * The timeout of one try to remove a member. It is long, because the remaining coordinators may first have to catch up
+ * with the log.
+ */
 const REMOVAL_TRY_MS = 15_000;
 const INVITATION_TRY_MS = 20_000;
 
@@ -181,8 +184,8 @@ export class SynodClient {
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     if (spec.workflow !== undefined) {
-      // Use the SubmitJobs call, which coordinators decode in batches, yielding to the event loop between them. A
-      // workflow with thousands of steps then doesn't block other calls.
+      // Send the job through `SubmitJobs` rather than `SubmitJob`. Coordinators decode that call in small pieces, so a
+      // workflow with thousands of steps doesn't block their other calls.
       const { jobIds, replayed } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
@@ -211,7 +214,7 @@ export class SynodClient {
     return jobIds;
   }
 
-  /** Submits a copy of an existing job, which may be in history. The copy has no delay and no expiry time. */
+  /** Submits a copy of an existing job, which may have finished already. The copy has no delay and no expiry time. */
   async resubmit(
     jobId: string,
     { idempotencyKey, ...options }: CallOptions & Pick<SubmitOptions, 'idempotencyKey'> = {},
@@ -342,9 +345,10 @@ export class SynodClient {
   }
 
   /**
-   * Checks whether the holder of a fencing token may still write. Use it for resources that can't compare tokens
-   * themselves. The check is linearizable, but a later write is protected only if the resource remembers the highest
-   * token it has seen. Rejects with `notFound` if the job doesn't exist.
+   * Checks whether the attempt that holds a fencing token is still the job's current attempt. Use it to protect an
+   * external resource that can't compare tokens itself. The answer is up to date (linearizable), but the token can
+   * become outdated right afterwards. Only a resource that remembers the highest token it has seen is fully protected.
+   * Rejects with `notFound` if the job doesn't exist.
    */
   checkFence(jobId: string, fencingToken: string, options?: CallOptions): Promise<FenceCheck> {
     return checkFence(this.calls, jobId, fencingToken, options);
@@ -414,15 +418,17 @@ export class SynodClient {
   }
 
   /**
-   * Creates a join token with which other coordinators can join. The token is valid for `ttlMs`, by default one hour.
-   * With `certificate`, the token is for `synod tls join`, and the call rejects with `failedPrecondition` if no
-   * coordinator has the certificate authority's key.
+   * Creates a token with which another coordinator can join the cluster. The token is valid for `ttlMs`, by default one
+   * hour. If the option `certificate` is set, the token is instead for requesting a TLS certificate with `synod tls
+   * join`. In that case the call rejects with `failedPrecondition` if no coordinator has the certificate authority's
+   * key.
    */
   async inviteMember(
     ttlMs = 0,
     options: CallOptions & { readonly certificate?: CertificateGrant } = {},
   ): Promise<Invitation> {
-    // The coordinator may have to ask every other member for the certificate authority's key.
+    // Allow more time if a certificate is requested, because the coordinator may have to ask every other member for the
+    // certificate authority's key.
     const patience = options.certificate === undefined ? {} : { deadlineMs: INVITATION_TRY_MS };
     const response = await this.calls.withFailover(
       ({ cluster }, once) =>
@@ -439,7 +445,8 @@ export class SynodClient {
    * with `failedPrecondition` if the cluster would have no quorum without that coordinator.
    */
   async removeMember(id: string, options: CallOptions = {}): Promise<MemberRemoval> {
-    // Read the membership first: a retry after a successful try would report that `id` was not a member.
+    // Check beforehand whether `id` is a member. The response alone can mislead: if the removal succeeds but is
+    // retried, the retry reports that `id` was not a member.
     const { members } = await this.clusterStatus(options);
     const response = await this.calls.withFailover(
       ({ cluster }, once) => callUnary(cluster, 'removeMember', { id }, { ...once, deadlineMs: REMOVAL_TRY_MS }),
@@ -454,7 +461,8 @@ export class SynodClient {
    * is encrypted with it. An interrupted backup is not resumed, so the caller must start again.
    */
   async *backup(key = ''): AsyncGenerator<Uint8Array, void, undefined> {
-    // This call fails over until the current coordinator is a responsive one.
+    // The backup stream doesn't fail over by itself. So first make a call that does, which leaves the client pointing
+    // at a coordinator that responds.
     await this.clusterStatus();
     const { channels } = this.calls;
     try {

@@ -4,8 +4,9 @@ import { clientError } from './errors.js';
 import { mayHaveTakenEffect, toClientError } from './faults.js';
 
 /**
- * How long the cluster remembers an idempotency key that this library generated for its own retries. Generated keys are
- * numerous, and the short lifetime keeps them separate from user-supplied keys, which last a day by default.
+ * How long the cluster remembers an idempotency key that this library generated for its own retries. The cluster has a
+ * separate size limit for keys that live an hour or less. With this lifetime, the many generated keys can't displace
+ * user-supplied keys, which live a day by default.
  */
 export const OWN_KEY_LIFETIME_MS = 3_600_000;
 

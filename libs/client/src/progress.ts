@@ -20,7 +20,8 @@ export interface ProgressOptions {
 }
 
 /**
- * Extracts progress updates from the stdout chunks of a job's output. For `quietBytes`, see {@link ProgressOptions}.
+ * Extracts progress updates from the stdout chunks of a job's output. If `quietBytes` is given, stops after that many
+ * bytes without a progress line.
  */
 export async function* readProgress(
   output: AsyncIterable<LogChunk>,

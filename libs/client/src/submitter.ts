@@ -128,7 +128,8 @@ export class Submitter {
         throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
       const wire = specsToWire(specs);
-      // Idle time does not count against the deadline of these jobs.
+      // If no jobs were pending, restart the clock that measures how long the cluster has not answered. Otherwise the
+      // idle time would count against the new jobs' deadline.
       if (this.pendingJobs === 0) this.outage.reset();
       this.pendingJobs += specs.length;
       this.waiting.push({ specs: wire, bytes: textBytes(specs), resolve, reject });

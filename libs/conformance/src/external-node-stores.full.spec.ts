@@ -8,8 +8,8 @@ import { nodeStoreConformance } from './node-store-conformance.js';
 import { findServer, RealServer, zooKeeperKind } from './real-server.js';
 import { until, untilHealth } from './until.js';
 
-// The tests wait in real time for this TTL and this request timeout to expire. Both are still long enough to outlast a
-// stall of the test machine of several seconds.
+// Some tests wait in real time until a registration's TTL or a request's timeout expires, so both values should be
+// short. They must still be long enough that a test machine that stalls for several seconds doesn't trigger them.
 const TTL_MS = 10_000;
 const REQUEST_TIMEOUT_MS = 8_000;
 

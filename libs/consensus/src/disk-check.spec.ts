@@ -23,7 +23,10 @@ function started(size = 3): TestCluster {
   return cluster;
 }
 
-/** Proposes commands, and runs until all peers have received and persisted the new flush counts. */
+/**
+ * Proposes each value, and then runs the cluster long enough for every node to store how many disk flushes its peers
+ * have done.
+ */
 function write(cluster: TestCluster, ...values: string[]): void {
   for (const value of values) {
     cluster.propose(cluster.leader.nodeId, value);

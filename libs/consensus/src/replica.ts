@@ -9,36 +9,44 @@ export interface ReplicaConfig {
   readonly clusterId: string;
   readonly groupId: number;
   readonly nodeId: NodeId;
-  /** Generated when this node's data directory was formatted (I10). */
+  /**
+   * A unique id of this node's disk, generated when the data directory was formatted. It lets peers notice that the
+   * node has lost its data (invariant I10).
+   */
   readonly storageId: string;
-  /** The member set in force after `DurableState.chosenThroughSlot`. */
+  /** The group's members after applying the log through `DurableState.chosenThroughSlot`. */
   readonly members: MemberSet;
   /**
-   * A newer member set that this node's log hasn't reached, for example from joining. The node fetches the log from
-   * these members.
+   * A member set that is newer than the one in this node's log, for example the set that the node was told when it
+   * joined. The node fetches the missing log entries from these members.
    */
   readonly contacts?: MemberSet | undefined;
   /** The highest feature level that this software supports, which is reported to peers. Default 1. */
   readonly featureLevel?: number | undefined;
-  /** Breaks ties between candidates of one round: the higher wins. A safe integer from 0. */
+  /**
+   * This node's election priority, a non-negative safe integer. If two candidates have the same ballot round, the one
+   * with the higher priority wins.
+   */
   readonly priority: number;
   readonly options: ReplicaOptions;
 }
 
 /**
- * One member of a Paxos group, as a pure step function: the same inputs give the same effects on every machine.
+ * One member of a Paxos group. It is deterministic and does no I/O: `step` takes an input and returns effects, which
+ * the calling code (the host) must carry out in order.
  *
- * The host carries out effects in order, and answers each `persist` with `storageDone` once it is durable. The first
- * input must be a tick. Only ticks advance time: the host sends one at `nextTickMs`, and before any input if the last
- * tick is 10 ms old. If `step` throws (an `InvariantViolation`), the process must stop.
+ * The host must answer each `persist` effect with a `storageDone` input once the data is durable. The replica learns
+ * the time only from tick inputs, so the first input must be a tick. The host also sends a tick at `nextTickMs`, and
+ * before any other input if the last tick is 10 ms old. If `step` throws (an `InvariantViolation`), the process must
+ * stop.
  */
 export interface Replica {
   step(input: Input): readonly Effect[];
   /** The deadline for the next tick, on the same clock as the ticks' `nowMs`. */
   readonly nextTickMs: number;
   /**
-   * This node's promised ballot, to attach to a read that is forwarded to the leader. Undefined after a start, until
-   * the node has verified that its disk is not an older copy.
+   * The ballot that this node has promised. The node attaches it to each read that it forwards to the leader. It is
+   * undefined from startup until the node has verified that its disk was not replaced by an older copy.
    */
   readonly promise: HeldPromise | undefined;
   status(): ReplicaStatus;

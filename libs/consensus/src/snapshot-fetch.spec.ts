@@ -15,7 +15,10 @@ const trimmedReply = (chosenThroughSlot: number, trimmedThroughSlot: number) => 
 const chosen = (chosenThroughSlot: number) => ({ type: 'chosen' as const, ballot: b2, chosenThroughSlot });
 const disk = (given: Partial<DurableState>): DurableState => ({ ...emptyDisk(), promised: b2, ...given });
 
-/** Creates an empty c1. Leader c2 and follower c3 are both chosen through slot 9 and trimmed through slot 5. */
+/**
+ * Creates node c1 with an empty log, far behind its peers. Leader c2 and follower c3 both know that slots 1 to 9 are
+ * chosen, and have deleted slots 1 to 5 from their logs.
+ */
 function behind(options: SoloOptions = {}): Solo {
   const solo = new Solo(options);
   solo.tick();
@@ -163,7 +166,8 @@ describe('while a snapshot is installed', () => {
     expect(solo.take('apply')).toEqual([]);
     solo.input({ type: 'snapshotInstalled', slot: 3 });
     expect(solo.take('apply').map(({ slot }) => slot)).toEqual([4]);
-    // The log closed the gap by itself: nothing has to be trimmed.
+    // The node received slots 1 to 4 while it installed the snapshot. Its log therefore has no gap and needs no
+    // trimming.
     expect(solo.status).toMatchObject({ appliedSlot: 4, trimmedThroughSlot: 0, imageSlot: 3 });
   });
 

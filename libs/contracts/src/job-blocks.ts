@@ -3,8 +3,8 @@ import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { parseJsonFrom } from './log-damage.js';
 
-// History stores finished jobs in blocks. A block is one byte of format version, followed by JSON that holds the number
-// of records and their fields by column (see `record/` in `@synod/jobs`).
+// Finished jobs are archived in blocks. A block starts with one byte for the format version, followed by JSON. The JSON
+// holds the number of jobs and, for each field, the values of that field for all jobs.
 
 const FORMAT_VERSION = 1;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
@@ -38,7 +38,10 @@ export function decodeJobRecords(bytes: Uint8Array): readonly JobRecord[] {
   }
 }
 
-/** Larger than any real block. Prevents a corrupt record count from exhausting memory. */
+/**
+ * The most records that a block may claim to contain. No real block has this many. The limit keeps a corrupt count from
+ * exhausting memory.
+ */
 const MAX_RECORDS = 2 ** 20;
 
 function damaged(detail: string, cause?: unknown): ContractError {

@@ -47,8 +47,9 @@ export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
 }
 
 /**
- * Returns the defaults for jobs in a queue, from the queue's settings or else the cluster's. The default placement is
- * not included: the planner resolves it later.
+ * Returns the default values for jobs in a queue. They come from the queue's settings, or else from the cluster's
+ * settings. The queue's default placement policy is not among them, because it is looked up later, when the job is
+ * assigned.
  */
 export type SpecDefaults = (queue: string) => Pick<JobSpec, 'lostAfterMs'>;
 
@@ -67,7 +68,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
       labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: enumValue(executionModes, 'oneLiveHolder'),
-    // `readJobSpec` replaces 0 with the queue's default.
+    // An unset value becomes 0 here. `readJobSpec` later replaces that 0 with the queue's default.
     lostAfterMs: integer({ min: LOST_AFTER_MIN_MS, max: LOST_AFTER_MAX_MS, unit: 'ms', fallback: 0 }),
     startToCloseTimeoutMs: integer({ min: 0, max: TIMEOUT_MAX_MS, unit: 'ms' }),
     // 0 means "send SIGKILL immediately", so the default applies only when the field is unset.
@@ -116,8 +117,8 @@ export function readJobSpec(
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
-    // Default to the first step's queue, so that an access token that allows the steps' queues also allows the
-    // workflow.
+    // A workflow without a queue gets the queue of its first step. That way, an access token that is limited to the
+    // steps' queues may also submit the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
   const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
@@ -171,8 +172,8 @@ function stepJobReader(defaults: SpecDefaults): StepJobReader {
 }
 
 /**
- * Validates a workflow's steps in advance, yielding after each so that the caller can let other work run. Reading the
- * whole spec afterwards is fast.
+ * Validates a workflow's steps one at a time, and yields after each step so that the caller can let other work run.
+ * Call it before reading a large workflow's spec, which is then fast.
  */
 export function readStepsAhead(wire: WireJobSpec, defaults: SpecDefaults): Generator<void> {
   return readEachStep(wire, stepJobReader(defaults));

@@ -50,8 +50,9 @@ interface NamedValues {
 }
 
 /**
- * Checks values, secret marks and secret files against each other. A masked value is rejected even if it isn't marked
- * secret, because older clients drop the mark.
+ * Checks that a task's environment variables or headers are consistent with its lists of secret names and secret files.
+ * Also rejects a value that is the placeholder shown in place of a secret, because the real value is missing. That
+ * check covers values that aren't marked as secret too, because older clients drop the mark.
  */
 export function checkNamedValues(
   { field, values, marked, files }: NamedValues,
@@ -73,7 +74,10 @@ export function checkNamedValues(
   }
 }
 
-/** Wraps the rule for a stdin, body or payload so that it rejects the secret mask as a value. */
+/**
+ * Wraps the validation rule for a task's stdin, body or payload. The new rule also rejects the placeholder that is
+ * shown in place of a secret.
+ */
 export const unmasked =
   (rule: Rule<Base64>): Rule<Base64> =>
   (value, violations, prefix, field) => {

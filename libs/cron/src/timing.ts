@@ -5,7 +5,7 @@ export const DST_RULES: readonly DstRule[] = ['cron', 'skip', 'once', 'both'];
 
 export interface CronTiming {
   readonly kind: 'cron';
-  /** Five fields, six with seconds in front, or a macro. */
+  /** A cron expression: five fields, six fields with the seconds first, or a macro such as `@daily`. */
   readonly expression: string;
   /** An IANA time zone name, such as `Europe/Berlin`. */
   readonly timeZone: string;
@@ -16,7 +16,10 @@ export interface IntervalTiming {
   readonly kind: 'every';
   /** The interval: whole seconds, from 1 s to 366 days. */
   readonly everyMs: number;
-  /** The schedule is due when (time - offset) is a multiple of `everyMs`. Must be less than `everyMs`. */
+  /**
+   * Shifts the run times: the schedule is due when the Unix time minus `offsetMs` is a multiple of `everyMs`. It must
+   * be less than `everyMs`.
+   */
   readonly offsetMs: number;
 }
 

@@ -26,13 +26,14 @@ const MAX_TABLE_BITS = 20;
 export const NO_TABLE: OwnerTable = { cells: new Int32Array(5).fill(-1), lowBits: 30, lowOnes: 2 ** 30 - 1 };
 
 /**
- * Builds the table for a non-empty ring. `entries` holds pairs of point and node index, sorted by point; all indexes
- * are below `places`. There are four to eight cells per point, so few cells contain two points.
+ * Builds the lookup table for a non-empty hash ring. `entries` holds pairs of a ring point and a node index, sorted by
+ * point. All node indexes must be less than `places`. The table gets four to eight cells per point, so that two points
+ * rarely fall into the same cell.
  */
 export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   const bitsForPoints = Math.min(MAX_TABLE_BITS, 34 - Math.clz32(entries.length / 2));
   const bitsForPlaces = 32 - Math.clz32(places);
-  // Reserve one more bit for the sign.
+  // A cell must hold a node index plus a sign bit, because a negative cell means "no answer".
   const bits = Math.max(bitsForPoints, bitsForPlaces + 1);
   const lowBits = 32 - bits;
   const lowOnes = 2 ** lowBits - 1;
@@ -57,8 +58,8 @@ export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
 /** Returns the index of the node that owns `hash`, or a negative number if the table has no answer. */
 export function placeIn({ cells, lowBits, lowOnes }: OwnerTable, hash: number): number {
   const at = hash >>> lowBits;
-  // 1 if the hash lies beyond the ring point stored in `cells[at]`, otherwise 0. A branch would be mispredicted too
-  // often.
+  // `beyond` is 1 if the hash lies after the ring point stored in `cells[at]`, and 0 otherwise. Arithmetic is faster
+  // here than an `if`, which the CPU would often mispredict.
   const beyond = (((cells[at] as number) & lowOnes) - (hash & lowOnes)) >>> 31;
   return (cells[at + beyond] as number) >> lowBits;
 }

@@ -17,7 +17,7 @@ function chiSquare(counts: Iterable<number>, mean: number): number {
 describe('rendezvous hashing', () => {
   it('spreads keys as evenly as chance does (load balancing)', () => {
     const counts = tally(KEYS.map((key) => rendezvousOrder(key, NODES)[0]));
-    // With 19 degrees of freedom, chi-square exceeds 43.8 with a probability of 0.001.
+    // An even distribution passes this chi-square test with a probability of 99.9% (19 degrees of freedom).
     expect(counts.size).toBe(20);
     expect(chiSquare(counts.values(), KEYS.length / 20)).toBeLessThan(43.8);
   });
@@ -32,8 +32,8 @@ describe('rendezvous hashing', () => {
       if (before[0] === 'node-7') heirs.push(after[0]);
     }
     expect(Math.abs(heirs.length - KEYS.length / 20)).toBeLessThan(4 * Math.sqrt(KEYS.length / 20));
-    // With 18 degrees of freedom, chi-square exceeds 42.3 with a probability of 0.001. On a ring, the moved keys would
-    // go to just a few nodes.
+    // The removed node's keys must spread evenly over the other 19 nodes. An even spread passes this chi-square test
+    // with a probability of 99.9% (18 degrees of freedom).
     expect(chiSquare(tally(heirs).values(), heirs.length / 19)).toBeLessThan(42.3);
   });
 });

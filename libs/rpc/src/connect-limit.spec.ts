@@ -79,7 +79,7 @@ const BLOCKED_LISTENER = `
 async function addressThatDropsPackets(): Promise<string> {
   const listener = new Worker(BLOCKED_LISTENER, { eval: true });
   const [port] = (await once(listener, 'message')) as [number];
-  // Linux queues one connection more than the backlog.
+  // Fill the listener's queue of pending connections. Linux queues one connection more than the configured backlog.
   for (let queued = 0; queued < 2; queued += 1) {
     const socket = connect(port, '127.0.0.1');
     cleanUps.push(() => socket.destroy());
@@ -122,7 +122,8 @@ describe.each([
     const error = errorOf(stream);
     await once(stream, 'data');
 
-    // The calls between the steps let both sides answer their keepalive pings.
+    // Advance the clock in small steps, with a call after each step. The call gives client and server time to answer
+    // each other's keepalive pings.
     for (let passedMs = 0; passedMs < 2 * CONNECT_LIMIT_MS; passedMs += 500) {
       jest.advanceTimersByTime(500);
       await callUnary(client, 'submitJob', {});

@@ -1,12 +1,12 @@
 /**
- * grpc-js has no time-out for connecting, and its keepalive starts only once a connection is established. A server that accepts
- * a TCP connection and then stays silent leaves the attempt open for ever: the kernel accepts for a stopped process, and a host
- * that lost power never closes what it had accepted. All calls to that address wait for this one attempt, even when the address
- * is served again.
+ * Time limits for connecting to a server. grpc-js has none, and its keepalive starts only once a connection is
+ * established. So a connection attempt hangs for ever if the server accepts the TCP connection and then stays silent,
+ * for example because its process is frozen or its host lost power. All calls to that address then wait for the hanging
+ * attempt, even after the server is back.
  *
- * Two limits prevent that. {@link HandshakeLimitedCredentials} ends the attempt, so that grpc-js starts another one.
- * {@link limitWaitForConnection} ends a waiting stream, so that its caller can try another server. The second limit is needed
- * because grpc-js hands over a socket only after TCP's own handshake, which the kernel tries for about two minutes.
+ * {@link HandshakeLimitedCredentials} ends a hanging attempt, so that grpc-js starts a new one. It can act only after
+ * the TCP handshake, which the kernel may retry for about two minutes. Therefore {@link limitWaitForConnection} also
+ * fails any stream that waits too long for a connection, so that the caller can try another server.
  */
 import type { Socket } from 'node:net';
 import { ChannelCredentials, InterceptingCall, status } from '@grpc/grpc-js';
@@ -17,8 +17,9 @@ type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
 
 /**
- * Wraps credentials, with or without TLS, and closes each connection whose server has not started to speak HTTP/2 within
- * `CONNECT_LIMIT_MS`. Credentials are the only place where grpc-js exposes the socket of an attempt.
+ * Wraps channel credentials, with or without TLS, to close a new connection if the server has sent no HTTP/2 data
+ * within `CONNECT_LIMIT_MS`. The limit is implemented in the credentials, because grpc-js exposes a connecting socket
+ * nowhere else.
  */
 export class HandshakeLimitedCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
@@ -52,7 +53,8 @@ function connectWithinLimit(connector: Connector, tcpSocket: Socket): ReturnType
   return new Promise((resolve, reject) => {
     let http2Socket: Socket | undefined;
     const timer = setTimeout(() => {
-      // A server's first HTTP/2 frame completes the attempt. A TLS socket counts only the bytes after its own handshake.
+      // The connection is established if the server has sent any HTTP/2 data. This check also works with TLS, because
+      // `bytesRead` doesn't count the TLS handshake.
       if (http2Socket !== undefined && http2Socket.bytesRead > 0) return;
       const error = new Error(`the server did not complete the handshake within ${CONNECT_LIMIT_MS} ms`);
       if (http2Socket === undefined) {
@@ -85,7 +87,8 @@ export function limitWaitForConnection(channelTarget: () => string): Interceptor
     return new InterceptingCall(call, {
       start: (metadata, _listener, next) => {
         const timer = setTimeout(() => {
-          // Until a call is on a connection, grpc-js reports the channel's target (dns:host:port) as the call's peer.
+          // Leave the call alone if it has a connection. Without a connection, `getPeer` returns the channel's target
+          // (dns:host:port) instead of a server's address.
           if (call.getPeer() !== channelTarget()) return;
           call.cancelWithStatus(status.UNAVAILABLE, `No connection established within ${CONNECT_LIMIT_MS} ms`);
         }, CONNECT_LIMIT_MS);

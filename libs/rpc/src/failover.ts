@@ -28,7 +28,10 @@ export class AddressRotation {
     return this.current();
   }
 
-  /** Advances only if `failed` is still current, so that concurrent failures move the rotation once. */
+  /**
+   * Moves on to the next address, unless another caller has already moved away from `failed`. Several calls that fail
+   * together therefore advance only one step. Returns the address to use now.
+   */
   leave(failed: string): string {
     return this.current() === failed ? this.next() : this.current();
   }
@@ -98,7 +101,10 @@ function isUnavailable(error: RpcError): boolean {
   return error.status === 'UNAVAILABLE';
 }
 
-/** The backoff after a round (counted from 1): 50 ms * 2^(round - 1), capped at 1 s, less up to half as jitter. */
+/**
+ * Returns how long to wait after all addresses have failed for the `round`-th time. The wait starts at 50 ms and
+ * doubles each round, up to 1 s. Jitter then shortens it by up to half.
+ */
 export function backoffMs(round: number, random: Random): number {
   const full = Math.min(FAILOVER_BACKOFF_MAX_MS, FAILOVER_BACKOFF_INITIAL_MS * 2 ** Math.min(round - 1, 20));
   return Math.round(full / 2 + (full / 2) * (random.nextUint32() / 2 ** 32));

@@ -111,7 +111,7 @@ export class Bench {
 
 export const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
-/** Authorities and certificates in a folder of their own, for servers on 127.0.0.1. */
+/** A certificate authority for tests. It issues certificates for 127.0.0.1 and writes them to its own folder. */
 export class TestAuthority {
   private constructor(
     readonly folder: string,

@@ -6,8 +6,8 @@ import { Heap, type NominalTimes } from '@synod/base';
 export type ScheduleView = Pick<JobsView, 'schedule'>;
 
 /**
- * A schedule's next run. `revision` and `afterMs` record the schedule's state at the time, so that outdated entries can
- * be detected.
+ * A schedule's next run. `revision` and `afterMs` are copied from the schedule when the run is computed. If the
+ * schedule's values differ later, this entry is outdated.
  */
 interface Upcoming {
   readonly scheduleId: string;
@@ -18,14 +18,15 @@ interface Upcoming {
 }
 
 /**
- * The most runs of one schedule in one command, so that a schedule that is far behind leaves room for other schedules.
+ * The most runs of one schedule that go into one command. Without this limit, a schedule with many overdue runs would
+ * fill the command and delay the other schedules.
  */
 const MAX_PER_SCHEDULE = 250;
 
 /**
- * Tracks on the leader which schedules are due. It keeps each schedule's next run in time order, and recomputes it only
- * when the schedule changes or runs. Its output is only a proposal: the state machine rejects runs computed from
- * outdated state, so this cache can be discarded and rebuilt at any time.
+ * Tells the leader which schedules are due. It caches each schedule's next run, and recomputes that run only when the
+ * schedule changes or runs. The cache can be discarded and rebuilt at any time. An outdated cache is harmless, because
+ * the state machine rejects runs that were computed from an outdated schedule.
  */
 export class DueSchedules {
   private readonly upcoming = new Map<string, Upcoming>();
@@ -49,7 +50,10 @@ export class DueSchedules {
     this.unsettled.add(scheduleId);
   }
 
-  /** Call when the proposal for a schedule has been answered or abandoned. */
+  /**
+   * Resumes tracking a schedule that `take` returned. Call it when the command with the schedule's due runs has been
+   * answered or abandoned.
+   */
   answered(scheduleId: string): void {
     if (!this.upcoming.has(scheduleId)) this.unsettled.add(scheduleId);
   }
@@ -67,7 +71,7 @@ export class DueSchedules {
     return false;
   }
 
-  /** The earliest next run time among those computed so far. */
+  /** The time of the earliest upcoming run. Schedules whose next run has not been computed yet are ignored. */
   get nextFireMs(): number | undefined {
     for (;;) {
       const { first } = this.heap;

@@ -71,7 +71,7 @@ describe('planner against one that looks at everything', () => {
         expect(planner.outstandingCount).toBe(outstanding.flat().length);
         cluster.machine.checkInvariants();
       }),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
+      // The seed is fixed, because with other random cases the assertion below could fail by chance.
       { numRuns: 60, seed: 1 },
     );
     expect(planned).toBeGreaterThan(500);

@@ -60,7 +60,10 @@ afterEach(async () => {
   removeDirectories();
 });
 
-/** Raises the manifest's commit sequence, as every commit of the log does, so that only the damage in question is found. */
+/**
+ * Increments the commit counter in the log's manifest, as every real commit does. Otherwise the store would detect a
+ * wrong counter instead of the damage that the test is about.
+ */
 function keepSequence(environment: LogEnvironment, sink: WriteSink): void {
   const manifest = Buffer.from(getBytes(environment.trees.head, MANIFEST_KEY) ?? []);
   manifest.writeBigUInt64BE(manifest.readBigUInt64BE(5) + 1n, 5);

@@ -19,9 +19,9 @@ interface Waiting<Item> {
 }
 
 /**
- * The default reaction to a failed commit. It is unknown whether the data reached the disk, and the kernel may report
- * success for a second flush although the first one lost pages. SIGKILL skips exit hooks, which could flush again and
- * make lost data look durable (P16).
+ * Kills this process, which is the default reaction to a failed commit. After the failure, the data may not be on disk,
+ * yet the kernel may report success for the next flush. SIGKILL skips the exit hooks, which could do such a flush and
+ * make the lost data look durable (pitfall P16).
  */
 export function killOwnProcess(error: Error): void {
   process.stderr.write(`synod: a durable commit failed, killing this process: ${error.message}\n`);
@@ -82,8 +82,8 @@ export class GroupCommit<Item> {
 
   async #run(): Promise<void> {
     this.#scheduled = false;
-    // Empty the queue array instead of replacing it. A long-lived array is in V8's old generation, and any items left
-    // in it would stay in memory until the next full garbage collection.
+    // `splice` empties the queue array, which lets its items be freed early. If the array were replaced instead, the
+    // discarded array would keep its items alive until V8's next full garbage collection.
     this.#running = this.#queue.splice(0);
     const startedMs = this.options.monotonicMs();
     try {

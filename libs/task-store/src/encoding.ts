@@ -4,7 +4,7 @@ import type { BlobRange, TaskRecord } from './task-store.js';
 
 const VERSION = 1;
 const TWO_TO_32 = 0x1_0000_0000;
-/** Field sizes in bytes: checksum 4, version 1. */
+/** The size of the header before each stored value: a 4-byte checksum and a 1-byte format version. */
 const HEAD_BYTES = 5;
 const NOTHING = new Uint8Array(0);
 export const MAX_NAME_BYTES = 400;
@@ -13,7 +13,8 @@ export const MAX_LISTED = 10_000;
 export const DEFAULT_MAX_RECORD_BYTES = 2 ** 20;
 
 /**
- * Joins `value` and `rest` behind a checksum that also covers the key, so that a value can't be read under another key.
+ * Builds the bytes to store under `key`: a header with a checksum, then `value`, then `rest`. The checksum also covers
+ * the key, so a value that ends up under the wrong key is detected.
  */
 export function seal(key: Buffer, value: Uint8Array, rest: Uint8Array = NOTHING): Buffer {
   const sealed = Buffer.allocUnsafe(HEAD_BYTES + value.length + rest.length);

@@ -1,8 +1,11 @@
 /** The record of a finished job. `bytes` is in the caller's own encoding. */
 export interface TaskRecord {
-  /** 1 to 200 bytes. Ids sort in order of creation when compared as ASCII. */
+  /** The job's id, 1 to 200 bytes long. Sorting ids as ASCII puts jobs in order of creation. */
   readonly jobId: string;
-  /** Unix milliseconds, taken from the log's timestamps because a store has no clock. */
+  /**
+   * When the job finished, in Unix milliseconds. The time comes from the replicated log, because the store has no
+   * clock.
+   */
   readonly finishedAtMs: number;
   readonly bytes: Uint8Array;
 }
@@ -17,13 +20,13 @@ export interface ListedRecord {
 export interface ListRecordsOptions {
   /** Lists only jobs created before this job. Pass the last id of the previous page. */
   readonly beforeJobId?: string;
-  /** 1 to 10,000. */
+  /** The maximum number of records to return, from 1 to 10,000. */
   readonly limit: number;
 }
 
 export interface BlobRange {
   readonly offset: number;
-  /** The result is shorter if the range extends past the end of the blob. */
+  /** The number of bytes to read. Fewer are returned if the blob ends earlier. */
   readonly length: number;
 }
 
@@ -65,11 +68,16 @@ export interface TaskStore {
    * job's record is pruned.
    */
   putBlob(name: string, source: BlobSource): Promise<void>;
-  /** The whole blob or a range of it; undefined when there is none. Rejects with `damaged`. */
+  /**
+   * Returns the blob, or the given range of it, or undefined if the blob doesn't exist. Rejects with `damaged` if it
+   * can't be read.
+   */
   getBlob(name: string, range?: BlobRange): Promise<Uint8Array | undefined>;
   /** Deletes a blob. A missing blob is not an error. */
   deleteBlob(name: string): Promise<void>;
-  /** Drops old records and their blobs, in bounded transactions; resolves with the number of records. */
+  /**
+   * Deletes old records and their blobs, in transactions of limited size. Resolves with the number of deleted records.
+   */
   prune(options: PruneOptions): Promise<number>;
   stats(): Promise<TaskStoreStats>;
   /** Closes the store. Safe to call more than once. */
@@ -77,12 +85,15 @@ export interface TaskStore {
 }
 
 /**
- * An external store that the leader fills from the replicated log. Along with the records, the store keeps a position
- * that says how far it has been filled. The next leader therefore resumes at the right point, even if the store was
- * rolled back.
+ * An external store into which the leader copies finished jobs from the replicated log. The store itself remembers how
+ * far the copying has got. A new leader can therefore resume at the right point, even if the store has lost its latest
+ * writes.
  */
 export interface FedTaskStore extends TaskStore {
-  /** Returns how far the store has been filled: the `to` of the last successful `feed`, or an empty string. */
+  /**
+   * Returns how far the leader has got with copying jobs into the store. This is the `to` argument of the last
+   * successful `feed` call, or an empty string if there was none.
+   */
   position(): Promise<string>;
   /**
    * Atomically stores records and moves the position from `from` to `to`. If the store isn't at `from`, nothing is

@@ -4,15 +4,13 @@ import { assert } from '@synod/base';
  * Checks linearizability: could a single store, executing one operation at a time, have given the answers that the
  * clients saw? (Herlihy and Wing, 1990.)
  *
- * The naive approach tries every order that respects real time, but there are too many. Wing and Gong (1993) build the
- * order one operation at a time: any operation called before the first unplaced return may come next, if the model
- * allows its answer. Lowe (2017) adds that two partial orders with the same operations and the same state have the same
- * future, so the second is pruned. Operations on different keys commute, so each key is checked separately (Horn and
- * Kroening, 2015).
+ * The checker searches for such an order of the operations, adding one operation at a time (Wing and Gong, 1993). An
+ * operation may come next if no remaining operation returned before it was called, and if the model allows its answer.
+ * A branch is skipped if the same set of operations has already led to the same state (Lowe, 2017). Operations on
+ * different keys don't affect each other, so each key is checked separately (Horn and Kroening, 2015).
  *
- * An unanswered operation may have taken effect at any time after its call, or never. It has no return, and the order
- * need not include it. The problem is NP-complete: refuting a history may take too long, and the result is then
- * `undecided`.
+ * An operation that got no answer may have taken effect at any time after its call, or never, so the order need not
+ * include it. The problem is NP-complete. If the search takes too many steps, the result is `undecided`.
  */
 
 export interface Operation<I, O> {
@@ -20,11 +18,15 @@ export interface Operation<I, O> {
   /** The answer that the client saw. If it never got one, both this and `returnedAt` are undefined. */
   readonly output: O | undefined;
   /**
-   * The call time, in any increasing unit. An operation precedes another if it returned before the other was called.
+   * When the operation was called, in any unit of time. If one operation returned before another was called, it must be
+   * ordered before that other operation.
    */
   readonly calledAt: number;
   readonly returnedAt: number | undefined;
-  /** The operation's likely position in the order, which speeds up the search. Lower hints are tried first. */
+  /**
+   * An estimate of when the operation took effect, relative to the others. It only speeds up the search for a valid
+   * order: operations with lower hints are tried first.
+   */
   readonly hint?: number | undefined;
 }
 
@@ -93,7 +95,10 @@ function partitionsOf<S, I, O>(
   return [...partitions].sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
-/** A node in the linked list of the calls and returns that are not yet placed in the order. */
+/**
+ * The call or the return of an operation. These entries form a linked list, which holds the operations that the search
+ * has not ordered yet.
+ */
 interface Entry {
   /** Index of the operation. */
   readonly id: number;
@@ -103,7 +108,9 @@ interface Entry {
   next: Entry | undefined;
 }
 
-/** One position in the order: its candidate operations, and how many of them have been tried. */
+/**
+ * One step of the search for a valid order: the operations that may come next, and how many of them have been tried.
+ */
 interface Frame<S> {
   readonly state: S;
   readonly candidates: readonly number[];
@@ -170,8 +177,8 @@ class Search<S, I, O> {
   }
 
   /**
-   * Collects the operations that may come next in the order, sorted by their hints. These are the operations that were
-   * called before any remaining operation returned.
+   * Collects the operations that may come next in the order, sorted by `hint`. An operation may come next if it was
+   * called before the earliest return among the operations that are not ordered yet.
    */
   private frame(state: S): Frame<S> {
     const candidates: number[] = [];
@@ -193,7 +200,8 @@ class Search<S, I, O> {
     const id = this.order.pop();
     if (id === undefined) return;
     this.placed[id >>> 5] = (this.placed[id >>> 5] ?? 0) & ~(1 << (id & 31));
-    // Relink in the reverse order of `place`, so that each entry's neighbours are the same as when it was unlinked.
+    // Put the return and the call back into the list, in the reverse order of their removal. Each entry's `next` and
+    // `previous` links are then still valid.
     relink(this.returns[id]);
     relink(this.calls[id]);
     if (this.returns[id] !== undefined) this.answeredLeft += 1;
@@ -212,8 +220,8 @@ class Search<S, I, O> {
   }
 
   /**
-   * Links all calls and returns in time order. Calls come first on ties, because only a strictly earlier return orders
-   * two operations.
+   * Builds a linked list of all calls and returns, in time order. If a call and a return have the same time, the call
+   * comes first, so that the two operations count as concurrent.
    */
   private link(): void {
     const entries: Entry[] = [];

@@ -1,4 +1,5 @@
-// P24: bugs in recovering a group from its surviving members, or restoring it from a backup.
+// Deliberate bugs that the tests must catch, in recovering a group from its surviving members or restoring it from a
+// backup (pitfall P24).
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 

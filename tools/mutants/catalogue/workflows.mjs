@@ -1,4 +1,5 @@
-// P25 and P26: bugs in the order of workflow steps and array tasks, and in counting workers' resources.
+// Deliberate bugs that the tests must catch, in the order of workflow steps and array tasks (pitfall P25), and in
+// counting workers' resources (pitfall P26).
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed, WORKFLOWS } from '../places.mjs';
 

@@ -114,8 +114,8 @@ function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: 
 }
 
 /**
- * Returns the unparsed arguments after the subcommand `name`, to pass to the coordinator. They include flags that the
- * CLI also knows, which its parser would have consumed.
+ * Returns the raw command-line arguments after the subcommand `name`, to pass on to the coordinator program. The parsed
+ * arguments can't be used, because the CLI's parser removes the flags that it recognizes.
  */
 function argumentsAfter({ argv }: CliSession, name: string): readonly string[] {
   return argv.slice(argv.indexOf(name) + 1);
@@ -139,7 +139,8 @@ function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
   command.action(async ({ dryRun }: { readonly dryRun?: boolean }) => {
     const plan = await session.client.releaseCluster({ dryRun: true });
     if (dryRun === true || !plan.wasHeld) return session.show(plan, planText);
-    // JSON and YAML output is a single document with the result, so only table output gets the preview.
+    // Print the plan in advance only for table output. JSON and YAML output must be a single document, which holds the
+    // result.
     if (!session.structured) await session.print(planText(plan));
     await waitUntil(session, plan.notBeforeMs);
     return session.show(await session.client.releaseCluster(), releaseText);
@@ -152,7 +153,7 @@ async function waitUntil(session: CliSession, wallMs: number): Promise<void> {
   session.note(
     `workers may still run jobs of the cluster before: waiting until ${localTime(wallMs)}, Ctrl-C leaves all as it is`,
   );
-  // Wait slightly longer, because the coordinator checks the time against its own clock.
+  // Add 200 ms, because the coordinator checks the time by its own clock, which may be slightly behind.
   await new Promise((resolve) => setTimeout(resolve, waitMs + 200));
 }
 

@@ -95,8 +95,9 @@ async function printChunk(
 }
 
 /**
- * Tells the user that the output before this chunk is no longer stored. Position 0 means that only the short tail saved
- * with the job is left, so the amount that is missing is unknown.
+ * Returns a notice that the job's output before this chunk is no longer stored. If the chunk's position is 0, the chunk
+ * is the short excerpt from the end of the output that is saved with the job. The number of missing bytes is then
+ * unknown.
  */
 export function goneText({ position, stream }: LogChunk): string {
   return position === 0

@@ -109,7 +109,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     says: (address) => `a web server answers at ${address}, not the gRPC port of a coordinator; give that port`,
   },
   'a coordinator whose connections break amid calls': {
-    // No call gets through the proxy, so any gRPC server works as its backend.
+    // The proxy cuts the connection before any call completes, so the server behind it needn't be a real coordinator.
     at: async () => breaksOff(await nonCoordinator({ insecure: false })),
     says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
   },

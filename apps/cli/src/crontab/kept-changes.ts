@@ -19,8 +19,8 @@ const CLUSTER_DEFAULTS: Readonly<Record<string, unknown>> = {
 };
 
 /**
- * Merges the changes made to a schedule since the last import into the freshly imported spec. Flags of the import take
- * precedence over those changes.
+ * When a crontab is imported again, keeps the changes that users made to a schedule since the last import, by merging
+ * them into the newly imported spec. Flags given to the import command override those changes.
  */
 export function withChanges(
   fresh: ScheduleSpec,
@@ -66,7 +66,10 @@ function changed(fields: object, isKept: (key: string) => boolean): Readonly<Rec
   );
 }
 
-/** Whether this is the on-failure job that earlier versions created for MAILTO. A notification now replaces it. */
+/**
+ * Whether this is an on-failure job that sends mail. Earlier versions of the crontab import created such a job for
+ * MAILTO, whereas the import now creates a notification.
+ */
 export function isMail(job: JobSpec): boolean {
   return 'exec' in job && job.exec?.env?.['MAILTO'] !== undefined;
 }

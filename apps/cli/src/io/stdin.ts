@@ -1,7 +1,10 @@
 import { CliError, EXIT } from '../errors/failure.js';
 import { readAll, type CliIo } from './io.js';
 
-/** The most input that fits into one message. By default, the cluster accepts only 256 KiB. */
+/**
+ * The most bytes that the CLI reads from standard input, because more would not fit into one request. The cluster has
+ * its own limit, which is 256 KiB by default.
+ */
 const MAX_STDIN_BYTES = 4 * 1024 * 1024;
 
 /** Reads standard input to its end. @throws CliError `inputTooLarge` */

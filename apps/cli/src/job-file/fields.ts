@@ -136,8 +136,8 @@ function keyedFields(message: string): readonly KeyedField[] {
 }
 
 /**
- * Returns the keys that a job file may use for the fields of a protobuf message. Each field is accepted under its
- * job-file key and under its API name, such as a name ending in `Ms` that takes whole milliseconds.
+ * Returns the keys that a job file may use for the fields of a protobuf message. Each field is accepted under two keys:
+ * its job-file name, such as `delay`, and its API name, such as `delayMs`.
  */
 export function keysOf(message: string): readonly string[] {
   return keyedFields(message).flatMap(({ key, field }) => [key, field.name]);

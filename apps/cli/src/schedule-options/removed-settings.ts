@@ -6,9 +6,15 @@ import { flagName, plainName } from '../text/field-names.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The fields of a schedule that hold nested messages. All other mappings, such as labels, have user-defined keys. */
+/**
+ * The schedule fields whose values are nested messages with fixed field names. Any other object in a schedule, such as
+ * `labels`, is a map with user-defined keys.
+ */
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
-/** Fields that every definition of a schedule replaces, so a change to them is never reported as a removed setting. */
+/**
+ * Fields that say when a schedule is due and what it runs. Every update replaces them, so the CLI never reports them as
+ * settings that the update removed.
+ */
 const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
 /**
  * Maps a schedule field to the flags that remove it when they are named in `--unset`. A field is listed only if it has
@@ -30,7 +36,10 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   payload: ['--payload', '--secret-payload'],
 };
 
-/** Maps each list of secret names to the field that holds the secrets' values. */
+/**
+ * Maps each field that lists the names of secrets, such as `secretEnv`, to the field that holds their values, such as
+ * `env`.
+ */
 export const SECRET_NAMES: ReadonlyMap<string, string> = new Map([
   ['secretEnv', 'env'],
   ['secretHeaders', 'headers'],
@@ -52,7 +61,9 @@ export function withoutFlags(spec: ScheduleSpec, command: Command, flags: Readon
   return left(spec as unknown as Fields, '') as unknown as ScheduleSpec;
 }
 
-/** When a list of secret names is unset, also removes the variables or headers that it names. */
+/**
+ * If `--unset` removes a list of secret names, such as `secretEnv`, also removes the variables or headers in that list.
+ */
 function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
   for (const [list, mapping] of SECRET_NAMES) {
     const names = task[list];

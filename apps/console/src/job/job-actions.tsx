@@ -14,7 +14,8 @@ export function JobActions({ job }: { job: Job }) {
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
     await change('POST', `${at}:retry`, { ifRevision: revision });
-    // A retried child job may get a new id, so navigate by its name within the parent.
+    // A retry can give a workflow step or array task a new job id. So address such a job as `PARENT.NAME`, which stays
+    // valid.
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
   };
   const resubmit = async () => {

@@ -17,7 +17,7 @@ export interface RpcContext {
   readonly findJob: FindJob;
 }
 
-/** How long work without a caller's deadline, such as a backup, waits for a leader. */
+/** How long an operation waits for a leader if it has no client deadline to go by. A backup is one example. */
 export const READ_WAIT_MS = 10_000;
 
 /** The longest time that a call waits for a leader, even if it has a later deadline or none. */

@@ -11,8 +11,9 @@ import type { DeathCause } from './replica/replica-host.js';
 export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 } as const;
 
 /**
- * Ends this process at once. If the contents of the disk or of memory are in doubt, it uses SIGKILL, because an exit
- * hook could flush again and make lost data look durable (P16).
+ * Ends this process at once. If the cause means that data on disk or in memory may be wrong, the process kills itself
+ * with SIGKILL to skip its exit hooks. A hook could flush the disk again, and a successful second flush would make lost
+ * data look durable (pitfall P16).
  */
 export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
   writeToStderr(`coordinator: ${advice(nodeId, reason, cause)}\n`);

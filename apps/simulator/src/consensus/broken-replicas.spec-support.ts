@@ -6,7 +6,10 @@ import type { RunModules } from './run.js';
 
 type Wrap = NonNullable<RunModules['wrapReplica']>;
 
-/** Reports each write as flushed before it is, so that votes and promises are sent too early (P1). */
+/**
+ * A deliberate bug: the replica is told that each write is flushed before it is, so it sends votes and promises too
+ * early (pitfall P1).
+ */
 export const countsBeforeFlush: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
@@ -23,10 +26,13 @@ export const countsBeforeFlush: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** Restarts without its accepted entries, as if the log were not read back (P3). */
+/** A deliberate bug: the replica restarts without the entries that it had accepted (pitfall P3). */
 export const forgetsAccepted: Wrap = (create, durable) => create({ ...durable, accepted: [] });
 
-/** Treats every promise as empty, so that a new leader overwrites values that others have accepted (P4). */
+/**
+ * A deliberate bug: the replica ignores the accepted values that promises report. As a new leader, it then overwrites
+ * those values (pitfall P4).
+ */
 export const ignoresPromisedValues: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     changeMessage(input, (message) =>
@@ -34,7 +40,10 @@ export const ignoresPromisedValues: Wrap = (create, durable) =>
     ),
   );
 
-/** Fakes an immediate reply to each leadership confirmation, so that reads are served without a real quorum (P7). */
+/**
+ * A deliberate bug: when the leader asks its peers to confirm that it still leads, their replies are faked at once. It
+ * then serves reads without a real quorum (pitfall P7).
+ */
 export const confirmsEarly: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
@@ -53,10 +62,16 @@ export const confirmsEarly: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** Treats a damaged log record as an empty slot instead of an unknown one (P14). */
+/**
+ * A deliberate bug: the replica treats a damaged log record as an empty slot, although the slot may hold a value
+ * (pitfall P14).
+ */
 export const takesDamagedForEmpty: Wrap = (create, durable) => create({ ...durable, unknownSlots: [] });
 
-/** Pretends that the checkpoint covers all applied slots, so the log is trimmed of entries held only in memory (I7). */
+/**
+ * A deliberate bug: the replica is told that its checkpoint includes all applied slots. It then deletes log entries
+ * whose effects exist only in memory, which violates invariant I7.
+ */
 export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
@@ -70,17 +85,20 @@ export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** Keeps writing although its host reports that the disk is full (P15). */
+/** A deliberate bug: the replica keeps writing although the disk is reported as full (pitfall P15). */
 export const writesToFullDisk: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     input.type === 'timerTick' ? { ...input, health: { ...input.health, mayWrite: true } } : input,
   );
 
-/** Continues after a failed flush as if the flush had succeeded (P16). */
+/** A deliberate bug: the replica continues after a failed flush as if the flush had succeeded (pitfall P16). */
 export const ignoresFailedFlush: Wrap = (create, durable) =>
   withInputs(create(durable), (input) => (input.type === 'storageDone' ? { ...input, ok: true } : input));
 
-/** Ignores a peer's changed storage id, so that a node that lost its disk can vote again (I10). */
+/**
+ * A deliberate bug: the replica doesn't notice that a peer has a new, empty disk. A node that lost its data can then
+ * vote again, which violates invariant I10.
+ */
 export const trustsEveryDisk: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     changeMessage(input, ({ header, body }) => ({
@@ -89,13 +107,15 @@ export const trustsEveryDisk: Wrap = (create, durable) =>
     })),
   );
 
-/** The control: a wrapper that changes nothing. A campaign that fails with it is reporting false positives. */
+/**
+ * A wrapper that adds no bug, used as a control. If simulations fail with it, the checks are reporting false positives.
+ */
 export const harmless: Wrap = (create, durable) =>
   withInputs(create(durable), (input) => changeMessage(input, (message) => ({ ...message })));
 
 /**
- * Executes a command every time it appears in the log, without deduplication (P9). All replicas do the same, so their
- * states stay equal and only clients can notice.
+ * A state machine with a deliberate bug: it executes a resent command again (pitfall P9). All replicas make the same
+ * mistake, so their states stay equal and only clients can notice.
  */
 export class ForgetfulMachine extends KeyValueMachine {
   private readonly own = new Map<string, string>();
@@ -129,7 +149,10 @@ export class ForgetfulMachine extends KeyValueMachine {
   }
 }
 
-/** Drops the client sessions when it restores a snapshot, so that a retried command executes twice (P9, P10). */
+/**
+ * A state machine with a deliberate bug: when it restores a snapshot, it forgets which commands it has executed. A
+ * resent command then executes twice (pitfalls P9, P10).
+ */
 export class LosesSessions extends KeyValueMachine {
   override restore(snapshot: Uint8Array): void {
     const content = JSON.parse(Buffer.from(snapshot).toString('latin1')) as object;

@@ -30,7 +30,10 @@ export const SCHEDULER_FAULTS = [
 
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
 
-/** Faults of links and clocks that are continuous. The run's plan sets their rates. */
+/**
+ * Network and clock faults that occur continuously, rather than being injected at one moment. The run's plan sets their
+ * rates.
+ */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
 export const FAULT_DESCRIPTIONS: Readonly<Record<SchedulerFault | (typeof NOISE_KINDS)[number], string>> = {

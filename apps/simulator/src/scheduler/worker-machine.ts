@@ -26,7 +26,10 @@ import { OFFERED } from './workflow-shapes.js';
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];
   readonly processes: ProcessListener;
-  /** Called when `leader` has acknowledged a heartbeat. `sentAtMs` is the true time at which the heartbeat was sent. */
+  /**
+   * Called when `leader` has acknowledged a heartbeat. `sentAtMs` is when the heartbeat was sent, by the simulation's
+   * global clock.
+   */
   readonly heard: (workerId: string, sentAtMs: number, leader: Ballot) => void;
 }
 
@@ -60,8 +63,8 @@ export class WorkerMachine {
   readonly table: ProcessTable;
   guard: GuardProcess | undefined;
   /**
-   * When the guard last resumed from a pause, or Infinity while it is paused. It can't kill any process before that
-   * time.
+   * When the guard (the process that supervises the jobs) last resumed after being frozen, or Infinity while it is
+   * frozen. A frozen guard can't kill jobs, so the checks must not expect it to do so before this time.
    */
   guardResumedAtMs = 0;
   private running: RunningAgent | undefined;
@@ -318,8 +321,8 @@ export class WorkerMachine {
 }
 
 /**
- * A heartbeat stream that records the true send time of each heartbeat, so the checker can validate its
- * acknowledgement.
+ * A heartbeat stream that records when each heartbeat was sent, by the simulation's global clock. The simulation's
+ * checks need that time when the heartbeat is acknowledged.
  */
 class HeartbeatCall extends ClientCall<WireHeartbeatRequestInput, WireHeartbeatResponse> {
   acknowledged: (sentAtMs: number, leader: Ballot) => void = () => undefined;

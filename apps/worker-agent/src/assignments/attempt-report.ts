@@ -26,7 +26,8 @@ export function startReport(ref: AttemptRef, startedAtMs: number): AttemptReport
 }
 
 export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
-  // Flag lost output in the report. The output files normally mark the gap, but on a completely full disk they can't.
+  // If the job succeeded but some output couldn't be written, say so in the report. The output files normally record
+  // such a gap themselves, but that fails when the disk is completely full.
   const lostOutput = ending.outcome === 'succeeded' && ending.tails !== undefined;
   const errorType = lostOutput ? OUTPUT_LOST : ending.errorType;
   const end: AttemptEnd = {

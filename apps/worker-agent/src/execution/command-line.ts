@@ -4,7 +4,10 @@ import type { ExecLimits, Ulimit } from '@synod/jobs';
 import { findExecutable } from './executable.js';
 import type { HostUser } from './user.js';
 
-/** The program and arguments to spawn. `becomesUser` says that the command line switches the user itself. */
+/**
+ * The program and arguments to spawn. If `becomesUser` is true, the command line itself switches to the job's user, so
+ * the caller must not do that.
+ */
 export interface CommandLine {
   readonly command: string;
   readonly args: readonly string[];
@@ -16,14 +19,20 @@ export interface Setting {
   readonly user: HostUser | undefined;
   /** Directory of the control group that the process joins. */
   readonly cgroup: string | undefined;
-  /** Soft limit of open files, applied before the job's own limits. Undefined keeps the guard's limit. */
+  /**
+   * The soft limit on open files, applied before the job's own limits. If undefined, the job inherits the limit of the
+   * process that spawns it.
+   */
   readonly openFiles: string | undefined;
   /** The guard's own PATH, used to find `prlimit` and `setpriv`. */
   readonly path: string | undefined;
 }
 
 const SHELL = '/bin/sh';
-/** Joins the control group first, then sets the umask and the open file limit, then execs the remaining arguments. */
+/**
+ * A shell script that joins the control group, sets the umask and the open file limit, and then execs its remaining
+ * arguments.
+ */
 const SCRIPT = [
   '[ -z "$1" ] || echo $$ > "$1" || exit 126',
   '[ -z "$2" ] || umask "$2" || exit 126',

@@ -62,7 +62,10 @@ async function byId(user: string, runTool: RunTool): Promise<HostUser | undefine
   }
 }
 
-/** Treats a missing tool or an unknown name as "not found". Rethrows a resource shortage, which proves nothing. */
+/**
+ * Handles an error from a user lookup. A missing tool or an unknown name means "user not found". An error from a
+ * shortage of system resources is rethrown, because the user may well exist.
+ */
 function unknown(error: unknown): undefined {
   if (isShortage(error)) throw error;
 }

@@ -70,7 +70,8 @@ export async function runGuard(given: GuardArguments): Promise<void> {
     },
   );
   process.on('uncaughtException', (error) => {
-    // The agent notices the guard's death and kills the attempts that it leaves behind.
+    // Just log the error and die. The agent will notice that this process is gone, and kill the jobs that it was
+    // running.
     log.error({ error: error.stack ?? messageOf(error) }, 'guard failed');
     process.kill(process.pid, 'SIGKILL');
   });

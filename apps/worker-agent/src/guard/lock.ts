@@ -11,9 +11,10 @@ interface Holder {
 }
 
 /**
- * Ensures that a directory has at most one guard, and returns a function that releases the lock. The lock is a file
- * that names its holder. It is taken with link(2), which fails if the name exists; a dead holder's file is moved away
- * first. The guard can't use the store's lock, because it loads no native modules.
+ * Locks a data directory so that only one guard process uses it, and returns a function that releases the lock. The
+ * lock is a file that names the process holding it. The file is created with link(2), which fails if it already exists.
+ * A file left by a dead process is moved away first. The lock from the storage library isn't used here, because the
+ * guard must not load native modules.
  */
 export function lockGuardDirectory(directory: string): () => void {
   const path = join(directory, 'guard.lock');
@@ -44,7 +45,8 @@ function removeStale(directory: string, path: string): void {
     if (errnoOf(error) === 'ENOENT') return;
     throw error;
   }
-  // Another guard may have taken the lock between the check and the rename. If so, put its lock back.
+  // The file that was just moved away may be a fresh lock, which another guard created after the check above. If so,
+  // put it back.
   const moved = readJsonFile(aside) as Holder | undefined;
   if (moved !== undefined && isSameProcess(moved.pid, moved.identity)) {
     renameSync(aside, path);

@@ -45,7 +45,8 @@ describe('deaths', () => {
       next.reports.some((it) => it.jobId === 'running' && it.end?.exitCode === 8),
     );
     await again.ready();
-    // The resent result is still unacknowledged on that session, so a new session sends it again.
+    // The coordinator never acknowledged the result of the job `over`. Break the session, so that the agent sends that
+    // result again in a new session.
     next.break();
     await only.session(2);
     await stop(again);
@@ -203,7 +204,8 @@ describe('SIGTERM', () => {
     const stopped = stop(agent);
     await eventually('it says that it drains', () => session.draining === 'its agent is replaced');
     session.assign('late', 1, FOREVER);
-    // Acknowledge the drain only now.
+    // Acknowledge the agent's drain announcement only after that assignment, so that the job arrives while the agent is
+    // already stopping.
     session.send({ reportsAcknowledged: { sequences: session.sequences } });
     await stopped;
     await processOf(data, 'late');

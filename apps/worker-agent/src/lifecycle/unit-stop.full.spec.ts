@@ -22,7 +22,10 @@ const BY_SIGTERM = [
   'set -e; (echo up; exec sleep 600); echo never',
   'trap "exit 143" TERM; echo up; while :; do sleep 0.05; done',
 ];
-/** Commands that handle SIGTERM and exit with 1. The guard recognizes that only if it received SIGTERM too. */
+/**
+ * Commands that catch SIGTERM and exit with status 1. The guard (the jobs' parent process) can tell this from an
+ * ordinary failure only if it received SIGTERM too.
+ */
 const BY_CHOICE = ['trap "exit 1" TERM; echo up; while :; do sleep 0.05; done'];
 
 interface Unit extends UsableAgent {
@@ -33,7 +36,10 @@ interface Unit extends UsableAgent {
   readonly groups: readonly number[];
 }
 
-/** Starts an agent with running jobs, like a service manager's unit. */
+/**
+ * Starts an agent and some running jobs. Together they stand for a systemd unit, whose processes are all signalled when
+ * it stops.
+ */
 async function unit(mode: string, scripts: readonly string[], jobs: number): Promise<Unit> {
   const only = await startCoordinator();
   const usable = await startUsable([only], [`--on-stop=${mode}`, `--capacity=${jobs}`, '--restart-grace=500ms']);
@@ -63,9 +69,10 @@ async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
 }
 
 /**
- * Sends SIGTERM to the jobs first, and to guard and agent once the jobs have ended. The guard waits only 2 s for its
- * own signal before it reports a job as failed. So if a job failed and this test took over 1 s to signal the guard, the
- * run proves nothing and is repeated.
+ * Sends SIGTERM to the jobs, waits for them to end, and then sends it to the guard (the jobs' parent process) and the
+ * agent. Returns the reported outcomes. The guard reports a killed job as failed unless it gets SIGTERM itself within 2
+ * s. A slow machine can miss that window, so the scenario is repeated if a job failed and signalling the guard took
+ * over 1 s.
  */
 async function outcomesWhenJobsGoFirst(mode: string): Promise<string[]> {
   const all = await unit(mode, BY_SIGTERM, BY_SIGTERM.length);

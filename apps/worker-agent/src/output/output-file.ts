@@ -12,7 +12,10 @@ import { SegmentWriter } from './segment-writer.js';
 export interface OutputLimits {
   /** The most bytes of one stream to keep on disk. Above it, the oldest segment is dropped. */
   readonly streamBytes: number;
-  /** Size of one segment file, an eighth of `streamBytes`. At least this much of the latest output is always kept. */
+  /**
+   * The size of each file (segment) into which the output stream is split: an eighth of `streamBytes`. At least this
+   * much of the latest output is always kept.
+   */
   readonly segmentBytes: number;
 }
 
@@ -26,15 +29,19 @@ export interface OutputModules {
 export interface OutputLoss {
   readonly stream: 'stdout' | 'stderr';
   readonly cause: string;
-  /** The last bytes of the stream, which its files may lack. */
+  /** The last bytes of the stream. They are kept in memory, because they may not have reached the disk. */
   readonly tail: Buffer;
 }
 
 /**
- * No output is dropped this soon after the attempt's start, so that a reader that wants every byte has time to connect.
+ * For this long after an attempt starts, none of its output is deleted. This gives a client that wants the complete
+ * output time to connect.
  */
 const READER_GRACE_MS = 1_000;
-/** How often to check whether a reader that wants every byte has advanced, so that old output can be dropped. */
+/**
+ * Old output isn't deleted while a client that wants the complete output still needs it. This is how often the client's
+ * progress is checked.
+ */
 const HOLD_CHECK_MS = 50;
 
 /** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
@@ -66,7 +73,7 @@ export class OutputFile {
     readonly name: 'stdout' | 'stderr',
     readonly limits: OutputLimits,
     readonly modules: OutputModules,
-    /** The other output stream of the attempt. */
+    /** Returns the attempt's other output stream: stderr if this one is stdout, and vice versa. */
     readonly other: () => Pick<OutputFile, 'arrivedBytes'>,
     masker: Masker,
   ) {
@@ -97,7 +104,10 @@ export class OutputFile {
     return this.#closed;
   }
 
-  /** Call when the attempt's processes have exited. Reads what is left and stops, even if a daemon holds the pipe. */
+  /**
+   * Reads the remaining output and stops, even if a leftover background process keeps the pipe open. Call it when the
+   * attempt's processes have exited.
+   */
   finish(): void {
     this.#finishing = true;
     if (!this.#atEnd) drainPipe(this.source, this.modules.timers);
@@ -144,8 +154,8 @@ export class OutputFile {
   }
 
   /**
-   * Deletes the oldest output files until the stream fits its size limit. If a reader that wants every byte still needs
-   * them, this waits, which pauses the command.
+   * Deletes the oldest output files until the stream fits its size limit. If a client that wants the complete output
+   * still needs those files, waits for that client first. The wait also blocks the job's command from writing more.
    */
   async #dropOldest(): Promise<void> {
     const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
@@ -163,8 +173,9 @@ export class OutputFile {
   }
 
   /**
-   * Whether a reader may still need the bytes before `end`. That includes bytes it has recently read (up to half the
-   * size limit), because it may lose them in transit and ask again.
+   * Whether a client that is reading the output may still need the bytes before position `end`. Bytes that were just
+   * sent to the client can get lost in transit and be requested again. So the client must be past `end` by half of
+   * `streamBytes` before this returns false.
    */
   #isHeld(end: number): boolean {
     const { clock } = this.modules;

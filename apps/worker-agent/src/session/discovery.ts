@@ -57,9 +57,9 @@ export interface DiscoverySettings {
 }
 
 /**
- * Finds coordinators through registries, Consul and ZooKeeper, and registers this worker there. Running jobs don't
- * depend on discovery: while a store is unreachable, the agent keeps using the addresses it knows. The coordinators,
- * not the store, decide which of two workers with the same id is newer.
+ * Finds coordinators through the configured discovery services (Synod's registry, Consul or ZooKeeper), and registers
+ * this worker with those services. While a service is unreachable, the agent keeps using the addresses that it knows,
+ * so running jobs are not affected.
  */
 export class Discovery {
   constructor(readonly settings: DiscoverySettings) {}

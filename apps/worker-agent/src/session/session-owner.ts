@@ -8,7 +8,7 @@ import { assignedSpec } from '../assignments/assigned-spec.js';
 import type { HostResources } from '../resources/host-resources.js';
 import type { Assignment, WorkerAgent } from '../assignments/worker-agent.js';
 
-/** The description of this worker that is sent in each Hello. */
+/** The description of this worker that the agent sends in Hello, the first message of each session. */
 export interface WorkerFacts {
   readonly workerId: string;
   readonly incarnation: number;
@@ -22,9 +22,15 @@ export interface SessionOwnerModules {
   readonly agent: WorkerAgent;
   readonly heartbeats: Heartbeats;
   readonly log: Logger;
-  /** Whether the guard can run HTTP tasks. Called for each Hello. Default: false. */
+  /**
+   * Whether the guard (the process that runs the jobs) can run HTTP tasks. Called at the start of each session.
+   * Default: false.
+   */
   readonly runsHttp?: () => boolean;
-  /** Whether the guard can pass results between workflow steps. Called for each Hello. Default: false. */
+  /**
+   * Whether the guard (the process that runs the jobs) can pass results between workflow steps. Called at the start of
+   * each session. Default: false.
+   */
   readonly runsParts?: () => boolean;
   /** The host's resources. If absent, the worker offers none. */
   readonly host?: HostResources;
@@ -35,7 +41,10 @@ export interface SessionOwnerModules {
   readonly onOutdated: () => void;
 }
 
-/** Connects the session to the {@link WorkerAgent}: converts wire messages to domain types and passes them on. */
+/**
+ * Receives the messages of the agent's session with a coordinator, converts them to domain types, and passes them to
+ * the {@link WorkerAgent}.
+ */
 export class AgentSessionOwner implements SessionOwner {
   #failures = 0;
 

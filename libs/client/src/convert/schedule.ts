@@ -12,7 +12,7 @@ import type { Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from 
 import { checked, invalid, required, within } from './checks.js';
 import { givenSpec, withTask } from './spec.js';
 
-/** @throws SynodClientError `invalidArgument` */
+/** Converts a schedule to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
   const { timing, job, ...rules } = withNestedTiming(required(spec, 'spec'));
   const given = {
@@ -35,7 +35,7 @@ function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpe
   return { ...spec, timing: Object.fromEntries(timingFields) as unknown as ScheduleTiming };
 }
 
-/** @throws SynodClientError `invalidArgument` */
+/** Converts a schedule's timing to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function timingToWire(timing: ScheduleTiming): WireTimingInput {
   return writeTiming(givenTiming(timing));
 }

@@ -141,7 +141,8 @@ describe('attempts of a worker', () => {
     expect(signal.aborted).toBe(false);
     bench.pass(1);
     expect(signal.aborted).toBe(true);
-    // Reporting the attempt as lost would let it run elsewhere, so nothing is reported until the handler returns.
+    // The handler is still running. Reporting the attempt as lost would let the job start elsewhere at the same time,
+    // so the runner reports nothing yet.
     bench.pass(60_000);
     expect(bench.ends()).toEqual([]);
     running?.finish('too late');

@@ -25,13 +25,15 @@ export type Phase1Outcome =
 const WAITING: Phase1Outcome = Object.freeze({ kind: 'waiting' });
 
 /**
- * Phase 1 over the suffix of the log ("Paxos Made Simple", section 3), at one ballot of this node.
+ * Runs Paxos phase 1 for one ballot of this node, for all undecided slots at once ("Paxos Made Simple", section 3). For
+ * each slot, it takes the reported value with the highest ballot, or else a no-op. Two more rules keep this from
+ * overwriting a chosen value (pitfalls P4, P14).
  *
- * The naive rule, "take the value of the highest reported ballot and fill the rest with no-ops", loses values in two
- * ways. First, an acceptor doesn't report slots that it knows to be chosen. So the candidate fetches through the
- * highest `chosenThroughSlot` of its quorum, and recovers only the slots above it, which all of them reported. Second,
- * a damaged record would look like an empty slot. So that acceptor isn't counted for the slot, and a slot without a
- * counted quorum blocks phase 1 until another acceptor answers (P4, P14).
+ * 1. An acceptor doesn't report the slots that it knows to be chosen. So this node first fetches every slot that any of
+ * the answering acceptors knows to be chosen, and takes values from the reports only for later slots.
+ *
+ * 2. An acceptor with a damaged record can't say what it accepted for that slot. So it doesn't count towards the quorum
+ * for that slot, and phase 1 may have to wait for another acceptor.
  */
 export class Phase1 {
   private readonly reports = new Map<NodeId, Report>();
@@ -61,7 +63,10 @@ export class Phase1 {
     this.progressedAtMs = this.env.nowMs;
   }
 
-  /** Phase 1a. The prepares wait until this node's own promise is flushed, or a restart could reuse the ballot (P2). */
+  /**
+   * Sends the prepare messages (phase 1a). They leave only after this node's own promise is on disk. Otherwise the node
+   * could forget the ballot in a crash and use it again (pitfall P2).
+   */
   start(): void {
     this.askedVersion = this.env.membership.version;
     for (const peer of this.env.membership.peers) if (!this.isComplete(peer)) this.prepare(peer);
@@ -79,8 +84,8 @@ export class Phase1 {
   }
 
   /**
-   * Collects one chunk of a promise. A resent promise may be split differently, if its acceptor has since learned of
-   * more chosen slots; the earlier chunks are then discarded.
+   * Stores one chunk of an acceptor's promise. When an acceptor resends its promise, the content or the number of
+   * chunks may have changed. In that case the chunks received earlier are discarded.
    */
   onPromised(from: NodeId, body: PromisedBody): void {
     if (!equalBallots(body.ballot, this.ballot) || this.isComplete(from)) return;
@@ -115,10 +120,10 @@ export class Phase1 {
   }
 
   /**
-   * The fallback for a candidate that can't fetch what other acceptors know to be chosen, for example because the only
-   * such acceptor lost its checkpoint. Recovers from a quorum of the acceptors that are not ahead, as if the others
-   * were silent. This is safe because each of them reported every slot above this node's chosen slots, which is all
-   * that phase 1 requires.
+   * Finishes phase 1 while ignoring the acceptors that know more chosen slots than this node. It is a fallback for when
+   * this node can't fetch those slots, for example because the only acceptor that had them lost its checkpoint. The
+   * remaining acceptors must still form a quorum. That is safe, because each of them has reported all its accepted
+   * values for the slots that this node doesn't know to be chosen.
    */
   recoverWithoutThoseAhead(): readonly SlotEntry[] | undefined {
     const chosenThroughSlot = this.acceptor.knownChosenSlot;
@@ -167,9 +172,9 @@ export class Phase1 {
   }
 
   /**
-   * Returns the value for each slot from `fromSlot` to the last reported slot, or undefined while any of them lacks a
-   * quorum of readable records. The result stops at the first membership entry: once that is chosen, a quorum of the
-   * new members must decide the slots above it.
+   * Returns the value to propose for each slot, from `fromSlot` to the last slot that an acceptor reported. Returns
+   * undefined if, for any of these slots, fewer than a quorum of acceptors could read their record. The result ends at
+   * the first entry that changes the membership, because later slots need a quorum of the new members.
    */
   private recover(counted: readonly Report[], fromSlot: Slot): SlotEntry[] | undefined {
     const best = new Map<Slot, { readonly accepted: AcceptedEntry; readonly reporters: number }>();
@@ -203,7 +208,10 @@ export class Phase1 {
   }
 }
 
-/** Returns the report with the higher ballot. Two reports with the same ballot must have the same value (I3). */
+/**
+ * Returns whichever of two accepted entries for a slot has the higher ballot. Entries with the same ballot must have
+ * the same value (invariant I3).
+ */
 function higher(
   known: { readonly accepted: AcceptedEntry; readonly reporters: number },
   accepted: AcceptedEntry,

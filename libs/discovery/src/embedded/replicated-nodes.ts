@@ -14,8 +14,8 @@ export interface ReplicatedNodes {
    */
   propose(command: RegisterNode | DeregisterNode): Promise<CommandReply>;
   /**
-   * The nodes in this replica's applied state. A record keeps its object identity until the node registers again, which
-   * counts as a renewal.
+   * Returns the registered nodes, as this replica knows them. The same object is returned for a node until that node
+   * registers again. The caller can therefore detect a renewed registration by comparing object identity.
    */
   nodes(): readonly NodeRecord[];
   /** Calls the listener after each applied entry that affects nodes. Returns a function that unsubscribes. */
@@ -23,9 +23,9 @@ export interface ReplicatedNodes {
   /** Whether this replica leads, as far as it knows. */
   leading(): boolean;
   /**
-   * Forwards renewals to the leader's node store. Returns false if no leader is known. Losing some is harmless, as
-   * nodes keep renewing. If this function is absent, a follower registers the node again for each renewal, which costs
-   * a log entry.
+   * Forwards nodes' renewals of their registrations to the leader. Returns false if no leader is known. A lost renewal
+   * is harmless, because nodes renew repeatedly. If this function is absent, a follower handles each renewal by
+   * registering the node again, which costs a log entry.
    */
   readonly relay?: (renewals: readonly NodeRenewal[]) => boolean;
 }

@@ -87,7 +87,8 @@ export class FolderWatch {
   }
 
   /**
-   * Returns the nodes in creation order, so that the latest of several registrations with the same incarnation wins.
+   * Returns the registered nodes, oldest registration first. If one process has registered several times, its newest
+   * registration then comes last and overrides the others.
    */
   private inOrder(): readonly NodeRecord[] {
     const stampOf = (name: string): string => parseRegistrationName(name)?.stamp ?? '';

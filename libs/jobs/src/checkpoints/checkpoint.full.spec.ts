@@ -66,8 +66,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
 
 /**
- * Input for the command generator that makes it use the session's next sequence number rather than repeat an earlier
- * one.
+ * A fixed input for the random command generator. With it, the generator gives the command a new sequence number, so
+ * the command is not treated as a duplicate.
  */
 const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
@@ -142,7 +142,10 @@ class World {
     }
   }
 
-  /** Applies commands that delete the first checkpoint page of every kind. */
+  /**
+   * Applies commands that remove the oldest jobs, workers, schedules and so on. For each kind of record, this deletes
+   * the first page of the checkpoint.
+   */
   private renew(): void {
     const specs = Array.from({ length: 260 }, () => aSpec());
     this.command(
@@ -163,7 +166,8 @@ class World {
       );
     }
     this.command(...cancels);
-    // Manually retried jobs stay in the state, and push the other finished jobs out.
+    // Retry and cancel four jobs. A manually retried job stays in the replicated state after it finishes, so these four
+    // displace the finished jobs that were kept there before.
     const again = cancels.slice(-4).flatMap((cancel) => {
       const ended = this.retired.findLast(({ jobId }) => jobId === cancel.jobId);
       const retry = { type: 'retryJob' as const, jobId: cancel.jobId, ifRevision: undefined };
@@ -208,7 +212,7 @@ describe('a checkpoint of the state', () => {
         world.finish(drawn.length % 8 === 0);
         for (const what of world.seen) seen.add(what);
       }),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
+      // The seed is fixed, because the assertion below needs the random cases to cover every kind of outcome.
       { numRuns: 150, seed: 1 },
     );
     // Check that the random runs covered each kind of outcome.

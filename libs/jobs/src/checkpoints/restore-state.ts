@@ -171,8 +171,9 @@ export class StateRestore {
   }
 
   /**
-   * Restores the order of finished jobs and offline workers. They share one sequence of order numbers with nodes and
-   * idempotency keys. Throws if any number is used twice or is above `lastOrder`, the last one issued.
+   * Rebuilds the ordered lists of finished jobs and of offline workers from their order numbers. One counter issues
+   * these numbers, and also those of registered nodes and idempotency keys. Throws if a number appears twice, or
+   * exceeds `lastOrder`, the counter's last value.
    */
   private finishOrders(lastOrder: number): void {
     const { state, finished, offline } = this;

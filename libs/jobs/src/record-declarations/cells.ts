@@ -3,7 +3,7 @@ import type { OptionalShape, Shape } from './shape.js';
 import type { HashLanes } from './hash-lanes.js';
 
 interface Kind<Value> {
-  /** The name of the kind in error messages. */
+  /** The name of this type of value, as shown in error messages. */
   readonly name: string;
   readonly is: (value: unknown) => boolean;
   readonly mix: (lanes: HashLanes, value: Value) => void;
@@ -11,8 +11,8 @@ interface Kind<Value> {
 }
 
 /**
- * Creates the `Shape` of a type that JSON represents directly. Values are encoded as a plain array, with only one
- * element if they are all equal.
+ * Creates the `Shape` (encoder, decoder and hash) for a field type that JSON can represent directly. The field's values
+ * from many records are encoded together as one array. If all values are equal, the array holds that value only once.
  */
 function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Value> {
   return {
@@ -111,7 +111,10 @@ export function amountsText(value: Readonly<Record<string, number>>): string {
     .join();
 }
 
-/** A constant, such as the tag that distinguishes one kind of record from the others. It takes no space when stored. */
+/**
+ * A field with a constant value, such as the tag that distinguishes one kind of record from the others. It takes no
+ * space when stored.
+ */
 export function only<const Word extends string | true>(value: Word): Shape<Word> {
   const all = [value];
   return {
@@ -152,8 +155,8 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
 const NONE_GIVEN: readonly undefined[] = [undefined];
 
 /**
- * Decodes a field that only some records have. `places` has a 1 for each record that has it, and `column` holds those
- * records' values.
+ * Decodes an optional field of several records. `places` has one number per record: 1 if the record has the field, and
+ * 0 if not. `column` holds the field's values for the records that have it.
  */
 function readPlaces<Value>(
   shape: Shape<Value>,
@@ -177,8 +180,8 @@ export function optional<Value>(shape: Shape<Value>): OptionalShape<Value> {
 }
 
 /**
- * An optional field that was appended to an existing record. When absent it does not affect the hash, so records from
- * before the field existed keep their hashes.
+ * Declares an optional field that was added to a record type after its release. An absent value doesn't affect the
+ * record's hash, so records written before the field existed keep their hashes.
  */
 export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
   return {
@@ -190,9 +193,9 @@ export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
 }
 
 /**
- * This text appears in the JSON of encoded records exactly when one of them marks a value as secret. Stored records can
- * therefore be checked for secrets without decoding them. User data can't imitate the text: quotes in strings are
- * escaped, and the values of `labels` are never lists.
+ * A marker that appears in the JSON of encoded records if and only if a record contains a value marked as secret.
+ * Searching for it finds secrets without decoding the records. User data can't produce the marker: quotes inside
+ * strings are escaped, and a user-defined key named `secret` never has a list as its value.
  */
 export const SECRET_COLUMN = '{"secret":[';
 

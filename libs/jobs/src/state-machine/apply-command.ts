@@ -35,7 +35,9 @@ import { isNotificationCommand } from '../features/notifications/commands.js';
 import type { JobsState } from './jobs-state.js';
 import type { StoredReply } from './replies.js';
 
-/** Checks and applies one command. The caller has already filtered out duplicates through the client session. */
+/**
+ * Checks and applies one command. The caller must already have filtered out resent commands that were applied before.
+ */
 export function applyCommand(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
   const needed = neededFeatureLevel(body);

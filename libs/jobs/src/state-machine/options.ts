@@ -3,28 +3,34 @@ import { MAX_FEATURE_LEVEL } from './feature-levels.js';
 import { MAX_GROUP_ID } from '../features/jobs/job-id.js';
 
 /**
- * Limits of the state machine. They decide what commands do, so they are part of the replicated behaviour: every member of
- * a group must run with the same values, and a change of one needs a new feature level. Defaults are the product's.
+ * Limits of the state machine. They affect the outcome of commands, so every member of a group must run with the same
+ * values. Changing a value therefore needs a new feature level (the version of the replicated behaviour). Production
+ * uses the defaults.
  */
 export interface JobsOptions {
   /** The id of the Paxos group, which is part of each job id. 0 to 1,023, default 0. */
   readonly groupId: number;
   /**
-   * Log slots and fencing tokens count up from this value. After a restore, it must exceed every slot and token that
-   * was used before. Default 0. A state loaded from a checkpoint uses the checkpoint's counters instead.
+   * The starting value of the counters for log slots and fencing tokens. Default 0. After a restore from a backup, it
+   * must exceed every slot and token that was used before. It is ignored when the state is loaded from a checkpoint,
+   * which has its own counters.
    */
   readonly base: number;
-  /** High part of fencing tokens: raised when a backup is restored. 0 to 65,535, default 0. */
+  /**
+   * The most significant part of each fencing token. It is raised when a backup is restored, so that new tokens are
+   * higher than old ones. 0 to 65,535, default 0.
+   */
   readonly generation: number;
   /** The most jobs in one `SubmitJobs`. 1 to 100,000, default 10,000. A larger command is refused. */
   readonly maxJobsPerCommand: number;
   /**
-   * The most jobs that one log entry submits. 1 to 500,000 (the default). Further submissions in the entry are refused,
-   * because each entry has only a limited range of job ids.
+   * The most jobs that all commands of one log entry may submit together. 1 to 500,000 (the default). Each entry has
+   * only a limited range of job ids, so further submissions in that entry are refused.
    */
   readonly maxJobsPerEntry: number;
   /**
-   * The most jobs held for large submissions that are uploaded in chunks. Default 200,000. Further chunks are refused.
+   * A large submission is uploaded in chunks, which wait in the state until the submission is complete. This is the
+   * most jobs that all waiting chunks may contain. Default 200,000. Further chunks are refused.
    */
   readonly maxStagedJobs: number;
   /**
@@ -32,24 +38,27 @@ export interface JobsOptions {
    */
   readonly maxUnfinishedJobs: number;
   /**
-   * The most finished jobs kept in the replicated state. Default 50,000. A finished job is kept if one of its attempts
-   * may still report, or if it was retried manually.
+   * The most finished jobs kept in the replicated state. Default 50,000. A finished job stays in that state if a worker
+   * may still send a report for one of its attempts, or if the job was retried manually.
    */
   readonly maxFinishedJobs: number;
   /**
-   * The most text (task, results, output tails) in the kept finished jobs, in UTF-16 units. Default 64 Mi. Applies
-   * together with `maxFinishedJobs`.
+   * The maximum total text size (tasks, results and final output) of the finished jobs that stay in the replicated
+   * state, in UTF-16 code units. Default 64 * 2^20. The limit `maxFinishedJobs` applies as well.
    */
   readonly maxFinishedTextUnits: number;
   /** The most dead letters: failed or expired jobs, kept separately so that they can be retried. Default 20,000. */
   readonly maxDeadLetters: number;
-  /** The most text in the dead letters, in UTF-16 units. Default 16 Mi. */
+  /**
+   * The maximum total text size of the dead letters (failed or expired jobs that are kept for a retry), in UTF-16 code
+   * units. Default 16 * 2^20.
+   */
   readonly maxDeadLetterTextUnits: number;
   /** The most queues that have settings. Default 10,000. Settings for further queues are refused. */
   readonly maxQueues: number;
   /**
-   * The most idempotency keys remembered, counted separately for keys that live up to an hour and for longer-lived
-   * keys. Default 100,000. The keys closest to expiry are dropped first.
+   * The most idempotency keys remembered. Default 100,000. The limit applies separately to two groups: keys with a
+   * lifetime of up to an hour, and keys with a longer lifetime. In a full group, the key closest to expiry is dropped.
    */
   readonly maxIdempotencyKeys: number;
   /** How long an idempotency key is remembered, by the state machine's clock. Default 24 h. */
@@ -60,15 +69,19 @@ export interface JobsOptions {
    */
   readonly maxOfflineWorkers: number;
   /**
-   * The most schedules; further ones are refused. Default 20,000, for which a new leader can still compute all next run
-   * times before any run becomes late.
+   * The maximum number of schedules. Further schedules are refused. The default of 20,000 is low enough for a new
+   * leader to compute every schedule's next run time before any run becomes late.
    */
   readonly maxSchedules: number;
-  /** Nodes of the embedded node store. Default 10,000; the one that registered longest ago is dropped first. */
+  /**
+   * The most processes that may be registered in the built-in service registry (the embedded node store). Default
+   * 10,000. At the limit, the oldest registration is dropped.
+   */
   readonly maxNodes: number;
   /**
-   * The highest feature level that this program supports: a command above it stops the replica before it applies anything.
-   * 1 to 1,000,000, default {@link MAX_FEATURE_LEVEL}; another value is for tests. The one option that may differ between members.
+   * The highest feature level (version of the replicated behaviour) that this program supports. If a command needs a
+   * higher level, the replica stops without applying it. 1 to 1,000,000, default {@link MAX_FEATURE_LEVEL}. Only tests
+   * use another value. This is the only option that may differ between members.
    */
   readonly maxFeatureLevel: number;
 }
@@ -95,12 +108,16 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
 };
 
 /**
- * The number of replies kept for one client session. A command whose sequence number is this far behind the newest is
- * refused. A coordinator that keeps fewer commands than this in flight never sees that refusal.
+ * How many replies the state machine remembers for each coordinator, so that it can answer a resent command without
+ * applying it twice. A command is refused if its sequence number is this far behind that coordinator's newest. A
+ * coordinator avoids the refusal by keeping fewer commands than this in flight.
  */
 export const CLIENT_SESSION_WINDOW = 4_096;
 
-/** The most client sessions remembered. Each coordinator id has one, and the least recently used is evicted first. */
+/**
+ * The most client sessions remembered. A client session holds the replies to one coordinator's recent commands. At the
+ * limit, the least recently used session is dropped.
+ */
 export const MAX_CLIENT_SESSIONS = 1_024;
 
 /** The most attempts kept in a job's record. The oldest are dropped first. */

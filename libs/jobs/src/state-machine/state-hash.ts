@@ -2,8 +2,8 @@ import { formatLanes } from '../record-declarations/hash-lanes.js';
 import type { HashLanes } from '../record-declarations/hash-lanes.js';
 
 /**
- * The prefix of each state hash. Increase it when the same state would hash differently, for example after a change to
- * the field order or the mixing function. The first release wrote hashes without a version.
+ * The version number that prefixes each state hash. Increase it whenever the same state would get a different hash, for
+ * example after a change to the field order or the hash function. Hashes written by the first release have no prefix.
  */
 const STATE_HASH_VERSION = 2;
 

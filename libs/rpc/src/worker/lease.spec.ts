@@ -13,7 +13,7 @@ describe('the length of a worker lease', () => {
 
   it('ends, at any lostAfter and with clocks 2 in 1,000 apart, half a second before the coordinators stop waiting', () => {
     for (let lostAfterMs = 3_000; lostAfterMs <= 86_400_000; lostAfterMs = Math.ceil(lostAfterMs * 1.1)) {
-      // The worker's clock is slow: its lease lasts longer in true time.
+      // Assume that the worker's clock runs 0.2% slow, so that its lease really lasts 1.002 times as long.
       expect(workerLeaseMs(lostAfterMs) * 1.002 + 490).toBeLessThanOrEqual(lostAfterMs);
     }
   });

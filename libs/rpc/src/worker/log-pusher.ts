@@ -1,16 +1,22 @@
 import type { WireGetJobLogsResponseInput, WirePushLogsRequestInput, WireTailLogs } from '@synod/wire';
 
 /**
- * The most output per message. Messages are written one at a time; for a slow reader, grpc-js buffers 1 MiB and another
- * 1 MiB is in transit.
+ * The most bytes of job output in one message. Messages are written one at a time. Even so, about 2 MiB can be pending
+ * for a slow reader: 1 MiB in the buffer of grpc-js, and 1 MiB in transit.
  */
 const CHUNK_BYTES = 64 * 1024;
-/** The most concurrent readers. Further requests are ignored, and their coordinator times out after a few seconds. */
+/**
+ * The most logs that this worker streams at once. It ignores further requests, so the requesting coordinator times out
+ * after a few seconds.
+ */
 const MAX_TAILS = 256;
 
 /** One reader's position in the log of an attempt. */
 export interface LogReading {
-  /** Whether more output may come. Check it before `next`: once it is false, all output is readable. */
+  /**
+   * Whether the attempt may still write more output. Call it before `next`: if it returns false and `next` then returns
+   * nothing, the whole log has been read.
+   */
   isActive(): boolean;
   /** Returns the next chunk and advances past it, or undefined if no data is available yet. */
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined;
@@ -124,7 +130,10 @@ class LogTail {
     leave();
   }
 
-  /** Resolves when `begin` calls `done`, or when the reader is gone. */
+  /**
+   * Starts an operation by calling `begin`. Resolves when the operation calls `done`, or earlier if the log's reader
+   * disconnects.
+   */
   #wait(begin: (done: () => void) => void): Promise<void> {
     return new Promise((resolve) => {
       if (this.#over) return resolve();

@@ -105,7 +105,8 @@ const CASES: readonly Case[] = [
     remedies: [/synod queue set default --max-running-per-key 2$/],
   },
   {
-    // The limit was lowered while two jobs with the key were running, so raising it by one would not be enough.
+    // Two jobs with the same key are running when the per-key limit is lowered to 1. So the remedy must suggest a limit
+    // of 3, because 2 would leave no room for another job.
     codes: ['ahead', 'keyFull', 'workersFull'],
     arrange: (scene) => {
       scene.submit(2, { limitKey: 'a' });
@@ -232,7 +233,7 @@ describe('explanation of a job that does not run', () => {
       expect(hindrances.map(({ code }) => code)).toEqual(codes);
       hindrances.forEach(({ remedy }, at) => expect(remedy).toMatch(remedies[at] ?? /^$/));
       expect(hindrances.some(({ message }) => summary?.startsWith(message))).toBe(true);
-      // As on a real cluster, every job that can start does so after each remedy.
+      // Apply each suggested remedy, and after each one start every job that can start, as a real cluster would.
       for (const reason of hindrances) {
         scene.apply(reason);
         scene.settle();
@@ -259,7 +260,7 @@ describe('explanation of a job that does not run', () => {
 
   it('every code has a case', () => {
     const seen = new Set(CASES.flatMap(({ codes }) => codes));
-    // The next test covers a cluster with no workers.
+    // No case above produces `noWorkers`. Count it as covered, because the next test checks it.
     seen.add('noWorkers');
     expect([...seen].sort()).toEqual(Object.keys(CODES).sort());
   });

@@ -22,7 +22,7 @@ export interface Rejection {
 export interface WorkerSearch {
   readonly online: number;
   readonly fitting: number;
-  /** How many attempts of the job the fitting workers could start now. */
+  /** How many attempts of the job could start now, summed over all workers that meet the job's requirements. */
   readonly room: number;
   readonly rejections: readonly Rejection[];
 }
@@ -91,7 +91,7 @@ export function resourcesText(resources: Resources): string {
     .join();
 }
 
-/** The labels of a minimal worker that could run the job, including the labels that encode its resources. */
+/** Returns example labels that a worker would need to run the job. The job's resources are expressed as labels too. */
 export function labelsFor({
   workerLabels,
   constraints = [],

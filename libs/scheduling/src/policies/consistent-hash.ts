@@ -3,7 +3,8 @@ import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob, PlacementStrategy } from './strategy.js';
 
 /**
- * The key to hash. A job that inherits a hashing policy from its queue may have no placement key, and then uses its id.
+ * Returns the text that is hashed to choose a job's worker: the job's placement key, or its id if it has no key. The
+ * key can be missing when the hashing policy comes from the job's queue.
  */
 export function keyOf({ placementKey, jobId }: PlacedJob): string {
   return placementKey === '' ? jobId : placementKey;
@@ -14,8 +15,8 @@ export class ConsistentHash implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
   /**
-   * The index of each worker that had room at the start of the plan, by id. Workers are removed when they are found to
-   * be full.
+   * The workers that may still have room in this round of planning, as a map from worker id to worker index. A worker
+   * is removed once it turns out to be full.
    */
   private free: Map<string, number> | undefined;
 
@@ -32,8 +33,9 @@ export class ConsistentHash implements PlacementStrategy {
     const key = keyOf(job);
     const ring = round.ring();
     while (free.size > 0) {
-      // Walking the ring takes about (all workers / free workers) steps, and checking each free worker takes one step
-      // per free worker. Picking the cheaper method bounds the cost at about the square root of the number of workers.
+      // There are two ways to find the first free worker on the ring. Walking the ring takes about `ring.size /
+      // free.size` steps. Comparing all free workers takes `free.size` steps. Use the cheaper way, which never takes
+      // much more than sqrt(ring.size) steps.
       const owner =
         free.size * free.size > ring.size
           ? ring.firstAccepted(key, (workerId) => free.has(workerId))

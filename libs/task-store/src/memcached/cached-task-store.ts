@@ -8,7 +8,7 @@ import { MemcachedConnection } from './memcached-connection.js';
 export interface RecordCacheOptions {
   /** `memcached://host[:port][,host[:port]…]` */
   readonly url: string;
-  /** The keys are `synod:<name>:job:<jobId>`. */
+  /** The namespace in the cache keys, which have the form `synod:<name>:job:<jobId>`. */
   readonly name: string;
   /** How long a read waits for memcached before it asks the store instead. Default 100 ms. */
   readonly patienceMs?: number;
@@ -16,9 +16,12 @@ export interface RecordCacheOptions {
 
 export const MEMCACHED_URL_FORM = 'memcached://host[:port][,host[:port]…]';
 
-/** Bounds how long a record stays stale on a server that was unreachable when the record changed. */
+/**
+ * The lifetime of a cache entry. If a record changes while its memcached server is unreachable, the outdated entry is
+ * served for at most this long.
+ */
 const EXPIRES_IN_SECONDS = 600;
-/** By default, memcached refuses values above 1 MiB. */
+/** The largest record that is cached. By default, memcached refuses values above 1 MiB. */
 const MAX_VALUE_BYTES = 1_000_000;
 
 export interface CachedTaskStore extends FedTaskStore {
@@ -28,7 +31,7 @@ export interface CachedTaskStore extends FedTaskStore {
   cacheProblem(): string;
 }
 
-/** Throws `invalidArgument`. */
+/** Returns the servers listed in a `memcached://` URL. Throws `invalidArgument` if the URL is malformed. */
 export function parseMemcachedUrl(url: string): readonly HostAndPort[] {
   const [, hosts = ''] = /^memcached:\/\/([^/?#@]+)\/?$/.exec(url) ?? [];
   return hosts.split(',').map((text) => {

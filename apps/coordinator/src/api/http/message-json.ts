@@ -6,7 +6,10 @@ import { aliasesOf } from './field-aliases.js';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Serializes and deserializes a message, so that HTTP gets exactly the same defaults and dropped fields as gRPC. */
+/**
+ * Encodes a message as protobuf and decodes it again. This fills in defaults and drops unknown fields, so that the HTTP
+ * API behaves exactly like the gRPC API.
+ */
 function asReceived(message: string, value: object): Values {
   const codec = codecOf(message);
   return codec.deserialize(codec.serialize(value)) as Values;

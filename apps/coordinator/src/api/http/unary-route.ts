@@ -10,7 +10,10 @@ import { withTimes } from './query-time.js';
 import type { TimeParameter } from './query-time.js';
 import type { Parameter, Route, RouteInput } from './route.js';
 
-/** How a unary RPC is reached over HTTP. The schemas come from its messages. */
+/**
+ * Describes how a unary RPC is exposed over HTTP. The route's JSON schemas are derived from the RPC's protobuf
+ * messages.
+ */
 export interface UnaryRoute {
   readonly method: Route['method'];
   readonly path: string;
@@ -18,8 +21,8 @@ export interface UnaryRoute {
   readonly summary: string;
   readonly description?: string;
   /**
-   * The request fields that come from the path and from the query. All other fields come from the body, except that GET
-   * and DELETE have no body.
+   * `inPath` and `inQuery` name the request fields that come from the URL's path and from its query string. All other
+   * fields come from the request body, if the HTTP method has one.
    */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];

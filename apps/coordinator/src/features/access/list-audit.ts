@@ -9,7 +9,10 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { timingOfRecord } from '../schedules/index.js';
 
-/** Limits the total size of the former schedule specs in one page, to stay well below the 8 MiB message limit. */
+/**
+ * The maximum total size of the schedule definitions in one page of audit records. (A record includes the definition
+ * that was deleted or replaced.) It keeps the page well below the 8 MiB message limit.
+ */
 const MAX_PAGE_BYTES = 2 * 1024 * 1024;
 
 export async function listAudit(

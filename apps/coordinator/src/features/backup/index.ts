@@ -131,7 +131,8 @@ function scheduledBackups(
     },
     isHeld: () => view.hold !== undefined,
   });
-  // When the leader changes, a follower also aborts any backup copy that it is fetching.
+  // Followers run this callback too. On a follower, `onLeadershipLost` aborts the download of any backup that it is
+  // copying.
   kernel.leadership.onChange(({ serving }) => {
     if (!serving) manager.onLeadershipLost();
   });

@@ -8,13 +8,19 @@ import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 // the data directory looks like a valid group without jobs. A marker file stays in the directory until the last step,
 // so that a coordinator never serves such a half-built group.
 
-/** The content of the marker file. `aside` is the folder to which a recovery moves the former group's files. */
+/**
+ * The content of the marker file, which exists while a restore or recovery is unfinished. `aside` is the folder to
+ * which a recovery moves the old group's files.
+ */
 type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
 
 const MARKER_FILE = 'unfinished.json';
 /** The files and folders in the data directory of a coordinator that belongs to a group. */
 const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
-/** The files and folders that tie a data directory to one group. Finished jobs and their logs don't. */
+/**
+ * The files and folders in a data directory that are valid only for one consensus group. The archive of finished jobs
+ * and their logs is not listed, because a new group can keep using it.
+ */
 const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
 
 /** Runs a restore so that it takes effect completely or not at all. Throws UsageError unless the directory is empty. */
@@ -72,8 +78,8 @@ export async function undoUnfinished(directory: string, restores: boolean): Prom
 }
 
 /**
- * Runs `work` under a marker file, and rolls back if it fails. `work` must close everything it opens, even when it
- * rejects.
+ * Runs `work`, and undoes its changes if it fails. A marker file exists while it runs, so that a later start can detect
+ * an interrupted run. `work` must close everything it opens, even when it rejects.
  */
 async function runAtomically<Result>(
   directory: string,
@@ -84,8 +90,8 @@ async function runAtomically<Result>(
   const file = join(directory, MARKER_FILE);
   const hadMarker = existsSync(file);
   try {
-    // Check again under the lock: another coordinator may have started here while this process waited for the backup,
-    // and a rollback would delete its files.
+    // Check again that the directory is empty, now that it is locked. Another coordinator may have started in it since
+    // the first check, and undoing a failed restore would delete that coordinator's files.
     if (marker.what === 'restore') checkEmpty(directory);
     await writeFile(`${file}.new`, `${JSON.stringify(marker)}\n`, { flush: true });
     await renameDurably(`${file}.new`, file);

@@ -36,8 +36,8 @@ interface Action {
 /** How many commands are proposed concurrently. Concurrent commands share log entries. */
 const BATCH_SIZE = 200;
 /**
- * Error statuses that skip only the affected job. Any other error would hit the remaining jobs too, so it ends the
- * call.
+ * The error statuses that concern only one job, so the bulk action skips that job and continues. Any other error would
+ * probably affect the remaining jobs too, so it fails the whole call.
  */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
 
@@ -64,8 +64,8 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'ready', 'assigned', 'running'],
           denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
-            // If the filter excludes running jobs, cancel a job only if it is unchanged, because it may have started
-            // since it was selected.
+            // The job may have started since it was selected. If the filter excludes running jobs, such a job must not
+            // be cancelled, so require that its revision is unchanged.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
             const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
@@ -217,8 +217,9 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
 }
 
 /**
- * Wraps a bulk route so that `jobIds: []`, which a dry run without matches returns, selects no jobs. Protobuf can't
- * distinguish an empty list from a missing one, so the RPC would otherwise act on every job that matches the filter.
+ * Wraps a bulk route so that a request with `jobIds: []` acts on no jobs. A client sends that when it passes on the
+ * result of a dry run without matches. Protobuf can't tell an empty list from a missing one, so the RPC itself would
+ * act on every job that matches the filter.
  */
 function withEmptyLists(route: Route): Route {
   const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };

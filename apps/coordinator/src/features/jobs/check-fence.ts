@@ -8,9 +8,9 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Checks whether a fencing token is still current, for external resources that can't compare tokens themselves. The
- * read is linearizable: the answer was true at some moment between request and response. A later write is only
- * protected if the resource remembers the highest token that it has seen.
+ * Handles the RPC that checks whether a fencing token is still current. It serves external resources that can't compare
+ * tokens themselves. The answer is up to date (linearizable), but the token can become outdated right afterwards. Only
+ * a resource that remembers the highest token it has seen is fully protected.
  */
 export function checkFenceHandler(
   modules: Pick<RpcContext, 'reads' | 'findJob'>,

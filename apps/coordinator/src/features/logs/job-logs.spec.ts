@@ -196,7 +196,8 @@ describe('job logs', () => {
     const fromStart = test.read({ whole: true });
     await settled();
     expect(reads.map(({ outcome }) => outcome)).toEqual(['LOG_INCOMPLETE', 'ended']);
-    // A read from the start succeeds, because its chunk is marked as truncated.
+    // A read from position 0 gets no error. It receives the saved end of the output, marked as truncated, so the reader
+    // can see that output is missing.
     expect(fromStart.outcome).toBe('ended');
   });
 

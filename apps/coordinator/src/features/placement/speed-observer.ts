@@ -31,7 +31,8 @@ export class SpeedObserver implements SpeedView {
     for (const event of events) {
       if (event.type === 'workerChanged' && event.state !== 'online') this.speeds.forget(event.workerId);
       if (event.type !== 'attemptFinished' || event.end.outcome !== 'succeeded') continue;
-      // The same entry may already have removed the finished job from the state. In that case the sample is skipped.
+      // The log entry that finished the job may also have removed it from the state. The attempt's duration is then
+      // unknown and isn't recorded.
       const job = view.job(event.jobId);
       const durationMs = job === undefined ? undefined : durationOf(job, event.attempt);
       if (job === undefined || durationMs === undefined) continue;
@@ -67,8 +68,8 @@ function durationOf({ attempts }: JobRecord, number: number): number | undefined
 }
 
 /**
- * Returns a key for jobs that should take about equally long on any worker. Arguments vary between jobs and are left
- * out.
+ * Returns a key that groups similar jobs, whose durations can be compared between workers. The key leaves out a job's
+ * arguments, because they usually differ for every job.
  */
 function taskKeyOf({ queue, task }: JobSpec): string {
   switch (task.kind) {

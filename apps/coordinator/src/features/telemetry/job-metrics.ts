@@ -39,7 +39,8 @@ export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRec
       if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
       if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
     }
-    // Add 0 for the other outcomes too, because Prometheus sees no increase in a series that starts at 1.
+    // Add 0 for outcomes that didn't occur, so that their counters exist from the start. If a counter first appeared
+    // with the value 1, Prometheus would miss that first increase.
     for (const [queue, countsByState] of counts)
       for (const outcome of OUTCOMES) finished.add(countsByState[outcome] ?? 0, { queue, outcome });
   };

@@ -22,7 +22,10 @@ export class AgentSessions {
 
   constructor(private readonly modules: AgentSessionsModules) {}
 
-  /** Why this cluster is outdated, if a worker has reported a newer state than this cluster has. */
+  /**
+   * Set if a worker has seen a newer cluster state than this cluster has, which proves that this cluster is outdated.
+   * Holds the details.
+   */
   get outdated(): OutdatedCluster | undefined {
     return this.outdatedCluster;
   }
@@ -80,9 +83,9 @@ export class AgentSessions {
   }
 
   /**
-   * Ends all sessions after a snapshot replaced the state, because the skipped entries were never sent to the workers.
-   * Each worker opens a new session, on any coordinator, and its Welcome brings it up to date. Running attempts and
-   * leases don't depend on the session.
+   * Ends all worker sessions. Call it after a snapshot has replaced this coordinator's state. The snapshot skipped log
+   * entries, so the workers never got the assignments and cancellations in those entries. Each worker then opens a new
+   * session, whose first response brings it up to date. Running attempts are not affected.
    */
   replaced(): void {
     const error = unavailable('STATE_REPLACED', 'this coordinator had fallen behind: open another session');
@@ -123,7 +126,10 @@ export class AgentSessions {
     }
   }
 
-  /** Collects an assignment only if it is still active after the whole entry. Events arrive in fencing token order. */
+  /**
+   * Queues an assignment to be sent to its worker, unless the same log entry has already ended the attempt. Assignments
+   * are queued in fencing token order, because the events arrive in that order.
+   */
   private assigned(event: Extract<JobEvent, { type: 'attemptAssigned' }>, messages: Messages): void {
     const session = this.sessions.get(event.workerId);
     if (session?.worker?.incarnation !== event.workerIncarnation) return;
@@ -131,7 +137,10 @@ export class AgentSessions {
     if (attempt?.fencingToken.counter === event.fencingToken.counter) add(messages.assigned, session, attempt);
   }
 
-  /** Ends the local session if its worker restarted, was closed, or opened a session with another coordinator. */
+  /**
+   * Ends the worker's session on this coordinator if the worker has restarted, is no longer online, or has connected to
+   * another coordinator.
+   */
   private workerChanged(workerId: string, incarnation: number): void {
     const session = this.sessions.get(workerId);
     const record = this.modules.view.worker(workerId);

@@ -4,12 +4,15 @@ import type { Command, CommandReply, JobsView, WorkerRecord } from '@synod/jobs'
 export interface WorkerEvictorModules {
   readonly view: JobsView;
   /**
-   * The wall clock for drain deadlines. It should match the timestamps of log entries, so that a deadline that has
-   * passed here has also passed when the entry is applied.
+   * The wall clock against which drain deadlines are checked. It should be the clock that timestamps log entries. The
+   * state machine checks the deadline again by the entry's timestamp, and the two checks must agree.
    */
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly logger: Logger;
-  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
+  /**
+   * Proposes a command as the leader. If this coordinator loses its leadership, the command is not forwarded to the new
+   * leader.
+   */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 

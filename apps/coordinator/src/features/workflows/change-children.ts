@@ -4,8 +4,9 @@ import { failedPrecondition } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
-// Commands in the log address a child job by its own id, or by its parent and index. These functions translate a user's
-// command on a child job, such as `ID.load`, into that form. Commands for other jobs are returned unchanged.
+// Users can name a child job of a workflow or array through its parent, such as `ID.load` for the step `load`. Commands
+// in the log can't use such names: they need the child's own id, or its parent's id and an index. These functions
+// translate the names. Commands for other jobs are returned unchanged.
 
 export interface ChildChangeModules {
   readonly findJob: FindJob;

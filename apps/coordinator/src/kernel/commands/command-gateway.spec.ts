@@ -221,7 +221,8 @@ describe('command gateway', () => {
     for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     expect(route.sequences).toEqual([[1, 2, 3]]);
-    // The send window advances only when the oldest command has been applied.
+    // Replies to commands 2 and 3 don't let further commands be sent, because command 1, the oldest, is still
+    // unanswered.
     gateway.settled(2, reply);
     gateway.settled(3, reply);
     await settled();

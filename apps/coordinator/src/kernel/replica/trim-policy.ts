@@ -3,18 +3,18 @@ import type { Slot } from '@synod/consensus';
 /** How much of the log is kept below the checkpoint, for members that lag. */
 export interface TrimOptions {
   /**
-   * How many slots are kept, so that a restarted member can catch up from the log, which costs its peers less than a
-   * snapshot. The default of 20,000 covers at least half a minute of a busy cluster.
+   * How many log slots are kept below the checkpoint. They let a restarted member catch up from the log, which is
+   * cheaper than sending it a snapshot. The default of 20,000 is at least half a minute of a busy cluster's log.
    */
   readonly keptSlots: number;
   /** Like `keptSlots`, in bytes on disk. The smaller of the two limits applies. */
   readonly keptBytes: number;
   /**
-   * For a connected member that lags, up to this many times the usual amount is kept. Beyond that, a snapshot is
-   * cheaper.
+   * A multiplier for `keptSlots` and `keptBytes`. The log is kept for a lagging, connected member if that member is
+   * within the multiplied limits. A member that is further behind gets a snapshot, which is then cheaper.
    */
   readonly lagFactor: number;
-  /** The fewest slots that are worth a trim. */
+  /** The log is trimmed only when at least this many slots can be removed at once. */
   readonly stepSlots: number;
 }
 
@@ -32,10 +32,14 @@ export interface TrimFacts {
   readonly trimmedThroughSlot: Slot;
   /** Average size of an entry in the log. */
   readonly bytesPerSlot: number;
-  /** The `chosenThroughSlot` of each reachable member. Unreachable members don't hold back trimming (P20). */
+  /**
+   * For each reachable member, the slot up to which it has the chosen log. Unreachable members are left out, so that
+   * they can't prevent trimming (pitfall P20).
+   */
   readonly connected: readonly Slot[];
   /**
-   * The slots of snapshots that members are fetching or installed recently. They need the log after those slots (P19).
+   * The slot of each snapshot that another member is downloading or has just installed. The log after that slot must be
+   * kept, or the member could never catch up (pitfall P19).
    */
   readonly served: readonly Slot[];
   /** True if disk space is low. No extra slots are then kept for members that are far behind. */

@@ -10,7 +10,10 @@ import { isDamage } from '../state/load-state.js';
 import type { SnapshotPort } from '../replica/replica-host.js';
 import type { CompleteSnapshot, IncomingSnapshot, SnapshotInbox } from './snapshot-source.js';
 
-/** Asks for a snapshot above `aboveSlot`. The other fields resume a partial download. */
+/**
+ * Asks for a snapshot that was taken at a log slot higher than `aboveSlot`. The other fields are used to resume a
+ * partial download.
+ */
 export interface SnapshotRequest {
   readonly aboveSlot: Slot;
   readonly resumeSnapshotId: string;
@@ -154,7 +157,10 @@ export class SnapshotFetcher implements SnapshotPort {
     }
   }
 
-  /** Reports the failure after a pause. Without the pause, the core would spin when every member refuses. */
+  /**
+   * Reports a failed download to the consensus core after a pause. The core then asks the next member at once, so
+   * without the pause it would loop rapidly while all members refuse.
+   */
   private pauseAndFail(peer: NodeId): void {
     if (this.stopped) return;
     this.cancelPause = this.modules.timers.after(FAILURE_PAUSE_MS, () => {
@@ -165,8 +171,9 @@ export class SnapshotFetcher implements SnapshotPort {
 
   private async receive(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<Download> {
     if (this.download !== undefined && this.download.offer.slot <= aboveSlot) this.download = undefined;
-    // Up to two requests are needed. The first chunk identifies the snapshot. If part of that snapshot is already on
-    // disk from before a restart, a second request resumes after that part.
+    // The download may take two requests. The first chunk tells which snapshot the peer is sending. If an earlier
+    // process already saved part of that snapshot, the first request is abandoned, and a second one asks for only the
+    // missing chunks.
     for (let round = 0; this.download?.incoming.hasAll !== true && round < 2; round += 1) {
       await this.receiveFrom(peer, aboveSlot, abort);
     }

@@ -28,8 +28,8 @@ export interface DurableOptions {
   readonly clusterName: string;
   readonly initialMembers: readonly Member[] | undefined;
   /**
-   * The identity to format a new directory with. Default: a group of `initialMembers`, or of this member alone, with
-   * base slot 0.
+   * The cluster and member identity to write if the data directory is new. By default, it describes a new group of
+   * `initialMembers`, or of this member alone.
    */
   readonly identityIfNew?: LogIdentity | undefined;
   /** Retention limits for finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
@@ -44,7 +44,10 @@ export interface Durable {
   readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
   readonly history: History;
   readonly roster: Roster;
-  /** The checkpoint's state, if a restore or recovery has just written it. This saves reading it back. */
+  /**
+   * The state machine that a restore or recovery has just saved as the checkpoint, if any. Startup uses it instead of
+   * reading the checkpoint back from disk.
+   */
   readonly checkpointed?: JobsStateMachine;
 }
 
@@ -52,8 +55,8 @@ export interface Durable {
 export const GROUP_ID = 0;
 const LOG_FORMAT_VERSION = 1;
 /**
- * How long an existing snapshot may be reused for further requests. The receiver also needs the log entries after the
- * snapshot, and within this time they are not trimmed.
+ * How long a snapshot that was made for one member may also be sent to other members. The receiver needs the log
+ * entries that follow the snapshot too, so this time is short enough that those entries are still in the log.
  */
 const SNAPSHOT_REUSE_MS = 5_000;
 
@@ -72,8 +75,8 @@ export function isMember(directory: string): boolean {
 }
 
 /**
- * Opens the data directory, formatting it if it is new. Refuses a directory of another node, and initial member ids
- * that differ from those it was formatted with. Their addresses may differ.
+ * Opens the data directory, and formats it if it is new. Throws if the directory belongs to another node, or if the ids
+ * in `initialMembers` differ from those at the first start. The members' addresses may have changed.
  */
 export async function openDurable(
   options: DurableOptions,

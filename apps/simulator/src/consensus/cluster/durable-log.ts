@@ -6,9 +6,15 @@ export class DurableLog {
   promised: Ballot = ZERO_BALLOT;
   chosenThroughSlot: Slot;
   trimmedThroughSlot: Slot;
-  /** The entries as written. Damaged records stay here for the checker, and are also listed in `damaged`. */
+  /**
+   * The log's entries, by slot. A damaged entry stays in this map so that the simulation's checks can still read it.
+   * Its slot is also listed in `damaged`.
+   */
   readonly accepted = new Map<Slot, AcceptedEntry>();
-  /** Slots whose record exists but can't be read. They must be treated as unknown, never as empty (P14). */
+  /**
+   * Slots whose record exists but can't be read. Such a slot may hold an accepted value, so it must be treated as
+   * unknown, never as empty (pitfall P14).
+   */
   readonly damaged = new Set<Slot>();
   /** The damaged slots that the process has noticed, either at startup or while reading them for a peer. */
   readonly foundDamaged = new Set<Slot>();
@@ -16,7 +22,7 @@ export class DurableLog {
   /** The number of damaged records that have been rewritten. */
   repaired = 0;
 
-  /** `base` is the slot from which the group numbers its slots. */
+  /** `base` is the number from which the group's log slots count up. */
   constructor(private readonly base: Slot = 0) {
     this.chosenThroughSlot = base;
     this.trimmedThroughSlot = base;
@@ -51,9 +57,9 @@ export class DurableLog {
   }
 
   /**
-   * Returns the durable state for a process that starts with a checkpoint at `imageSlot`, and the entries to replay on
-   * top. The log can be behind the checkpoint, or have a gap below it, if the process crashed between installing a
-   * snapshot and trimming the log.
+   * Reads the log at startup. Returns the replica's durable state, and the entries to replay on top of the checkpoint
+   * at `imageSlot`. The log may end before `imageSlot`, or lack some slots below it. That happens if the process
+   * crashed after installing a snapshot but before trimming the log.
    */
   load(imageSlot: Slot): { readonly durable: DurableState; readonly replay: readonly SlotEntry[] } {
     const replay: SlotEntry[] = [];

@@ -77,12 +77,17 @@ export interface SimulatedStateMachine {
   /** Applies an entry, and returns one reply for each command, in order. */
   apply(slot: Slot, entry: Entry): readonly string[];
   read(key: string): string;
-  /** A digest of the state. It must be equal on all nodes that have applied the same slot (I11). */
+  /**
+   * A digest of the state. It must be equal on all nodes that have applied the log up to the same slot (invariant I11).
+   */
   digest(): string;
   /** Serializes the whole state, including the digest. Equal states give equal bytes. */
   snapshot(): Uint8Array;
   restore(snapshot: Uint8Array): void;
-  /** Forgets the members, because a new group with its own members continues from this state. */
+  /**
+   * Clears the member set and keeps the data. Call it when a restore or recovery starts a new group, with new members,
+   * from this state.
+   */
   startNewGroup(): void;
 }
 
@@ -103,7 +108,10 @@ interface SnapshotContent {
 /** The reply to a duplicate command whose client has already moved on and is not waiting for it. */
 const FORGOTTEN = 'forgotten';
 
-/** A small key-value store with a session for each client, so that a command sent twice executes once (P9). */
+/**
+ * A small key-value store. It remembers each client's recent commands, so that a command that is sent twice executes
+ * only once (pitfall P9).
+ */
 export class KeyValueMachine implements SimulatedStateMachine {
   members: MemberSet | undefined;
   private readonly values = new Map<string, string>();

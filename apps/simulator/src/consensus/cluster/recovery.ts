@@ -10,7 +10,10 @@ import type { Remains, SimulatedHost } from './host.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
 
-/** How many slots to search beyond the last one that a survivor knows to be chosen. More are rarely chosen. */
+/**
+ * How many slots to examine after the highest slot that any surviving node knows to be chosen. It is rare for more
+ * slots than this to be chosen without the survivors knowing.
+ */
 const OPEN_SLOTS = 64;
 
 /** The cluster id of a new group, and its start time by the wall clock of its first host. */
@@ -29,7 +32,8 @@ export interface Backup {
 }
 
 /**
- * True if the host has the group's initial state, with no gap between checkpoint and log. A recovery needs such a host.
+ * True if the host can serve as the starting point of a recovery. It must have the state that the group started from,
+ * and its log must continue from its checkpoint without a gap.
  */
 export function hasState({ startsAfter }: Group, { log, goodCheckpointSlot }: SimulatedHost): boolean {
   return (
@@ -65,9 +69,9 @@ export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]
 }
 
 /**
- * Creates a one-member group from everything that the surviving hosts have accepted, as `synod cluster recover` does. A
- * chosen value is kept if a survivor accepted it in the ballot that chose it, or in a later ballot. If every quorum
- * includes a survivor, no chosen value is lost.
+ * Creates a one-member group from the values that the surviving hosts have accepted, as `synod cluster recover` does. A
+ * chosen value is preserved if a survivor accepted it in the ballot in which it was chosen, or in a later ballot. So
+ * nothing is lost if the survivors overlap with every possible quorum.
  */
 export function recovered(
   group: Group,
@@ -103,8 +107,8 @@ function appliedOf({ durable }: Remains): Slot {
 }
 
 /**
- * Checks that recovery lost no chosen value above `appliedSlot` that a survivor still has. A survivor has the value if
- * it accepted it in the ballot that chose it, or in a later ballot.
+ * Checks that the recovery preserved every chosen value after `appliedSlot` that it could have preserved. That means
+ * each value that a surviving host accepted in the ballot in which it was chosen, or in a later ballot.
  */
 function expectAllKnown(
   { checker, durability }: Group,

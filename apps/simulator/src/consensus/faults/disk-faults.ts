@@ -15,7 +15,10 @@ type DiskKind =
   | 'vanish'
   | 'lyingDisk';
 
-/** How many writes still fit on a disk after it is reported full. This leaves room for writes already in flight. */
+/**
+ * How many more writes a simulated disk accepts after it reports that it is full. This reserve lets writes that are
+ * already in flight succeed.
+ */
 const BALLAST_WRITES = 5_000;
 const MAX_FLIPPED_RECORDS = 6;
 const MAX_FLIPPED_VOTES = 40;
@@ -64,8 +67,8 @@ export const DISK_FAULTS: Readonly<Record<DiskKind, InjectFault>> = {
 };
 
 /**
- * Fails a flush, which stops the process; `how` decides whether the writes reach the disk. The repair restarts the
- * process.
+ * Makes one host's next flush fail, which stops its process. `how` decides whether the writes reach the disk anyway.
+ * Returns a function that restarts the process.
  */
 function failFlush(context: FaultContext, how: FlushFailure): (() => void) | undefined {
   const host = anyone(context, 0.7);
@@ -95,9 +98,10 @@ function flipLog(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Has a slot chosen by the smallest possible quorum. Then crashes that quorum, corrupts one member's record of the
- * slot, and restarts only that member. If the member treated the damaged record as empty, it could choose a different
- * value together with the nodes that never saw the slot (invariant P14).
+ * Tests that a node doesn't mistake a damaged log record for an empty slot (pitfall P14). First, the smallest possible
+ * quorum chooses a value for a slot. Then all nodes of that quorum crash. One of them gets its record of the slot
+ * corrupted, and only that node restarts. If it treated the slot as empty, it could choose a second value together with
+ * the nodes outside the quorum.
  */
 function flipVotes(context: FaultContext): (() => void) | undefined {
   const { checker, clock, random, durability, network, surge } = context;
@@ -143,8 +147,8 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Crashes one node, then corrupts the log records that it will need to catch up. They are corrupted on the leader, or
- * on another node if the cluster couldn't tolerate damage to the leader.
+ * Crashes one node, so that it falls behind. Then corrupts the leader's copy of the log records that the crashed node
+ * needs to catch up. If the cluster couldn't tolerate damage to the leader, corrupts another node's copy instead.
  */
 function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
   const { clock, random, durability, durationMs } = context;
@@ -189,8 +193,8 @@ function flipImage(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * True if all voters know the host's storage id, so that they can detect the loss of its disk. A peer that has never
- * had a message from the host would accept an empty disk as the original, unless the member set lists the storage ids.
+ * True if all voters know the id of the host's disk (its storage id), so that they would notice if the disk were
+ * replaced by an empty one. A voter learns that id from the member set, or else from the host's first message.
  */
 function isKnownToAll({ hosts, plan }: FaultContext, host: SimulatedHost): boolean {
   if (plan.namesDisks) return true;
@@ -208,9 +212,9 @@ function vanish(context: FaultContext, host: SimulatedHost): () => void {
 }
 
 /**
- * Makes a disk acknowledge writes before they are durable. A process crash doesn't reveal this, but a power cut does.
- * The disk then counts as lost, because nobody knows what else it forgot. Its node counts as one of the damaged nodes
- * that the cluster must tolerate.
+ * Makes a disk acknowledge writes before they are durable, and then cuts the host's power, which loses those writes.
+ * Nobody can know what is missing, so the whole disk counts as lost. The host therefore counts towards the limit on how
+ * many nodes may be damaged at once.
  */
 function lyingDisk(context: FaultContext): (() => void) | undefined {
   const { clock, random, durationMs, liarsReturn } = context;

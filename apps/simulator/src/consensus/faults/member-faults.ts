@@ -12,13 +12,19 @@ type MemberKind =
   | 'crashChanging'
   | 'splitChanging';
 
-/** Larger groups are unrealistic and slow to simulate. */
+/** The most voting members in a simulated group. Larger groups are unrealistic and slow to simulate. */
 const MAX_VOTERS = 5;
 const SIZES = [1, 3, 5];
-/** The polling interval is short because a membership change takes only a few milliseconds. */
+/**
+ * How often a fault polls for the right moment to strike. The interval is short, because a membership change takes only
+ * a few milliseconds.
+ */
 const WATCH_EVERY_MS = 0.3;
 
-/** Membership changes. The operator carries them out, and they are not undone when the injection's duration ends. */
+/**
+ * The faults that change the group's membership. The simulated operator carries them out. Unlike other faults, they are
+ * never undone.
+ */
 export const MEMBER_FAULTS: Readonly<Record<MemberKind, InjectFault>> = {
   addMember: ({ operator }) => {
     if (operator.voters.length >= MAX_VOTERS) return undefined;
@@ -62,8 +68,9 @@ function crashChanging(context: FaultContext): () => void {
 }
 
 /**
- * Replaces some healthy members. As soon as the change is chosen, the leader and the new members are cut off from the
- * old members. The old members don't know of the change, and there are enough of them to choose conflicting values.
+ * Replaces some healthy members with new ones. As soon as the change is chosen, splits the network: the leader and the
+ * new members on one side, and the other old members on the other. Those old members haven't heard of the change and
+ * are a majority of the old group. This tests that they can't choose conflicting values.
  */
 function splitChanging(context: FaultContext): (() => void) | undefined {
   const { checker, hosts, operator, random } = context;

@@ -21,8 +21,8 @@ export const PLAN_VERSION = 5;
 const TIME_TO_JOIN_MS = 800;
 
 /**
- * Added to the run's seed to plan disasters (the loss of the whole group). With their own random sequence, they don't
- * affect the run's other faults.
+ * An offset that is added to the run's seed to get a second seed, used only to plan disasters (the loss of the whole
+ * group). The separate seed keeps disasters from changing the random choices for the other faults.
  */
 const DISASTER_SEEDS = 2 ** 40;
 
@@ -33,7 +33,10 @@ export interface CheckpointPlan {
   readonly maxFlushMs: number;
   /** How many slots below the checkpoint stay in the log. If undefined, the log is never trimmed. */
   readonly trimKeepSlots: number | undefined;
-  /** If true, the host sometimes asks to trim beyond its checkpoint, and the core must clamp the request. */
+  /**
+   * If true, the simulated node sometimes asks to trim its log beyond its checkpoint. The consensus core must then trim
+   * only up to the checkpoint.
+   */
   readonly asksTooMuch: boolean;
   readonly chunkBytes: number;
 }
@@ -51,8 +54,8 @@ export interface RunPlan extends BasePlan {
   readonly size: number;
   readonly learners: number;
   /**
-   * If true, the founding member set includes each member's storage id, as in new groups. Otherwise nodes learn their
-   * peers' storage ids from their first messages.
+   * If true, the initial member set lists the id of each member's disk (its storage id). Otherwise a node learns a
+   * peer's storage id from that peer's first message.
    */
   readonly namesDisks: boolean;
   readonly nodes: readonly NodePlan[];
@@ -105,7 +108,7 @@ export function changesMembers(injections: readonly Injection[]): boolean {
   return injections.some(({ kind }) => MEMBER_KINDS.has(kind));
 }
 
-/** Plans the client load. Only a few runs get the heaviest load, which leaves time for more runs. */
+/** Plans the client load. Heavy load is slow to simulate, so only a few runs get it. */
 function planLoad(random: SeededRandom) {
   const clients = random.integer(3, 12);
   const maxBurst = random.pick([1, 8, 16, 30]);
@@ -135,8 +138,8 @@ function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm
 }
 
 /**
- * Plans message loss, duplication and the like. Each is off in some runs, because one can hide a bug that another would
- * expose ("swarm testing").
+ * Picks the rates of network faults, such as message loss and duplication. Each kind of fault is turned off in some
+ * runs, because it could hide a bug that another kind would expose ("swarm testing").
  */
 function planLink(random: SeededRandom): LinkFaults {
   return {
@@ -160,7 +163,8 @@ function planCheckpoints(random: SeededRandom): CheckpointPlan {
 }
 
 /**
- * Plans the faults from a random subset of the kinds. Every run also loses its leader several times, to test recovery.
+ * Plans the faults of a run, using a random subset of the fault kinds. Every run also loses its leader several times,
+ * to test recovery.
  */
 function planInjections(random: SeededRandom, size: number, faultPhaseMs: number, calm: boolean): Injection[] {
   const possible = INJECTED_KINDS.filter((kind) => !isDisaster(kind) && (size > 1 || !NEEDS_PEERS.has(kind)));
@@ -206,7 +210,10 @@ function inOrder(left: Injection, right: Injection): number {
   return left.atMs - right.atMs || left.salt - right.salt;
 }
 
-/** Picks replica options, often with tight limits that expose edge cases: small windows, no cache, chunked promises. */
+/**
+ * Picks random options for the replicas. The limits are often tiny, to expose edge cases such as full queues, a
+ * disabled cache, or messages that must be split.
+ */
 function planOptions(random: SeededRandom): ReplicaOptions {
   const maxEntryBytes = random.pick([300, 300, 2_000, DEFAULT_REPLICA_OPTIONS.maxEntryBytes]);
   return {

@@ -65,7 +65,8 @@ export class ReleasedCheckpoint {
   }
 
   /**
-   * Returns the remaining records after all old ones were added. Stored replies are merged into their sessions here.
+   * Call it after all old-format records have been added. Returns the new-format records that `add` has not returned
+   * yet.
    */
   finish(): readonly StateRecord[] {
     this.replies.sort((left, right) => left.sequence - right.sequence);
@@ -78,7 +79,10 @@ export class ReleasedCheckpoint {
   }
 }
 
-/** Collects the rows of each kind until they fill a page. */
+/**
+ * Groups converted rows into pages, which are the records of the current checkpoint format. Each page holds rows of one
+ * kind.
+ */
 class Pages {
   private readonly open = new Map<RowKind<Row, unknown>, unknown[]>();
   private number = 0;
@@ -108,8 +112,8 @@ function countersOf(values: Fields): StateCounters {
 }
 
 /**
- * Converts an idempotency key. The old release hashed specs differently, so the hash is set to 0, which matches any
- * submission with the same job count.
+ * Converts an idempotency key to the current format. The key's stored hash of the job specs is unusable, because
+ * release 0.1 hashed differently. So the hash is set to 0, which matches any submission with the same number of jobs.
  */
 function keyOf(order: string, values: Fields): object {
   const key = named('key specsHashA specsHashB slot firstIndex count atMs lifetimeMs', values);

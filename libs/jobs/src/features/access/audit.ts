@@ -20,7 +20,10 @@ export const auditRecord = record({
   target: text,
   action: text,
   detail: text,
-  /** How often the action happened within a minute of `atMs`. For submissions, the number of jobs. */
+  /**
+   * Repeats of an action within a minute of `atMs` share one record, and this counts them. For submissions, it counts
+   * the submitted jobs instead.
+   */
   count,
   /** The schedule or queue settings that the action deleted or replaced. */
   formerSchedule: optional(scheduleSpec),

@@ -3,7 +3,10 @@ import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
 // Computes when a job may start, expires and is retried. Only integers are used, so all replicas get the same results.
 
-/** Seeds the hash that jitter is derived from. Must never change. */
+/**
+ * The seed of the hash from which a retry's jitter is computed. All replicas must compute the same jitter, so never
+ * change it.
+ */
 const JITTER_KIND = 101;
 
 type StartTimes = Pick<JobSpec, 'delayMs' | 'runAtMs' | 'expiresAtMs' | 'scheduleToStartTimeoutMs'>;
@@ -23,8 +26,9 @@ export function expiryMs(spec: StartTimes, submittedAtMs: number): number | unde
 }
 
 /**
- * Returns how long a job waits after failure number `failures` (from 1). Jitter is a hash of the job's id and the
- * failure number, so it needs no randomness. Jitter is subtracted, so no wait exceeds `maxMs`.
+ * Returns how long a job waits before its retry, given how many times it has failed (at least 1). The jitter is a hash
+ * of the job's id and `failures`, so all replicas compute the same wait. The jitter only shortens the wait, which
+ * therefore never exceeds `maxMs`.
  */
 export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: number; index: number }): number {
   const waitMs = Math.min(plainBackOffMs(retry, failures), retry.maxMs);
@@ -39,9 +43,10 @@ const FIRST_LOSS_BACK_OFF_MS = 500;
 const MAX_LOSS_BACK_OFF_MS = 30_000;
 
 /**
- * Returns how long a job waits after `losses` lost attempts. There is no wait after the first: hosts do die, and the
- * job should run elsewhere at once. Repeated losses suggest that the hosts can't run the job or that the job kills
- * them. The back-off makes such a job use up its allowed losses over minutes rather than instantly.
+ * Returns how long a job waits before it runs again, after `losses` of its attempts were lost with their workers. After
+ * the first loss there is no wait, because a single host failure is normal. Repeated losses suggest that the job itself
+ * crashes its hosts or can't run on them. The growing wait keeps such a job from reaching its limit of lost attempts
+ * within seconds.
  */
 export function lossBackOffMs(losses: number): number {
   return losses < 2 ? 0 : Math.min(FIRST_LOSS_BACK_OFF_MS * 2 ** (losses - 2), MAX_LOSS_BACK_OFF_MS);

@@ -1,19 +1,20 @@
 import type { Base64, JobRecord, JobSpec, Task } from './job.js';
 
-/** What readers get in place of a secret value. */
+/** The text that replaces a secret value when a job is shown to users. */
 export const SECRET_MASK = '[synod:secret]';
 export const SECRET_MASK_BASE64: Base64 = 'W3N5bm9kOnNlY3JldF0=';
 
 /**
- * Agents with a secrets directory have this label, and jobs that name a secret require it. This keeps such jobs away
- * from older agents, which would run them without their secrets.
+ * The worker label of agents that have a directory of secret files. Jobs that use a secret file require this label.
+ * That keeps such jobs away from older agents, which would run them without their secrets.
  */
 export const SECRETS_LABEL = 'synod.secrets';
 export const SECRETS_LABELS = { [SECRETS_LABEL]: 'true' } as const;
 
 /**
- * Returns the spec as readers may see it: each value marked as secret, also in `onFailure`, is replaced by {@link
- * SECRET_MASK}. The marks and the names of secret files stay. A spec without such values is returned unchanged.
+ * Returns the spec as it may be shown to users. Each value that is marked as secret is replaced by {@link SECRET_MASK},
+ * also in the `onFailure` job. The names of secret variables and secret files stay visible. A spec without secret
+ * values is returned unchanged.
  */
 export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   if (!someTask(spec, hasMarks)) return spec;
@@ -46,8 +47,8 @@ export function namesSecrets(task: Task): boolean {
 }
 
 /**
- * Returns the values marked as secret: variables or headers in `texts`, and stdin, body or payload in `content` (empty
- * if not secret).
+ * Returns the task's values that are marked as secret. `texts` holds the secret environment variables or HTTP headers.
+ * `content` holds the task's stdin, HTTP body or handler payload if that is secret, and is empty otherwise.
  */
 export function secretValues(task: Task): { readonly texts: readonly string[]; readonly content: Base64 } {
   if (task.kind === 'workflow') return { texts: [], content: '' };

@@ -50,7 +50,10 @@ export function noteJobEnd(state: JobsState, job: JobEntry): void {
   }
 }
 
-/** Ends a schedule's open incidents of this kind, because the schedule was deleted or its lateness rules changed. */
+/**
+ * Ends the schedule's open incidents for the given kind of alert. Call it when the schedule is deleted, or when the
+ * settings that decide whether it is late change.
+ */
 export function clearAlert(state: JobsState, alert: Alert, scheduleId: string): void {
   for (const incident of openIncidentsFor(state, ofSchedule(alert, scheduleId))) end(state, incident, 'changed');
 }
@@ -66,7 +69,7 @@ export function noteWorkerLost(state: JobsState, workerId: string, host: string)
   }
 }
 
-/** Removes a worker that is online again from the incident for lost workers. */
+/** Handles a lost worker that is online again: removes it from the open incidents that list lost workers. */
 export function noteWorkerBack(state: JobsState, workerId: string): void {
   for (const incident of openIncidentsFor(state, WORKERS)) {
     const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
@@ -81,7 +84,8 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
 export function reviewIncidents(state: JobsState, review: ReviewIncidents): void {
   for (const { scheduleId, revision, nominalMs } of review.late) {
     const schedule = state.schedules.get(scheduleId);
-    // The schedule may have changed, or one of its jobs may have succeeded, since the leader checked.
+    // The leader found this schedule late before it proposed the command. Skip the schedule if it has changed since
+    // then, or if one of its jobs has succeeded.
     if (schedule?.revision !== revision || successOwedAfterMs(schedule) >= nominalMs) continue;
     for (const name of subscribers(state, 'late', schedule.job, scheduleId))
       recordOngoing(state, name, ofSchedule('late', scheduleId), { nominalMs });
@@ -96,8 +100,8 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
 }
 
 /**
- * Records an alert about a condition that persists. Each new leader reports the condition again, so a report is ignored
- * while the incident is still going on.
+ * Raises an alert for a lasting problem, such as a late schedule. Does nothing if an incident for that problem is still
+ * going on, because each new leader reports the same problem again.
  */
 function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);

@@ -25,15 +25,15 @@ export interface ModelTask {
 const FINAL: readonly JobState[] = ['succeeded', 'failed', 'cancelled', 'expired'];
 
 /**
- * A reference model of the rules for time and for one queue, written as simply as possible. It has no indexes, groups
- * or timers, and finds everything by scanning all jobs.
+ * A deliberately simple model of job timers and of one queue's limits, to compare with the real state machine. It keeps
+ * no indexes, and finds everything by scanning all jobs.
  */
 export class RulesModel {
   readonly tasks: ModelTask[] = [];
   nowMs: number;
   paused = false;
   limits: ModelLimits = { maxRunning: 0, maxRunningPerKey: 0, rate: undefined };
-  /** The level of the token bucket, in units of 1/perMs of a token. */
+  /** The content of the rate limit's token bucket. One token is `perMs` of these units. */
   private units = 0;
   private finishes = 0;
 
@@ -98,7 +98,10 @@ export class RulesModel {
     this.limits = limits;
   }
 
-  /** Returns the outcome of an assignment that is proposed with the job's current revision. */
+  /**
+   * Assigns the job to a worker if the rules allow it, and returns the outcome that the real state machine should
+   * report.
+   */
   assign(task: ModelTask): string {
     if (this.hasLeft(task)) return 'jobUnknown';
     if (task.state !== 'ready') return 'jobChanged';
@@ -140,7 +143,7 @@ export class RulesModel {
     task.waitsUntilMs = undefined;
   }
 
-  /** Whether the job has finished and moved from the state to history. */
+  /** Whether the job has finished and been moved out of the replicated state, into the archive of finished jobs. */
   hasLeft({ state, lost, retried }: ModelTask): boolean {
     return this.settledLeave && (state === 'succeeded' || state === 'cancelled') && !lost && !retried;
   }
@@ -166,8 +169,8 @@ export class RulesModel {
   }
 
   /**
-   * Whether the per-key limit allows the job to start. Among the ready jobs with the same key, only the first ones may
-   * start, as many as the limit has room for.
+   * Whether the queue's `maxRunningPerKey` lets the job start. If the job's key has room for N more running jobs, only
+   * the first N ready jobs with that key may start.
    */
   isOpen(task: ModelTask): boolean {
     const { maxRunningPerKey } = this.limits;

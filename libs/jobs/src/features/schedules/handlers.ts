@@ -140,7 +140,8 @@ function changed(
   schedule: ScheduleEntry,
   change: 'created' | 'updated' | 'paused' | 'resumed',
 ): StoredReply {
-  // Revisions come from the global counter, so none repeats even if a schedule is deleted and created again.
+  // Take the revision from a counter that the whole state shares. A schedule that is deleted and created again then
+  // never repeats a revision.
   const revision = state.nextOrder();
   schedule.revision = revision;
   schedule.changedAtMs = entry.timeMs;

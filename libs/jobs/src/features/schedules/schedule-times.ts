@@ -1,7 +1,10 @@
 import type { ScheduleSpec } from './schedule.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
-/** Seeds the hash that jitter is derived from. Must never change. */
+/**
+ * The seed of the hash from which a scheduled run's jitter is computed. All coordinators must compute the same jitter,
+ * so never change it.
+ */
 const JITTER_KIND = 102;
 
 /**

@@ -26,7 +26,7 @@ export type OverlapPolicy = ValueOf<typeof overlapPolicy>;
 const catchUpPolicy = word(
   /** No overdue run is started. */
   'none',
-  /** Only the newest overdue run is started, and not even that one if an on-time run follows it. */
+  /** Only the newest overdue run is started. If an on-time run is due as well, no overdue run is started. */
   'latest',
   /** All overdue runs are started. */
   'all',
@@ -47,7 +47,8 @@ const firingRules = record({
   /** For the `window` catch-up policy: how overdue a run may be and still start. 0 for other policies. */
   catchUpWindowMs: count,
   /**
-   * The longest random delay of a run, 0 to 24 h. Each run's delay is a hash of the schedule id and its scheduled time.
+   * The longest random delay (jitter) added to a run, 0 to 24 h. The actual delay is derived from a hash of the
+   * schedule id and the run's scheduled time.
    */
   jitterMs: count,
   /** No runs are scheduled before this time. */
@@ -57,7 +58,8 @@ const firingRules = record({
 });
 
 /**
- * The schedule counts as late if none of its jobs has succeeded this long after a run was due. From feature level 8.
+ * A deadline for success, in milliseconds after a run was due. If none of the schedule's jobs has succeeded by then,
+ * the schedule counts as late. Available from feature level 8.
  */
 const lateMs = added(count);
 
@@ -84,7 +86,7 @@ export const firingOutcome = word(...FIRING_OUTCOMES);
 export type FiringOutcome = ValueOf<typeof firingOutcome>;
 
 export const FIRING_REASONS = [
-  /** The job was created normally. */
+  /** The run was due, and its job was created without having to wait for other jobs. */
   'due',
   /** The job waits for the schedule's active jobs to finish. */
   'waitsForOthers',
@@ -100,7 +102,7 @@ export const FIRING_REASONS = [
   'outsideWindow',
   'paused',
   'redefined',
-  /** The run was due while the cluster was on hold after a restore from a backup. */
+  /** The run was due while the cluster was paused after being restored from a backup. */
   'restored',
 ] as const;
 export const firingReason = word(...FIRING_REASONS);
@@ -111,14 +113,18 @@ export const firingDecision = record({
   outcome: firingOutcome,
   reason: firingReason,
   /**
-   * The first and last scheduled time covered. For `notTaken`, the period after `fromMs`, up to and including
+   * `fromMs` and `throughMs` are the scheduled times of the first and last run that this entry describes. If the
+   * outcome is `notTaken` (runs were dropped), they instead bound a period, which excludes `fromMs` and includes
    * `throughMs`.
    */
   fromMs: integer,
   throughMs: integer,
-  /** The number of scheduled runs covered. 0 for `notTaken`, whose runs are not counted. */
+  /**
+   * The number of scheduled runs that this entry describes. It is 0 for the outcome `notTaken`, because dropped runs
+   * are not counted.
+   */
   count,
-  /** The job that was created, for `fired` and `caughtUp`. */
+  /** The id of the job that the run created. Set only if the outcome is `fired` or `caughtUp`. */
   jobId: orUndefined(text),
   decidedAtMs: count,
 });
@@ -131,10 +137,13 @@ export const scheduleResults = record({
   /** The result of the schedule's most recently finished job. */
   lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
   lastSuccessMs: optional(count),
-  /** When the timing or `lateMs` last changed. Runs that were due earlier can't make the schedule count as late. */
+  /**
+   * When the schedule's timing or its `lateMs` deadline last changed. Runs that were due before this time are ignored
+   * when deciding whether the schedule is late.
+   */
   measuredFromMs: optional(count),
 });
-/** The results of a schedule's jobs. From feature level 8. */
+/** A summary of how a schedule's jobs have ended. Recorded only from feature level 8 on. */
 export type ScheduleResults = ValueOf<typeof scheduleResults>;
 
 /**
@@ -148,7 +157,10 @@ export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord
 export interface ScheduleRecord {
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
-  /** Changes when the schedule is redefined, paused or resumed, but not when it fires. Never repeats for one id. */
+  /**
+   * A version number that changes when the schedule is redefined, paused or resumed, but not when it runs. A number is
+   * never reused for the same schedule id.
+   */
   readonly revision: number;
   readonly paused: boolean;
   readonly pauseReason: string;
@@ -170,7 +182,10 @@ export type CountedOutcome = Exclude<FiringOutcome, 'notTaken'>;
 
 /** Unfinished jobs of a schedule, in order of id. */
 export interface ScheduleJobs {
-  /** The jobs that are not held back by the overlap policy. They may be running, ready, delayed or backing off. */
+  /**
+   * The jobs that don't have to wait for the schedule's earlier jobs. They may be running, ready, delayed or waiting
+   * for a retry.
+   */
   readonly active: readonly JobId[];
   /** The jobs that wait for the active jobs to finish. */
   readonly waiting: readonly JobId[];
@@ -180,8 +195,8 @@ export interface ScheduleJobs {
 export const MAX_KEPT_DECISIONS = 50;
 
 /**
- * The most jobs of one schedule that may wait for its earlier jobs to finish. Further runs are skipped. Changing this
- * limit needs a new feature level.
+ * The most jobs of one schedule that may be queued behind that schedule's earlier jobs. At the limit, further runs are
+ * skipped. All replicas must use the same limit, so changing it needs a new feature level.
  */
 export const MAX_WAITING_FIRINGS = 1_000;
 
@@ -189,7 +204,7 @@ export const MAX_WAITING_FIRINGS = 1_000;
 export const MAX_FIRINGS_PER_COMMAND = 1_000;
 
 /**
- * A scheduled run counts as on time if it is handled within this delay, which is long enough for a change of leader.
- * Changing this value needs a new feature level.
+ * The longest delay after which a scheduled run still counts as on time. It is long enough to cover a change of leader.
+ * All replicas must use the same value, so changing it needs a new feature level.
  */
 export const ON_TIME_MS = 10_000;

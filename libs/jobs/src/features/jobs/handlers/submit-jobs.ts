@@ -53,8 +53,8 @@ export function submitJobs(
 }
 
 /**
- * Returns the original reply for a known key, a refusal if the key was used for other jobs, or undefined for a new key.
- * Limits are not checked.
+ * Looks up a submission's idempotency key. If the key was used for the same jobs, returns the original reply. If it was
+ * used for different jobs, returns a refusal. If it is new, returns undefined.
  */
 function answerOfKey(
   state: JobsState,

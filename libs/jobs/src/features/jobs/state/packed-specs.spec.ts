@@ -5,7 +5,7 @@ import type { JobFilter } from '../../../state-machine/state-machine-port.js';
 import { restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../../state-machine/state-machine.js';
 
-/** Enough jobs for two full pages and part of a third. */
+/** Enough jobs to fill two checkpoint pages of 32 jobs, and part of a third page. */
 const JOBS = 70;
 
 function orderSpec(at: number, changes: Partial<JobSpec> = {}): JobSpec {
@@ -52,7 +52,10 @@ function restored(machine: CheckedJobsStateMachine): CheckedJobsStateMachine {
   );
 }
 
-/** Counts the packed jobs. A packed spec can be recognized because each read returns a new object. */
+/**
+ * Counts the jobs whose spec is stored as encoded text (packed). Such a spec is decoded on each read, so two reads
+ * return different objects.
+ */
 function packedCount(machine: CheckedJobsStateMachine, ids: readonly JobId[]): number {
   return ids.filter((id) => machine.job(id)?.spec !== machine.job(id)?.spec).length;
 }
@@ -118,8 +121,8 @@ describe('the specs of jobs that wait', () => {
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The specs of the few jobs left on the first page become objects again, so that the string with all 32 specs can
-    // be freed.
+    // The 32 specs of the first checkpoint page shared one encoded string. Most of those jobs have finished, so the
+    // remaining specs were decoded into objects to let the string be freed.
     expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });
