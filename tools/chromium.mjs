@@ -41,7 +41,8 @@ function fetchChromium() {
   try {
     const apt = aptIn(work);
     const plan = String(apt('install', '--simulate', '--no-install-recommends', SHELL));
-    // Match only new packages. In apt's line for an upgrade, the old version in brackets follows the name.
+    // Find the packages that apt would newly install. The pattern skips upgrades, whose lines have `[old version]`
+    // between the name and the parenthesis.
     const missing = [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
     apt('download', ...new Set([SHELL, 'chromium-common', 'fonts-liberation', ...missing]));
     unpackAll(work, aside);

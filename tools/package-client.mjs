@@ -81,8 +81,8 @@ async function bundleCode() {
     logLevel: 'warning',
   });
   for (const name of ENTRIES) {
-    // Use two statements. With `module.exports = require(…)`, Node would scan the whole bundle for export names, which
-    // takes longer than running it.
+    // Generate the `require` and the export as two statements. Given `module.exports = require(…)`, Node would scan the
+    // whole bundle for export names, which takes longer than running the bundle.
     writeFileSync(
       join(target, `${name}.cjs`),
       `const all = require('./client.cjs');\n\nmodule.exports = all.${name};\n`,
@@ -140,8 +140,8 @@ function bundleTypes() {
       module: 'nodenext',
       moduleResolution: 'nodenext',
       strict: true,
-      // Wire and gRPC types are not part of the API. They map to an empty module, and any remaining reference is caught
-      // below.
+      // Wire and gRPC types are not part of the client's public API, so their packages are mapped to an empty module. A
+      // check below fails the build if the output still refers to them.
       paths: {
         '@synod/base': [declared('base')],
         '@synod/rpc': [declared('rpc')],
@@ -169,7 +169,8 @@ function bundleTypes() {
     process.exit(1);
   }
   copyFileSync(out, join(target, 'index.d.cts'));
-  // The testing entry imports its types from the main entry. A class declared twice would be two incompatible types.
+  // The declarations of the package's `testing` entry point must import their types from the main entry point. If both
+  // declared a class, TypeScript would treat the two as incompatible types.
   const testing = readFileSync(join(emitted, 'client/src/testing.d.ts'), 'utf8');
   for (const [end, index] of [
     ['ts', './index.js'],

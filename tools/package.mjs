@@ -48,9 +48,9 @@ try {
 process.stdout.write(`${relative(ROOT, join(packages, `${name}.tgz`))}\n`);
 
 /**
- * Lays out the CLI's package as in dist/, with apps/cli next to the apps that it starts. The apps share one copy of the
- * native packages in apps/node_modules. Node finds packages in that folder but npm ignores it, so an install downloads
- * nothing and runs no script.
+ * Builds the directory layout of the CLI's package. As in dist/, apps/cli sits next to the apps that it starts. The
+ * native packages go into apps/node_modules, where Node finds them for all apps. npm ignores that folder, so installing
+ * the package downloads nothing and runs no install script.
  */
 function layCommandLine() {
   const apps = join(target, 'apps');

@@ -4,7 +4,8 @@ import type { AgentServiceClient, WireAttemptRefInput, WireHeartbeatResponse, Wi
 
 export interface ThinAgentOptions {
   /**
-   * The coordinators' addresses. The agent starts at the index `number`, and moves to the next when its session breaks.
+   * The coordinators' addresses. The agent first connects to the one that its `number` option selects, and moves to the
+   * next one whenever its session breaks.
    */
   readonly addresses: readonly string[];
   readonly number: number;
@@ -22,8 +23,9 @@ const REOPEN_MS = 500;
 const WELCOME_TIMEOUT_MS = 5_000;
 
 /**
- * A minimal simulated agent with only what a coordinator sees: a session and heartbeats on separate connections, and
- * attempts that never finish. A thousand of them in one process need far less CPU than real agents.
+ * A minimal simulated worker agent for benchmarks. Like a real agent, it keeps a session and sends heartbeats on
+ * separate connections. It accepts attempts, but never runs or finishes them, so one process can simulate a thousand
+ * agents.
  */
 export class ThinAgent {
   /** Why the agent's session last broke. The caller clears it after reading it. */

@@ -86,7 +86,8 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it('shows and changes nothing of another queue', async () => {
     const red = await token({ role: 'operator', queues: ['red'] });
-    // These calls succeed but omit other queues' data. Previewing a bare cron expression involves no queue.
+    // A token that is limited to one queue may call these methods, but gets no data of other queues. `previewSchedule`
+    // is allowed because previewing a cron expression involves no queue.
     const filtered = names(
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
     );

@@ -22,8 +22,8 @@ describe('disks that are rolled back to an old copy', () => {
   const killAll = (ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
   /**
-   * Waits until this member has told all other members how often it has flushed its disk, which it does about once a
-   * second. An old copy of the disk is detected only if the copy was taken before such a report.
+   * Waits until this member has told all others its current count of disk flushes, which it does about once a second.
+   * The others can then detect an older copy of its disk, because the copy has a lower count.
    */
   async function untilAllKnowProgressOf(id: string): Promise<void> {
     await cluster.convergedHashes(3);

@@ -149,7 +149,7 @@ const IMPORTS = `import type { ScheduleSpec } from '../schedule-types.js';
 import type { JobSpec, NeededEnd, Resources } from '../types.js';
 `;
 
-/** Published names, by the name of the message or enum in the protos. */
+/** Maps the name of a message or enum in the protos to the name of its type in the client library. */
 const PUBLISHED_NAMES = new Map(
   Object.entries({ ...ENUMS, ...RESULTS, ...INPUTS }).map(([name, { from = name }]) => [from, name]),
 );
@@ -248,7 +248,10 @@ const valuesOf = (type) => Object.keys(type.values).slice(1);
 const wordsOf = (type) => valuesOf(type).map((value) => wordOf(type.name, value));
 const union = (words) => words.map((word) => (word === undefined ? 'undefined' : `'${word}'`)).join(' | ');
 
-/** A proto comment in the client's spelling: `max_running` becomes `maxRunning`, and `BUFFER_ONE` becomes `bufferOne`. */
+/**
+ * Converts the names in a proto comment to the client's spelling: `max_running` becomes `maxRunning`, and `BUFFER_ONE`
+ * becomes `bufferOne`.
+ */
 function documentationOf(item, comment = item.comment) {
   const enums = item.root.lookup('synod.v1').nestedArray.filter((type) => type.values !== undefined);
   const words = new Set(enums.flatMap(wordsOf));

@@ -16,8 +16,8 @@ const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
 
 /**
- * Messages that users both write and read. Reading such a message omits its unset fields, except for the fields listed
- * here. Reading any other message yields all of its fields.
+ * The messages that users both write and read, each with the fields that are always present after reading. Their other
+ * fields are omitted when unset. Messages that aren't listed here are always read with all their fields.
  */
 const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
@@ -34,8 +34,9 @@ const ALWAYS_PRESENT = {
 };
 
 /**
- * The value to return for an unset field, if it isn't the usual default (0, an empty string, or `unknown` for an enum).
- * The messages in `ALWAYS_PRESENT` omit unset fields, and also omit a field that has this value.
+ * Overrides the value that an unset field is read as. Without an entry here, that value is 0, an empty string, or
+ * `unknown` for an enum. In a message that is listed in `ALWAYS_PRESENT`, an optional enum field that equals its value
+ * here is omitted.
  */
 const UNSET = {
   'Event.jobState': undefined,
@@ -52,7 +53,7 @@ const UNSET = {
   'Worker.scheduling': 'active',
 };
 
-/** The value that an unset or unrecognized enum field is read as, where it is not `unknown`. */
+/** Overrides the value that an unset or unrecognized enum field is read as. The default is `unknown`. */
 const UNKNOWN = {
   'CronTiming.dst': 'cron',
   'FiringDecision.origin': 'timer',
@@ -134,7 +135,10 @@ function closure(root, names) {
   return [...found];
 }
 
-/** Generates `ReadM` and `readM` for each message that is read, and `GivenM` and `writeM` for each that is written. */
+/**
+ * Generates the converters module. A message `M` that is read gets a type `ReadM` and a function `readM`. A message
+ * that is written gets a type `GivenM` and a function `writeM`.
+ */
 export function convertersModule(root) {
   const read = closure(root, READ);
   const written = closure(root, WRITTEN);
@@ -181,7 +185,7 @@ export const isMessage = ({ resolvedType }) => resolvedType instanceof protobuf.
 const literal = (value) => (value === undefined ? 'undefined' : `'${value}'`);
 const pathOf = (field) => `${field.parent.name}.${field.name}`;
 
-/** Whether the field is read as `undefined` when it has its empty value. */
+/** Whether an empty value of this field, such as 0 or an empty string, is read as `undefined`. */
 export const isEmptyUndefined = (field) => pathOf(field) in UNSET && UNSET[pathOf(field)] === undefined;
 
 /** The values that an enum field is read as when its value is unknown or unset. */

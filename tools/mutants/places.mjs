@@ -1,9 +1,9 @@
-// A "place" is a simulation or a set of tests that is run against a mutant (a deliberate bug). Some places are expected
-// to catch the bug. Others inject no faults, and are expected to miss it.
+// Defines the "places" in which a mutant (a deliberate bug) is tested. A place is a simulation or a set of tests. Most
+// places are expected to catch the bug. The simulations without faults are expected to miss it.
 
 /**
- * The simulations. Each runs seeds in order until one fails. `share` is the fraction of the configured number of seeds
- * that the simulation runs. A scheduler seed takes ten times as long as a consensus seed, so the scheduler runs a
+ * A simulation runs random seeds in order until one fails. `share` is the fraction of the configured number of seeds
+ * that it runs. A seed of the scheduler simulation takes ten times as long as a consensus seed, so its share is a
  * tenth.
  */
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
@@ -25,8 +25,8 @@ export function testsNamed(project, names, ...files) {
 }
 
 /**
- * The label in reports for the simulation or tests that caught a mutant. Text scenarios are listed separately from unit
- * tests.
+ * Returns the name under which reports list the simulation or tests that caught a mutant. Scenarios written as text
+ * files get a different name than unit tests.
  */
 export function placeName(place, failure) {
   if (place.kind !== 'tests') return place.world === 'consensus' ? 'simulator' : `simulator (${place.world})`;

@@ -3,8 +3,9 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 
-// Jest creates an AsyncLocalStorage for each test file and never disables it, and Node 20 propagates all of them to every
-// new promise. After a hundred files in one worker, asynchronous code took five to thirty times as long.
+// Jest creates an AsyncLocalStorage for each test file and never disables it. Node 20 propagates every enabled one to
+// each new promise, so after a hundred test files, asynchronous code runs five to thirty times slower. This set tracks
+// the storages in use, so that they can be disabled.
 const usedStorages = new Set();
 const { run } = AsyncLocalStorage.prototype;
 AsyncLocalStorage.prototype.run = function recordAndRun(...args) {

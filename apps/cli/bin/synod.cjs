@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command of a checkout, and of an install from git. It runs the bundle that `nx build cli` writes.
+// The `synod` executable for a source checkout or an install from git. It runs the bundle that `nx build cli` writes.
 'use strict';
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');

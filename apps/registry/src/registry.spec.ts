@@ -88,7 +88,8 @@ describe('registry', () => {
   });
 
   it('a second registry with the same id takes over, and the older registry stops', async () => {
-    // The older registry learns of the newer one at its next renewal, which a short ttl brings soon.
+    // The older registry process learns of the newer one when it next renews its registration. A short TTL speeds that
+    // up.
     const coordinators = ['--id', 'r1', '--ttl', '1s', '--coordinators', await coordinator()];
     const failed = new Promise((resolve) => {
       void registry(coordinators, resolve).then(async (older) => {

@@ -22,7 +22,7 @@ export interface PlanningFigures {
   readonly longestOwnSliceMs: number;
 }
 
-/** These two limits mirror the coordinator's `planner-loop.ts`. */
+/** Keep these two limits equal to the constants with the same names in the coordinator's `planner-loop.ts`. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 const MAX_PASS_MS = 2;
 const JOBS_PER_COMMAND = 1_000;

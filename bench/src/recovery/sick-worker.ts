@@ -7,15 +7,15 @@ import { promisedTime } from './promised-time.js';
 
 const VICTIM = 'w3';
 const DISK_MIB = 64;
-/** 50 jobs a second. */
+/** The time between job submissions, which gives 50 jobs a second. */
 const LOAD_INTERVAL_MS = 20;
 const FAULT_MS = 10_000;
 const BACK_WITHIN_MS = 10_000;
 const LONGEST_WAIT_MS = 5_000;
 
 /**
- * Fills the disk of one of three workers, and later stops it from opening files. Measures how soon it recovers, and how
- * long the jobs that it returned have to wait.
+ * Fills the disk of one of three workers, and later keeps that worker from opening files. Measures how soon the worker
+ * recovers from each fault, and how long the jobs that it handed back wait to run elsewhere.
  */
 export async function measureSickWorker(): Promise<Row[]> {
   const missing = mountMissing();

@@ -126,7 +126,8 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
 }
 
 export function callEndpoint(caller: RawCaller, { verb, path, body }: Endpoint, token = '') {
-  // Coordinators set `synod-relayed` on calls that they forward. The header must grant no access to other callers.
+  // Coordinators set the `synod-relayed` header on calls that they forward to each other. Send it from this ordinary
+  // caller too, to check that it grants no extra access.
   return verb === 'gRPC'
     ? caller.grpc(path, body ?? Buffer.of(), token, { 'synod-relayed': '1' })
     : caller.http(verb, path, token, body);

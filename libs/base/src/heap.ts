@@ -33,7 +33,10 @@ export class Heap<Item> {
     return first;
   }
 
-  /** Replaces the first item and restores the order. Pass the first item itself after changing its sort key. */
+  /**
+   * Replaces the heap's first item with `item`, and restores the heap order. If you changed the first item's sort key
+   * in place, pass that same item to move it to its new position.
+   */
   replaceFirst(item: Item): void {
     const { items } = this;
     let at = 0;

@@ -14,7 +14,7 @@ export interface JoinToken {
   /** SHA-256 of the authority's certificate, in hex. */
   readonly fingerprint: string;
   readonly secret: string;
-  /** The invitation that lets a coordinator join the group. Empty for other roles. */
+  /** The secret that lets a new coordinator become a member of the group. Empty if the token is for another role. */
   readonly invitation: string;
 }
 
@@ -47,7 +47,10 @@ export function formatJoinToken({ role, uses, address, fingerprint, secret, invi
   return ['synod1', role, uses, address, fingerprint, secret, ...(invitation === '' ? [] : [invitation])].join('/');
 }
 
-/** Parses a join token. Returns undefined for any other text, including a plain invitation without a certificate. */
+/**
+ * Parses a join token. Returns undefined for any other text, including an invitation that only admits a coordinator to
+ * the group and can't be exchanged for a certificate.
+ */
 export function parseJoinToken(text: string): JoinToken | undefined {
   const [, roleText, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];
   const role = PROCESS_ROLES.find((it) => it === roleText);

@@ -98,7 +98,8 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<void> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    // Pausing may be urgent, so fail over quickly. Without `ifRevision`, a retry gets the same response.
+    // Pausing may be urgent, so switch quickly to another coordinator if one doesn't respond. That is safe only without
+    // `ifRevision`: the first try may have changed the revision, which would make the retry fail.
     const how = ifRevision === undefined ? 'withFailover' : 'change';
     await this.calls[how](({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once), options);
   }
@@ -142,7 +143,10 @@ export class Schedules {
     return { fired: Number(fired), skipped: Number(skipped) };
   }
 
-  /** Returns the next times at which a schedule will fire. `of` is a schedule's id, or a timing to try out. */
+  /**
+   * Returns the next times at which a schedule will fire. `of` is a schedule's id, or a timing such as a cron
+   * expression.
+   */
   async preview(
     of: string | ScheduleTiming,
     { count = 10, afterMs, ...options }: CallOptions & { readonly count?: number; readonly afterMs?: number } = {},
@@ -190,7 +194,10 @@ export class Schedules {
   }
 }
 
-/** Adds advice to errors that leave the outcome unknown. Any other error means that the schedule didn't fire. */
+/**
+ * Adds advice to an error after which it is unknown whether the schedule fired. Other errors mean that it didn't fire,
+ * and are returned unchanged.
+ */
 function unknownOutcome(scheduleId: string, fault: SynodClientError): SynodClientError {
   if (fault.code !== 'unavailable' && fault.code !== 'deadlineExceeded') return fault;
   const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;

@@ -5,7 +5,7 @@ import { SynodClient } from './client.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-/** Longer than the timeout of a read's first try. */
+/** The delay of a slow response. It is longer than the client waits before it retries a read-only call. */
 const SLOW_MS = 1_200;
 
 it('a change that a coordinator is slow to answer is sent once, so that it does not find itself done', async () => {

@@ -68,7 +68,7 @@ describe('waits of one client', () => {
     await asked;
     jobs.end(ids);
     expect((await waits).map(({ jobId, state }) => `${jobId} ${state}`)).toEqual(ids.map((id) => `${id} succeeded`));
-    // There are more ids than one stream may name, so the stream covers all jobs.
+    // A stream can't be filtered by this many job ids, so the client sent no ids and watches all jobs.
     expect(jobs.watched[0]).toBe(0);
   });
 

@@ -149,8 +149,9 @@ export interface ClusterOptions {
 }
 
 /**
- * Replicas connected by in-memory queues. Every message and flush waits until the test releases it, and nothing depends
- * on real time. Every effect is checked for agreement, and for one value per (slot, ballot).
+ * A test cluster of replicas connected by in-memory queues. Messages and disk flushes wait until the test releases
+ * them, and nothing depends on real time. The cluster checks throughout that replicas agree on the chosen values, and
+ * that no ballot proposes two values for one slot.
  */
 export class TestCluster {
   readonly nodes = new Map<NodeId, TestNode>();
@@ -372,8 +373,8 @@ export class TestCluster {
   }
 
   /**
-   * Replaces the node's state and checkpoint with the snapshot. With `tell` false, the replica isn't notified, as after
-   * a crash.
+   * Replaces the node's state and checkpoint with the snapshot that it received. If `tell` is false, the replica isn't
+   * notified, which simulates a crash right after the install.
    */
   install(node: TestNode, tell = true): void {
     if (!node.installing || node.received === undefined) throw new Error(`${node.nodeId} installs nothing`);

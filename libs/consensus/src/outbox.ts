@@ -16,12 +16,12 @@ interface Withheld {
 const NO_EFFECTS: readonly Effect[] = Object.freeze([]);
 
 /**
- * Collects the effects of one step, and withholds what must not leave before a flush (I6, P1).
+ * Collects the effects of one step of the replica, and holds back messages that must wait for a disk flush (invariant
+ * I6, pitfall P1).
  *
- * All writes of a step go into one `persist` effect at its end. A message that reveals a durable fact goes through
- * `sendAfterFlush`, which holds it until everything written so far is flushed. Flushes may finish in any order. A
- * message is released only when its own token and all lower tokens are done, so a later write can't stand in for an
- * earlier one that is still in flight.
+ * All disk writes of a step go into one `persist` effect, which is numbered by a token. A message that depends on those
+ * writes is sent with `sendAfterFlush`. Flushes may finish in any order, so the message is released only when the
+ * flushes for its token and for all lower tokens have finished.
  */
 export class Outbox {
   private readonly headers = new Map<NodeId, MessageHeader>();
@@ -36,7 +36,7 @@ export class Outbox {
 
   constructor(private readonly sender: Sender) {}
 
-  /** All writes with this token or a lower one are durable. */
+  /** The sequence number (token) up to which all disk writes have been flushed. */
   get durableToken(): number {
     return this.durableThroughToken;
   }
@@ -63,41 +63,45 @@ export class Outbox {
     this.effects.push(effect);
   }
 
-  /** Adds a write to this step's `persist` effect and returns that effect's token. */
+  /** Adds a disk write to the current step's `persist` effect. Returns the effect's sequence number (token). */
   write(write: LogWrite): number {
     this.writes.push(write);
     return this.issuedToken + 1;
   }
 
   /**
-   * Notes that the log is chosen up to `slot`. This hint causes no write of its own; it is saved with the next write.
+   * Notes that all log slots up to `slot` are chosen. This causes no disk write of its own: the slot number is saved
+   * along with the next write.
    */
   hintChosenThrough(slot: Slot): void {
     this.chosenThroughHint = slot;
   }
 
   /**
-   * Saves the pending hint of how far the log is chosen in this step, unless the last saved hint already reaches
-   * `slot`.
+   * Writes the slot number that was last passed to `hintChosenThrough` to disk in this step. Does nothing if the number
+   * on disk is already at least `slot`.
    */
   persistHint(slot: Slot): void {
     if (this.hintedThroughSlot < slot) this.writeHint();
   }
 
-  /** Writes that slots are chosen through `slot`, forcing a flush. Returns the token of the write. */
+  /**
+   * Records on disk that all slots up to `slot` are chosen, and forces a flush. Returns the write's sequence number.
+   */
   writeChosenThrough(slot: Slot): number {
     this.chosenThroughHint = undefined;
     this.hintedThroughSlot = slot;
     return this.write({ kind: 'chosenThrough', slot, isAwaited: true });
   }
 
-  /** Sends a message at once. Only for messages that reveal nothing that still has to be flushed. */
+  /** Sends a message at once. Use this only if the message doesn't depend on a disk write that is still unflushed. */
   send(to: NodeId, body: MessageBody): void {
     this.effects.push({ type: 'send', message: { header: this.header(to), body } });
   }
 
   /**
-   * Sends a message once all writes so far are flushed. Required for messages that reveal a promise or an accept (I6).
+   * Sends a message once all disk writes so far are flushed. Use this for every message that reports a Paxos promise or
+   * an accepted value, so that a crash can't undo what was reported (invariant I6).
    */
   sendAfterFlush(to: NodeId, body: MessageBody): void {
     const token = this.coveringToken;

@@ -3,7 +3,10 @@ import type { MemberReport } from './messages.js';
 import type { Components } from './components.js';
 import type { Ballot } from './types.js';
 
-/** A learner never votes. A voter votes only after it has verified that its disk is not an older copy. */
+/**
+ * Whether this node may vote. It must be a voter rather than a learner. It must also have verified that its disk was
+ * not replaced by an older copy, which could have forgotten earlier votes.
+ */
 export function mayVote({ env, disk }: Components): boolean {
   return env.membership.selfVotes && disk.isPassed;
 }
@@ -19,8 +22,8 @@ export function mayLead(components: Components): boolean {
 }
 
 /**
- * True if this node needs or is installing a snapshot. As a candidate it would depose a working leader and then be
- * unable to recover.
+ * True if this node needs a snapshot or is installing one. Such a node must not run for leader: it would depose a
+ * working leader, and then lack the state to take over.
  */
 function lacksState({ catchup, acceptor }: Components): boolean {
   return catchup.needsSnapshot || acceptor.installingSlot !== undefined;

@@ -3,15 +3,19 @@ import type { Acceptor } from './acceptor.js';
 import type { Environment } from './environment.js';
 import type { NodeId, Slot } from './types.js';
 
-/** If only the leader is known to have a snapshot, wait this many resend periods for another peer before asking it. */
+/**
+ * How long to hold off asking the busy leader for a snapshot, in multiples of `resendAfterMs`. The wait gives other
+ * peers time to report that they have a snapshot too.
+ */
 const PATIENCE_IN_RESENDS = 2;
 
 /**
- * The requesting side of snapshots. The host runs one transfer at a time, outside the core's messages.
+ * Requests a snapshot from a peer, and decides whether to install it. The transfer itself is done by the process that
+ * hosts this replica, one transfer at a time.
  *
- * A transfer may take minutes, so there is no timeout here: the host reports a failure when no more bytes arrive.
- * Replication continues in the meantime, and if log entries close the gap first, the snapshot is discarded. Whether to
- * install is decided once, when the snapshot has arrived.
+ * A transfer may take minutes, so this class has no timeout. The hosting process reports a failure when bytes stop
+ * arriving. Log replication continues during the transfer. If the replica has caught up through the log by the time the
+ * snapshot arrives, the snapshot is discarded.
  */
 export class SnapshotFetch {
   private from: NodeId | undefined;
@@ -35,8 +39,9 @@ export class SnapshotFetch {
   }
 
   /**
-   * Asks one of `holders` for a snapshot, unless a transfer is running. The leader is asked last because it is the
-   * busiest. A member that has just started sees the leader first, so it waits briefly for the other peers.
+   * Requests a snapshot from one of the peers that have one (`holders`), unless a transfer is already running. The
+   * leader is asked last, because it is the busiest. If the leader is the only known holder, the request is delayed
+   * briefly: a node that has just started may not have heard from its other peers yet.
    */
   request(holders: readonly NodeId[]): void {
     const { env, acceptor } = this;
@@ -51,14 +56,15 @@ export class SnapshotFetch {
     if (peer === undefined) return;
     this.from = peer;
     this.onlyLeaderSinceMs = undefined;
-    // If this node lost its checkpoint, the snapshot must cover all trimmed slots, since the log no longer has them.
+    // The snapshot must be newer than what this node knows to be chosen. It must also include every slot that was
+    // trimmed from this node's log, because a node that lost its checkpoint has no other source for those slots.
     const aboveSlot = Math.max(acceptor.chosenThroughSlot, acceptor.trimmedThroughSlot - 1);
     env.outbox.emit({ type: 'fetchSnapshot', peer, aboveSlot });
   }
 
   /**
-   * Installs or discards a received snapshot. A leader always discards it, because it chooses the remaining slots
-   * itself.
+   * Installs or discards a snapshot that has arrived. A node that has become leader always discards it, because a
+   * leader recovers its missing slots by running Paxos on them.
    */
   onReceived(slot: Slot, leads: boolean): void {
     const { env, acceptor } = this;

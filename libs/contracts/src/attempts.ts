@@ -56,8 +56,8 @@ export function attemptRefToWire(ref: AttemptRef): WireAttemptRefInput {
 }
 
 /**
- * Truncates messages and output tails to their limits. An oversized result is rejected instead, because a truncated
- * result would be wrong.
+ * Validates and converts a worker's report about an attempt. Messages and output tails that are too long are truncated.
+ * A result that is too long is rejected instead, because a truncated result would be wrong.
  */
 export function attemptReportFromWire(wire: WireAttemptReport, field = 'report'): AttemptReport {
   const violations = new Violations();
@@ -133,18 +133,19 @@ export function attemptToWire(record: AttemptRecord): WireAttemptInput {
 export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
   /**
-   * Set if a schedule submitted the job: the schedule and the scheduled time. They are sent as part of the spec, so
-   * `assignmentFromWire` leaves this field unset.
+   * Set if a schedule submitted the job: the schedule and the scheduled time. On the wire, both are part of the job's
+   * spec, so `assignmentFromWire` leaves this field unset.
    */
   readonly firing?: Firing;
-  /** The input of a workflow step or array task. `assignmentFromWire` doesn't restore it. */
+  /** The input of a workflow step or array task. Set only on the sending side: `assignmentFromWire` leaves it unset. */
   readonly input?: PartInput;
   readonly gpus?: readonly number[] | undefined;
 }
 
 /**
- * `before` is the previous assignment in the same message. If both are child jobs with the same parent, step and spec,
- * the spec is omitted and the input is reduced to its index and item.
+ * Converts an assignment to its wire form. `before` is the previous assignment in the same message. If both are child
+ * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
+ * only `index` and `item`.
  */
 export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt): WireAssignmentInput {
   const { spec, input, gpus } = assigned;
@@ -236,7 +237,7 @@ export function workerHeardToWire({ workerId, heardAgoMs, eligible, load }: Work
   return { workerId, heardAgoMs: Math.round(heardAgoMs), eligible, load };
 }
 
-/** Invalid load figures are dropped rather than rejected. */
+/** Reads what the leader knows about a worker from its heartbeats. Invalid load figures are dropped, not rejected. */
 export function workerHeardFromWire({ workerId, heardAgoMs, eligible, load }: WireWorkerHeard): WorkerHeard {
   const ago = unsignedFromWire(heardAgoMs, 'heard_ago_ms');
   return { workerId, heardAgoMs: ago, eligible, load: loadFromWire(load) };

@@ -390,7 +390,8 @@ function noLeader(retryAfterMs: number, unfit: Readonly<Record<string, string>>)
     'UNAVAILABLE',
     'NO_LEADER',
     `No coordinator leads at the moment${because}: try again, and see \`synod cluster status\`.`,
-    // Users choose the member ids, so the ids can't be metadata keys. A single `unfit` entry lists them all.
+    // List all unfit members in one metadata value. Users choose the member ids, so an id may not be a valid metadata
+    // key.
     { retryAfterMs, metadata: reasons === '' ? {} : { unfit: members.map((id) => `${id}=${unfit[id]}`).join(',') } },
   );
 }

@@ -9,7 +9,7 @@ export interface FenceQuery {
   readonly fencingToken: FencingToken;
 }
 
-/** Throws `invalidRequest` or `fencingTokenInvalid`. */
+/** Validates and converts a CheckFence request. Throws `invalidRequest` or `fencingTokenInvalid`. */
 export function checkFenceFromWire(request: WireCheckFenceRequest): FenceQuery {
   return { jobId: jobIdFromWire(request), fencingToken: fencingTokenFromString(request.fencingToken) };
 }

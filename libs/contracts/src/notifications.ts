@@ -16,7 +16,7 @@ const KEY_RULE = {
   pattern: /^whsec_[A-Za-z0-9+/]{32,}={0,2}$/,
   form: 'whsec_ and 24 to 64 bytes in base64, as from: echo whsec_$(openssl rand -base64 32)',
 };
-/** The domain is optional, as in cron, because a local mail server can deliver to `root`. */
+/** Matches an email address. The domain is optional, as in cron, because a local mail server can deliver to `root`. */
 const MAIL_ADDRESS = /^[\p{L}\p{N}._%+=/'-]+(?:@[\p{L}\p{N}.-]+)?$/u;
 /** Replaces the secret path of a webhook URL when the URL is displayed. */
 const HIDDEN = '/…';
@@ -40,7 +40,7 @@ export function shownReceiver(text: string): string {
   return `${receiver.kind === 'slack' ? 'slack:' : ''}${receiver.url.origin}${HIDDEN}`;
 }
 
-/** Throws `invalidRequest`. */
+/** Validates and returns the notification name in a request. Throws `invalidRequest`. */
 export function notificationNameFromWire(request: { readonly name: string }): string {
   const violations = new Violations();
   const name = violations.text('', 'name', request.name, NAME_RULE);
@@ -48,7 +48,7 @@ export function notificationNameFromWire(request: { readonly name: string }): st
   return name;
 }
 
-/** Throws `invalidRequest`. */
+/** Validates a request's notification spec and converts it from its wire form. Throws `invalidRequest`. */
 export function notificationSpecFromWire({ spec }: WireSetNotificationRequest): NotificationSpec {
   const violations = new Violations();
   const to = readReceivers(spec?.to ?? [], violations);

@@ -1,12 +1,12 @@
-/** The usual value of each field, by name. An object field has a nested map of the same kind. */
+/** The default value of each field, by name. A field that holds an object has a nested map of defaults. */
 export interface UsualValues {
   readonly [name: string]: string | number | boolean | UsualValues;
 }
 
 /**
- * A faster `JSON.stringify` for a series of similar plain values, such as the jobs of a batch. Only the fields that
- * differ from the previous value are serialized again, so values must never be mutated. A field that has its usual
- * value is omitted.
+ * A faster `JSON.stringify` for a series of similar values, such as the jobs of a batch. It reuses the JSON text of
+ * every field that is identical (`===`) to that field in the previous value, so values must never be mutated. A field
+ * is omitted if it equals its default in the constructor's `usual` argument.
  */
 export class RepeatingJson {
   private value: unknown = null;

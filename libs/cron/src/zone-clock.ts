@@ -9,8 +9,8 @@ export interface ZoneSegment {
   readonly endMs: number;
   readonly offsetMs: number;
   /**
-   * The previous segment's offset. If it is lower than `offsetMs`, the clock jumped forward and skipped wall time. If
-   * higher, wall time repeats.
+   * The zone's UTC offset before this period began. If it is lower than `offsetMs`, the clocks jumped forward and
+   * skipped some local times. If it is higher, the clocks went back and some local times occur twice.
    */
   readonly previousOffsetMs: number;
 }

@@ -52,7 +52,8 @@ export async function runApp(settings: AppSettings): Promise<void> {
   const { name } = settings;
   const logger = createLogger({ name });
   dieOnEscapedErrors(logger);
-  // The reader of the ready line may close stdout later, which must not end the process.
+  // Ignore errors on stdout. A parent process may close the pipe once it has read the line that says the app is ready,
+  // and that must not end this process.
   process.stdout.on('error', () => undefined);
   const starting = new AbortController();
   const fail = (error: unknown): void => stopper.stop(() => reportFailure(name, error, logger));
@@ -110,8 +111,9 @@ function writeAll(fd: number, text: string): void {
 }
 
 /**
- * Makes the process kill itself on an uncaught error. Its state is then unknown, and the error may be a failed durable
- * commit. SIGKILL skips exit hooks, which could otherwise present lost data as safely stored.
+ * Makes the process kill itself on an uncaught error. After such an error the process's state is unknown: for example,
+ * a write to disk may have failed. SIGKILL is used because it skips exit hooks, which could mark the lost data as
+ * safely stored.
  */
 export function dieOnEscapedErrors(logger: Logger): void {
   const die = (kind: string) => (error: unknown) => {

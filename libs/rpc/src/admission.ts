@@ -11,13 +11,14 @@ import { tlsFilesOf } from './tls-files.js';
 export type CallGuard = (call: CallContext) => void | Promise<void>;
 
 /**
- * Creates a guard that admits callers with one of these roles. A caller whose certificate states another role is always
- * refused. Unidentified callers are refused too if the server has a cluster key or a role in its own certificate.
+ * Creates a check that admits only callers with one of these roles. A caller whose certificate states another role is
+ * always refused. A caller with neither a role nor the cluster key is refused if this server has a cluster key or a
+ * role in its own certificate, unless `allowUnidentified` is set.
  */
 export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (call: CallContext) => void {
   const key = clusterKeyIn(security);
-  // Checked only at startup. Otherwise, renewing this server's certificate with a role would lock out peers whose
-  // certificates have no role yet.
+  // If this server's certificate states a role, callers must identify themselves too. This is decided once, at startup.
+  // Otherwise a certificate renewal that adds a role would suddenly lock out the peers that have no role yet.
   const isNamed = usesTls(security) && tlsFilesOf(security).material.own?.identity !== undefined;
   const wanted = roles.join(' or ');
   return ({ identity, metadata }) => {
@@ -37,8 +38,8 @@ export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (
 }
 
 /**
- * Throws `tlsForAnother` if this process was given another process's certificate, which every peer would refuse without
- * a clear reason. Omit `name` to accept any name.
+ * Throws `tlsForAnother` if this process's certificate was issued for another role or name. Failing here is clearer
+ * than being refused by every peer later. Omit `name` to accept any name.
  */
 export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?: string): void {
   const own = usesTls(security) ? tlsFilesOf(security).material.own : undefined;

@@ -52,12 +52,14 @@ export function encodeStatus(description: StatusDescription): EncodedStatus {
   return { code: statusNumber(status), message, details };
 }
 
-/** The encoding overhead of one detail: its type URL and length prefixes. */
+/**
+ * The bytes that one entry in a google.rpc.Status's `details` needs beyond its content, for its type URL and lengths.
+ */
 const DETAIL_BYTES = 64;
-/** The encoding overhead of one pair of strings. */
+/** The bytes that protobuf adds when it encodes one pair of strings, such as a metadata key and its value. */
 const PAIR_BYTES = 16;
 
-/** How many bytes of the trailers remain for details, given this message. Details are sent as base64. */
+/** How many bytes of error details still fit into the gRPC trailers next to this message, allowing for base64. */
 function roomBeside(message: string): number {
   const header = encodeURI(message).length;
   return ((MAX_ERROR_TRAILERS_BYTES - header) * 3) / 4 - Buffer.byteLength(message);
@@ -73,7 +75,8 @@ function fitting(pairs: readonly (readonly [string, string])[], roomBytes: numbe
 }
 
 function shortened(message: string): string {
-  // Going through bytes turns a lone surrogate, which grpc-js can't send, into a replacement character.
+  // grpc-js can't send a string with an unpaired UTF-16 surrogate. Converting to UTF-8 and back replaces any with
+  // U+FFFD.
   const bytes = Buffer.from(message);
   if (bytes.length <= MAX_MESSAGE_TEXT_BYTES) return bytes.toString();
   return `${bytes.toString('utf8', 0, MAX_MESSAGE_TEXT_BYTES - 3).replace(/\uFFFD+$/, '')}…`;

@@ -85,7 +85,8 @@ export function closed(stream: Pick<OutgoingStream<never>, 'on' | 'destroyed'>):
  * which discards the responses that are still to be written.
  */
 export async function* messagesOf<Message>(stream: IncomingStream<Message>): AsyncGenerator<Message, void, undefined> {
-  // A cancelled grpc-js call emits 'error' once more, after the iterator has let go of the stream.
+  // Ignore late errors. A cancelled grpc-js call emits 'error' after the loop below has ended, and an 'error' event
+  // without a listener would crash the process.
   stream.on('error', () => {});
   let settled = false;
   try {

@@ -20,7 +20,10 @@ export class ClassMerge {
   /** The next class (jobs with the same requirements) to add to the heap. */
   private next: Cursor | undefined;
 
-  /** `classes` must be sorted by their first jobs. */
+  /**
+   * Each of `classes` is a list of ready jobs with the same requirements. The lists must come in the order in which
+   * their first jobs should be assigned.
+   */
   constructor(classes: IterableIterator<ReadyClass>) {
     this.unopened = classes;
     this.next = this.nextUnopened();
@@ -61,7 +64,9 @@ export class ClassMerge {
     this.open();
   }
 
-  /** Adds to the heap every class (jobs with the same requirements) whose first job comes before the current job. */
+  /**
+   * Adds to the heap each unread list of jobs whose first job should be assigned before the heap's current first job.
+   */
   private open(): void {
     while (this.next !== undefined) {
       const first = this.cursors.first;

@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
 /**
- * A script that opens an LMDB environment, reads all of it, and exits with 0. It ignores exceptions: they aren't
- * crashes, and the store will hit them itself.
+ * A script that reads a whole LMDB database in a child process, to test whether reading it crashes. The script ignores
+ * exceptions and exits with 0: an exception isn't a crash, and the parent will get it too when it reads the database.
  */
 const READ_ALL = `
 const { open } = require(process.argv[1]);
@@ -13,7 +13,7 @@ try {
   const root = open({ path: process.argv[2], mapSize: Number(process.argv[3]), noSubdir: false, encoding: 'binary', keyEncoding: 'binary' });
   for (const name of [...root.getKeys()].map(String)) {
     const tree = root.openDB({ name: name.replace(/\\0$/, ''), encoding: 'binary', keyEncoding: 'binary' });
-    // A damaged tree may lead round in a circle.
+    // Limit the number of entries read, because a damaged B-tree can contain a cycle.
     for (const { value } of tree.getRange({ limit: tree.getStats().entryCount })) Buffer.from(value);
   }
 } catch {}
@@ -21,23 +21,32 @@ process.exit(0);
 `;
 
 /**
- * The signals that kill a process that follows a damaged pointer. Others, such as a service manager's, say nothing
- * about the file.
+ * The signals that show that a damaged database file crashed the process that read it. Other signals, such as a service
+ * manager's SIGTERM, are no evidence of damage.
  */
 const CRASHES: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGBUS', 'SIGSEGV', 'SIGABRT']);
 
-/** Damage can also make LMDB loop forever. This timeout is far more than a slow disk needs to read the whole file. */
+/**
+ * The timeout for a test read of a whole database file: a base time plus a time per MiB. It is needed because a damaged
+ * file can make LMDB loop forever. It is far longer than even a slow disk needs.
+ */
 const READ_LIMIT_MS = { least: 30_000, perMib: 3_000 };
 
 /**
- * Detects a file that crashes LMDB. Some bit flips kill the reading process with a signal, at every start and without
- * an error message. To notice that, a marker file is created on opening and removed at the store's first commit or
- * close. If a process finds a leftover marker, it lets a child process try reading the file first.
+ * Detects a damaged database file that crashes LMDB. Such a file would kill the process at every start, without an
+ * error message.
+ *
+ * A marker file is created when the database is opened, and removed at the first commit or on close. A marker that
+ * still exists at startup means that the previous process may have crashed while reading. In that case, a child process
+ * test-reads the database first.
  */
 export class CrashGuard {
   private readonly mark: string;
 
-  /** `mapSizeBytes` must match the store's, so that the child maps the same range beyond the end of the file. */
+  /**
+   * `mapSizeBytes` must equal the LMDB map size that the store uses. The child process that test-reads the file then
+   * has the same memory mapping, and crashes on the same damage.
+   */
   constructor(
     private readonly path: string,
     private readonly mapSizeBytes: number,
@@ -60,7 +69,7 @@ export class CrashGuard {
     writeFileSync(this.mark, '');
   }
 
-  /** Removes the marker, once the process has used the file without crashing. Safe to call more than once. */
+  /** Removes the marker file that would tell the next process that opening the database crashed. Safe to call twice. */
   end(): void {
     rmSync(this.mark, { force: true });
   }

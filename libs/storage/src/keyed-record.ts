@@ -3,7 +3,7 @@ import { StorageError } from './storage-error.js';
 
 const VERSION = 1;
 const MAX_KEY_BYTES = 511;
-/** Field sizes in bytes: checksum 4, version 1, key length 2. */
+/** The size in bytes of a record's header: 4 for the checksum, 1 for the version and 2 for the key's length. */
 export const KEYED_HEAD_BYTES = 7;
 
 /** Throws `keyTooLong` if the key is empty or longer than LMDB allows. */
@@ -17,9 +17,9 @@ export function checkKey(key: Buffer | string): void {
 }
 
 /**
- * Encodes a key and its value for the checkpoint or for an agent's local store (the spool). The record contains its own
- * key, so that a damaged LMDB key can't attach the value to another name. `keyBytes` is UTF-8. The result shares no
- * memory with `value`. Throws `keyTooLong`.
+ * Encodes a key and its value as one record for an LMDB store. The record repeats the key, so that a reader can detect
+ * when damage to LMDB's copy of the key has attached the value to another key. `keyBytes` is UTF-8. The result shares
+ * no memory with `value`. Throws `keyTooLong`.
  */
 export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
   checkKey(keyBytes);

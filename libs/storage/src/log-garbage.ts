@@ -5,8 +5,8 @@ import type { LogEnvironment } from './lmdb-log-open.js';
 import { firstBlockAbove, firstSlotOf } from './slot-digest.js';
 
 /**
- * The most entries that one commit deletes. A higher value delays the appends that share the commit; a lower value
- * needs more flushes per trim.
+ * The most trimmed log entries that one database commit deletes. A higher value would delay the log appends in the same
+ * commit. A lower value would need more commits, and so more disk flushes.
  */
 const ENTRIES_PER_COMMIT = 2_000;
 const DIGESTS_PER_COMMIT = 256;
@@ -26,7 +26,10 @@ const NONE: GarbageKeys = { entries: [], digests: [], isMore: false };
  * trimmed. No progress has to be stored to resume after a restart, because the lowest remaining keys show what is left.
  */
 export class LogGarbage {
-  /** All blocks of slots below this block number are already deleted. Starts at 0, because progress isn't stored. */
+  /**
+   * A block number (a block is 128 log slots). All lower blocks are known to be deleted. This isn't stored on disk, so
+   * it starts at 0 in each process.
+   */
   #cleanBelow = 0;
 
   constructor(private readonly environment: LogEnvironment) {}

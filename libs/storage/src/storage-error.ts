@@ -5,7 +5,10 @@ export type StorageFacts =
   | { readonly code: 'directoryLocked'; readonly directory: string; readonly pid: number | undefined }
   /** The directory holds something that this version can't read, or a store of another kind. */
   | { readonly code: 'unsupportedFormat'; readonly directory: string; readonly found: string }
-  /** The record of the node's Paxos promise is damaged or missing. The node must never run again under its identity. */
+  /**
+   * The stored Paxos promise is damaged or missing. The node might break that promise, so it must never run again under
+   * the same node id.
+   */
   | { readonly code: 'promiseDamaged'; readonly directory: string; readonly detail: string }
   /** The store's metadata is damaged, so its contents can't be determined. */
   | { readonly code: 'storeDamaged'; readonly directory: string; readonly detail: string }
@@ -13,7 +16,10 @@ export type StorageFacts =
   | { readonly code: 'slotUnknown'; readonly slot: number }
   /** The checkpoint is damaged or doesn't match its manifest. Rebuild it from the log or from a peer. */
   | { readonly code: 'imageDamaged'; readonly directory: string; readonly detail: string }
-  /** A read of the checkpoint exceeded its time limit. An open read keeps LMDB from reusing pages. */
+  /**
+   * A read of the checkpoint exceeded its time limit. Reads are limited because LMDB can't reuse freed pages while a
+   * read is open.
+   */
   | { readonly code: 'readingTooLong'; readonly limitMs: number }
   /** A snapshot file is damaged, or doesn't match what its sender announced. */
   | { readonly code: 'snapshotDamaged'; readonly path: string; readonly detail: string }

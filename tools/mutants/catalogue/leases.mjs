@@ -1,4 +1,4 @@
-// P8: bugs in worker leases that show with deposed leaders, pauses and clock drift.
+// Mutants (deliberate bugs) for pitfall P8: worker leases that go wrong with deposed leaders, pauses or clock drift.
 import { edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SCHEDULER, SCHEDULER, tests, testsNamed } from '../places.mjs';
 

@@ -1,4 +1,4 @@
-// P10: races between snapshots, log trimming, snapshot installation and elections.
+// Mutants (deliberate bugs) for pitfall P10: races between snapshots, log trimming and elections.
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 const ACCEPTOR = consensus('acceptor.ts');

@@ -22,9 +22,9 @@ export function resolveAliases(root: Command, argv: readonly string[]): readonly
 }
 
 /**
- * Matches the words to a command by its real name, not by an alias. Returns undefined if they name only a command
- * group. Also returns undefined if extra words follow a command that takes no arguments: `jobs show ID` doesn't mean
- * `jobs`.
+ * Finds the command that the words name directly, without aliases. Returns undefined if the words name only a group of
+ * commands. Also returns undefined if extra words follow a command that takes no arguments. For example, `jobs show ID`
+ * must not match the command `jobs`.
  */
 function ownCommand(root: Command, words: readonly string[]): CommandMatch | undefined {
   const { commands, registeredArguments } = commandOf(root, words);

@@ -121,8 +121,8 @@ async function runDev(
     consoleUrl,
     otlpEndpoint,
   });
-  // Pass root explicitly as the job user: an agent that runs as root with a cluster key would otherwise run jobs as
-  // `nobody`.
+  // When running as root, name root explicitly as the user for jobs. Otherwise the agents would run jobs as `nobody`,
+  // which is their default when they run as root and have a cluster key.
   const jobUser =
     flags.jobUser ??
     session.io.env['SYNOD_JOB_USER'] ??

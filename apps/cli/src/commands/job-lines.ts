@@ -61,7 +61,7 @@ async function gather({ client }: CliSession, jobId: string, query: LinesQuery):
   while (found.more && found.lines.length < wanted) {
     const edge = backwards ? 'from' : 'to';
     const place = { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] };
-    // Drop an unfinished last line: the next page returns it again.
+    // Drop a last line that the page cuts off. The next page returns that line again.
     const settled = backwards ? found.lines : found.lines.filter((line) => line.position < found[line.stream].to);
     const next = await client.lines(jobId, {
       ...query,

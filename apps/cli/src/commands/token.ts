@@ -52,8 +52,8 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
     ['synod token create --role reader --output json', 'print an object with token and id'],
   ]);
   create.action(async ({ role, name, queue, ttl }: CreateFlags) => {
-    // An empty --queue, as from an unset shell variable, must not create a token for all queues. Send an empty name
-    // instead, which the cluster rejects.
+    // An unset shell variable can make `--queue` empty, and an empty list would create a token for all queues. To
+    // prevent that, send an empty queue name, which the cluster rejects.
     const queues = queue?.length === 0 ? [''] : queue;
     await showOnce(session, await session.client.access.createToken({ role, name, queues, ttlMs: ttl }));
   });

@@ -19,14 +19,15 @@ export type Finding =
   | 'withoutTls'
   | 'untrusted'
   | 'wrongName'
-  /**
-   * The server's certificate has expired. `callsOursExpired` means that the server rejects the CLI's certificate as
-   * expired.
-   */
+  /** The server's certificate has expired. */
   | 'expired'
+  /** The server rejects the CLI's certificate as expired. */
   | 'callsOursExpired'
   | 'wantsCertificate'
-  /** The server speaks HTTP/2, like a coordinator. It has either just started or is aborting calls. */
+  /**
+   * The server speaks HTTP/2, as a coordinator does. So the earlier call probably failed because the server was still
+   * starting, or because it aborts calls.
+   */
   | 'answers';
 
 /** The paths given by `--tls-cert`, `--tls-key` and `--tls-ca`. */
@@ -137,8 +138,8 @@ function files({ tlsCertFile, tlsKeyFile, tlsCaFile }: ProbeSecurity): Connectio
 }
 
 /**
- * Resolves with the first diagnosis that `watch` passes to its `found` callback. `watch` returns a fallback function,
- * which supplies the diagnosis if the timeout comes first. Destroys the socket either way.
+ * Waits for a diagnosis of the connection, and then destroys the socket. `watch` observes the socket, and reports a
+ * diagnosis by calling `found`. `watch` also returns a function, which supplies the diagnosis if the wait times out.
  */
 function settled(socket: Socket, watch: (found: (finding: Finding) => void) => () => Finding): Promise<Finding> {
   return new Promise((resolve) => {
@@ -152,8 +153,8 @@ function settled(socket: Socket, watch: (found: (finding: Finding) => void) => (
 }
 
 /**
- * Calls `over` after the timeout. Time is counted in small fixed steps, so that a stall of this process isn't mistaken
- * for a silent server.
+ * Calls `over` after `timeoutMs`. The time is counted in short timer steps rather than read from a clock. A freeze of
+ * this process then counts as only one step, and isn't mistaken for a server that doesn't respond.
  */
 function afterWaiting(socket: Socket, timeoutMs: number, over: () => void): void {
   if (socket.destroyed) return;

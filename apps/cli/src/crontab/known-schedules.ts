@@ -6,9 +6,9 @@ import type { CrontabEntry } from './parse-crontab.js';
 export interface CrontabSource {
   /** The prefix of the schedule ids. */
   readonly prefix: string;
-  /** The prefix as older versions generated it, truncating long names without a hash. */
+  /** The prefix of the schedule ids that older versions generated. They shortened long names without adding a hash. */
   readonly olderPrefix: string;
-  /** The value of the label `file`. */
+  /** The crontab file, as stored in the `file` label of each imported schedule's job. */
   readonly file: string;
   /** The value of the label `host`: the host that the jobs are pinned to, if any. */
   readonly host: string | undefined;
@@ -53,13 +53,13 @@ function lineOfEntry({ expression: time, command, stdin = '' }: CrontabEntry): L
 }
 
 /**
- * The keys by which a line is matched to an existing schedule, most reliable first. The line's position in the file is
- * never used.
+ * The ways to match a crontab line to a schedule from an earlier import, most reliable first. A line matches a schedule
+ * if `keyOf` returns the same key for both. The line's position in the file is never used.
  */
 const MATCH_KEYS: readonly (readonly [keyOf: (line: Line) => string, isUnsure: boolean])[] = [
   [({ time, command }) => `${time} ${command}`, false],
   [({ command }) => command, false],
-  // Same time and program, but changed arguments. If this match is ambiguous, the lines are treated as new.
+  // Matches a line whose arguments were edited. If several lines or schedules share this key, none of them is matched.
   [({ time, program }) => `${time} ${program}`, true],
 ];
 

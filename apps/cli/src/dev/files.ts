@@ -33,7 +33,8 @@ export class DevFiles {
     this.listFile = join(directory, 'cluster.json');
     this.shapeFile = join(directory, 'dev.json');
     try {
-      // Ignore the warning if permissions can't be restricted: each process also restricts its own subdirectory.
+      // A failure to restrict the permissions is ignored here, because each process also restricts its own
+      // subdirectory.
       restrictDirectory(directory);
       restrictDirectory(join(directory, 'logs'));
     } catch (error) {
@@ -66,7 +67,7 @@ export class DevFiles {
     rmSync(this.lockFile, { force: true });
   }
 
-  /** Returns the processes that are still running from an earlier `dev` that was killed. */
+  /** Returns the processes that are still running because an earlier `synod dev` was killed before it stopped them. */
   leftovers(): readonly ListedProcess[] {
     return this.listed().processes.filter(({ pid }) => isOurs(pid));
   }

@@ -33,7 +33,8 @@ export interface DevOptions {
 }
 
 /**
- * How long an agent may take to stop its jobs. This must be well below the deadline that `dev` gives the agent to exit.
+ * How long an agent may take to stop its jobs at shutdown. Keep it well below the time that `synod dev` waits for the
+ * agent to exit.
  */
 const AGENT_STOP_TIMEOUT = '6s';
 const HTTP_OFFSET = 100;
@@ -41,7 +42,7 @@ export const KEY_FILE = 'cluster.key';
 
 const local = (port: number) => `127.0.0.1:${port}`;
 
-/** Lists the processes to start: coordinator i on port B+i, the registry on the base port B, and the agents. */
+/** Lists the processes to start. The registry listens on `basePort`, and coordinator number i on `basePort + i`. */
 export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const { basePort, data, nodeStore } = options;
   const members = numbered(options.coordinators, (i) => ({
@@ -52,8 +53,8 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const outside = nodeStore === 'embedded' ? [] : [`--${nodeStore}`, options[nodeStore]];
-  // The processes authenticate with a cluster key, so they keep working if the user later makes the cluster require
-  // tokens. Until then, processes without the key may join too.
+  // Give the processes a cluster key, so that they keep working if the user later makes the cluster require access
+  // tokens. Until tokens are required, `--allow-unidentified` also admits processes without the key.
   const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];

@@ -37,9 +37,11 @@ export function processIo(): CliIo {
     runAsService() {
       const die = () => void process.kill(process.pid, 'SIGKILL');
       process.once('disconnect', die);
-      // With an IPC channel, the parent's death arrives as `disconnect`, so there is no need to poll.
+      // Exit when the parent process (npx) is killed. This is detected by polling, unless there is an IPC channel to
+      // the parent, whose `disconnect` event reports the same.
       const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(die);
-      // Closing the terminal also kills npx. Stop polling then, so that this process survives.
+      // This process must survive when the terminal closes. Closing the terminal also kills npx, so stop watching for
+      // the death of npx when that happens.
       outliveTerminal(stopPolling);
     },
     onBrokenPipe(listener) {
@@ -50,7 +52,7 @@ export function processIo(): CliIo {
 }
 
 function askHidden(prompt: string): Promise<string> {
-  // The interface has no output stream, so the typed text isn't echoed.
+  // `output` is deliberately left out, so that the typed secret isn't echoed.
   const lines = createInterface({ input: process.stdin, terminal: true });
   process.stderr.write(prompt);
   return new Promise<string>((resolve) => {

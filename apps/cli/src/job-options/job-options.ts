@@ -230,8 +230,8 @@ export function retryFields(flags: JobFlags): Partial<RetryPolicy> {
 }
 
 /**
- * Validates a retry policy, and returns undefined if it is empty. @throws UsageError if it has settings but no number
- * of attempts
+ * Validates a retry policy. Returns undefined if the policy has no settings. Throws UsageError if it has settings but
+ * no number of attempts.
  */
 export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefined {
   const { maxAttempts } = retry;

@@ -23,8 +23,8 @@ export function may(method: string, queue?: string): boolean {
 }
 
 /**
- * Exchanges the token for a session cookie from every coordinator. The token is not stored, so the page couldn't sign
- * in later when it fails over to another coordinator.
+ * Signs in by exchanging the token for a session cookie at every coordinator. All of them are contacted now because the
+ * page doesn't store the token, and so couldn't sign in later when it switches to another coordinator.
  */
 export async function signIn(token: string): Promise<void> {
   if (!/^[!-~]+$/.test(token)) throw new Error('That is no token: copy it again, without anything around it.');
@@ -41,7 +41,8 @@ export async function signIn(token: string): Promise<void> {
 export async function signOut(): Promise<void> {
   await findCoordinator();
   await send(`${current.peek()}/v1/session`, { method: 'DELETE' });
-  // Cookies are scoped by host and ignore the port, so coordinators on the current host are already signed out.
+  // Record the coordinators where signing out failed, except those on the current host. Cookies are shared by all ports
+  // of a host, so the request above has already deleted their cookie.
   const { hostname } = new URL(current.peek());
   notSignedOutAt.value = (await atOthers({ method: 'DELETE' })).filter((it) => new URL(it).hostname !== hostname);
   tabs.postMessage(false);

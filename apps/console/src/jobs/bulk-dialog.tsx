@@ -28,8 +28,8 @@ export function BulkDialog({ verb, filter, ids, onDone }: Props) {
   const changes = { ...(priority !== '' && { priority: Number(priority) }), ...(queue !== '' && { queue }) };
   const settled = useDebounced(changes);
   const isComplete = verb !== 'Change' || Object.keys(settled).length > 0;
-  // Without a state filter, a bulk retry applies only to failed jobs. Jobs that the user selected by hand may also be
-  // cancelled or waiting, so list the states explicitly in that case.
+  // By default, a bulk retry affects only failed jobs. But jobs that the user selected by hand may also be cancelled or
+  // waiting. To retry those too, the request must list these states.
   const isWidened = verb === 'Retry' && ids.length > 0 && filter.states.length === 0;
   const request = {
     filter: filterBody(isWidened ? { ...filter, states: ['failed', 'expired', 'cancelled', 'waiting'] } : filter),

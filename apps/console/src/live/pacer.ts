@@ -1,7 +1,7 @@
 const MIN_GAP_MS = 400;
 /**
- * The next refresh waits this many times as long as the last request took, up to `MAX_REST_MS`. This spares the
- * coordinator when requests are expensive.
+ * Under sustained load, the pause before the next refresh is at least this multiple of the last request's duration, up
+ * to `MAX_REST_MS`. Expensive requests are thus sent less often, which protects the coordinator.
  */
 const REST_FACTOR = 10;
 const MAX_REST_MS = 15_000;
@@ -76,8 +76,8 @@ export class Pacer {
 
   private async run(): Promise<void> {
     this.gapMs = this.wanted === 'idle' ? MIN_GAP_MS : Math.min(2 * this.gapMs, this.pace.busyMs);
-    // Back off for slow responses only under sustained load. A single slow response, as during an election, doesn't
-    // count.
+    // Slow responses lengthen the pause between refreshes only while changes keep arriving (`isBusy`). A single slow
+    // response, such as one during a leader election, shouldn't delay the next refresh.
     const isBusy = this.gapMs === this.pace.busyMs;
     this.wanted = 'idle';
     this.isRunning = true;

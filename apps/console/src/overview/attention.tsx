@@ -60,8 +60,8 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
 }
 
 /**
- * Finds the newest failed job. The statistics supply its id; if they have none, or that job was retried, the job list
- * is searched.
+ * Finds the newest failed job. `jobId` is that job's id according to the cluster's statistics. If there is no such id,
+ * or the job has since been retried, the job list is searched instead.
  */
 async function newestFailure(jobId: string | undefined, stop: AbortSignal): Promise<Job | undefined> {
   const named = jobId ? await read<Job>(path`/v1/jobs/${jobId}`, stop) : undefined;

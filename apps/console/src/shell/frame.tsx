@@ -79,8 +79,9 @@ function Connection() {
 }
 
 /**
- * The banner shown when no coordinator responds. It links to the console on each coordinator. The page may only send
- * requests to coordinators that were members when it loaded, but a link can open a newer member too.
+ * The banner that is shown when no coordinator responds. It links to the console on each coordinator. The links are
+ * useful because this page may send requests only to the coordinators that were members when it loaded, whereas a link
+ * can also open one that joined later.
  */
 export function CutOff() {
   if (!isCutOff.value) return null;

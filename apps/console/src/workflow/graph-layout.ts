@@ -7,9 +7,9 @@ const LANE_HEIGHT = 4;
 type Needing = Pick<Step, 'name' | 'needs' | 'stage'>;
 
 /**
- * Lays out workflow steps in one column per stage, placing each step near the steps that it depends on. Where an edge
- * crosses a column, a gap is reserved for it, so that no edge runs behind a box. Edges from the same step share a gap.
- * `y` is a box's vertical centre, measured from the centre of the drawing.
+ * Lays out workflow steps in one column per stage, placing each step near the steps that it depends on. An arrow that
+ * crosses a column gets a gap in that column, so that no box hides the arrow. Arrows from the same step share one gap.
+ * In the result, `y` is a box's vertical centre, measured from the centre of the drawing.
  */
 export function layOut<Item extends Needing>(steps: readonly Item[]) {
   const stages = Math.max(0, ...steps.map(({ stage }) => stage)) + 1;

@@ -13,8 +13,8 @@ export interface AtLeaderModules {
 }
 
 /**
- * A request that only the leader can answer. `here` runs if this coordinator leads, and otherwise `there` calls the
- * leader.
+ * A request that only the leader can answer. `here` answers it locally, and is used if this coordinator leads.
+ * Otherwise `there` is used, which sends the request to the leader.
  */
 export interface LeaderRequest<Answer> {
   here(): Promise<Answer>;
@@ -22,7 +22,7 @@ export interface LeaderRequest<Answer> {
 }
 
 const RETRY_AFTER_MS = 500;
-/** How much of the caller's deadline is reserved for replying that the leader didn't answer. */
+/** The time reserved at the end of the caller's deadline for telling the caller that the leader didn't answer. */
 const REPLY_MARGIN_MS = 100;
 
 /**

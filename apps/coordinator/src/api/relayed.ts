@@ -16,8 +16,8 @@ export function relayedMetadata(original?: CallContext): Metadata {
 }
 
 /**
- * Whether another coordinator relayed this call. Relayed calls skip some checks, so the mark is ignored unless the
- * caller may relay.
+ * Whether another coordinator forwarded this call. Forwarded calls skip some checks, so the header that marks them is
+ * ignored unless the caller is allowed to forward calls.
  */
 export function isRelayed(call: CallContext): boolean {
   return call.metadata.get(RELAYED_KEY).length > 0 && callerOf(call)?.mayRelay !== false;

@@ -54,9 +54,11 @@ export type ProcessStatus = Pick<OwnStatus, 'httpAddress' | 'certificate' | 'dis
 const HAND_OVER_MS = 2_000;
 
 /**
- * One replica of the state, and the life cycle of the features around it. It opens no file and no socket, so the simulator runs it unchanged.
+ * The core of a coordinator: it holds one replica of the cluster's state, and starts and stops the features that use
+ * the state. It opens no files or sockets itself, so the simulator can run it unchanged.
  *
- * To start: `install`, `load`, `prepareFeatures`, `start`. To stop: `handOver`, `drain`, `stopReplica`, `stop`.
+ * To start it, call `install`, `load`, `prepareFeatures` and `start`. To stop it, call `handOver`, `drain`,
+ * `stopReplica` and `stop`.
  */
 export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly identity: LogIdentity;
@@ -196,14 +198,14 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     };
   }
 
-  /** Takes over the life cycle of these features. Call it once, before `load`. */
+  /** Registers the features that this kernel starts and stops. Call it once, before `load`. */
   install(features: readonly FeatureHooks[]): void {
     this.features = features;
     this.leaderTasks.add([this.replication.featureLevels]);
     for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
     this.leadership.onChange(() => this.leaderTasks.update());
-    // A cluster restored from a backup runs only some leader tasks until an operator releases it. The release is a log
-    // entry, so check after each entry whether the remaining tasks can start.
+    // After a restore from a backup, some background tasks of the leader are paused until an operator releases the
+    // cluster. The release arrives as a log entry, so check after each entry whether those tasks can start.
     this.onApplied(() => this.leaderTasks.update());
   }
 

@@ -9,7 +9,7 @@ export interface KernelMetricsModules {
   readonly metrics: ExposedMetrics;
   readonly log: Pick<LogStore, 'stats'>;
   readonly own: () => OwnStatus;
-  /** The backlog of commands that this coordinator has accepted and not yet applied. */
+  /** Reports the commands that this coordinator has received from callers and that are not yet applied. */
   readonly gateway: () => { readonly pending: number; readonly unsent: number; readonly bytes: number };
 }
 

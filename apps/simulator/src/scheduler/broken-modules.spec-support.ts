@@ -20,7 +20,7 @@ function altered(
   };
 }
 
-/** Broken components that the simulator must detect. Each passes all or nearly all runs that have no faults. */
+/** Deliberately broken components that the simulator must detect. Their bugs rarely show without injected faults. */
 export const BROKEN_MODULES: Readonly<Record<string, SchedulerModules>> = {
   'a guard that lets no lease lapse': {
     createGuard: (options, modules) => {
@@ -77,8 +77,9 @@ export const BROKEN_MODULES: Readonly<Record<string, SchedulerModules>> = {
   'a leader that passes over a nominal time': altered((envelope) => {
     const { body } = envelope;
     if (body.type !== 'fireSchedules') return envelope;
-    // Drop the scheduled times that fall in every seventh second. If that leaves none, the command is refused, and the
-    // leader proposes it again when the next time is also due.
+    // The deliberate bug: drop the scheduled times that fall in every seventh second. A command that is left with no
+    // times is refused. The leader then proposes the dropped time again together with the next one, and it is dropped
+    // again.
     const due = body.due.map((it) => ({ ...it, nominalMs: it.nominalMs.filter((at) => at % 7_000 >= 1_000) }));
     return { ...envelope, body: { ...body, due } };
   }),

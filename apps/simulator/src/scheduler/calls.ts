@@ -46,7 +46,7 @@ export class ClientCall<RequestInput, Response> extends EventEmitter {
     return true;
   }
 
-  /** The client's half-close. It does nothing here, because the simulated servers close such calls themselves. */
+  /** Signals that the client has finished sending. This is a no-op, because the simulated servers don't wait for it. */
   end(): void {
     return;
   }

@@ -79,7 +79,7 @@ export class SchedulerClients {
     });
   }
 
-  /** The number of unanswered calls, plus operator actions still in progress, such as a pause that will be undone. */
+  /** The number of unanswered calls plus unfinished operator actions, such as a pause that is not yet resumed. */
   get unanswered(): number {
     return this.underWay + this.operators.underWay;
   }
@@ -174,8 +174,8 @@ export class SchedulerClients {
   }
 
   /**
-   * Tries the coordinators in turn until one responds. Returns undefined if the error is one of `refusals`, or if the
-   * outcome is unknown and `repeat` is false.
+   * Calls an RPC, trying the coordinators in turn until one responds. Returns undefined if the call fails with one of
+   * the expected errors in `refusals`. Also returns undefined if the call's outcome is unknown and `repeat` is false.
    */
   private async call<RequestInput, Response>(
     method: string,
@@ -217,7 +217,7 @@ export class SchedulerClients {
     const queue = random.pick(['default', 'default', 'default', ...Object.keys(plan.queues)]);
     const placement: PlacementPolicy = random.chance(0.4) ? 'leastLoaded' : random.pick(POLICIES);
     const exitCode = random.chance(0.1) ? 1 : 0;
-    // The long jobs outlast the lease of a worker that is cut off.
+    // One job in five runs long enough that its lease can expire if its worker is cut off from the cluster.
     const workMs = random.chance(0.2) ? random.integer(2_500, 5_500) : random.integer(10, plan.maxWorkMs);
     return {
       task: {

@@ -41,7 +41,7 @@ const RESTART_MS = 400;
  */
 const INVARIANTS_EACH_SLOTS = 64;
 const USUAL_JOBS = 500;
-/** A period without a leader counts as a control-plane outage if it lasts at least this long. */
+/** The shortest period without a leader that counts as an outage of the cluster. */
 const OUTAGE_MS = 1_000;
 const SAMPLE_MS = 100;
 
@@ -382,7 +382,8 @@ export class SchedulerRun {
   }
 
   /**
-   * Runs a check, and fails the run if it throws. The error must not reach the product's code, which might catch it.
+   * Runs a check, and records a failure of the run if the check throws. The error isn't rethrown, because the code
+   * under test might catch and hide it.
    */
   private checked(check: () => void): void {
     try {

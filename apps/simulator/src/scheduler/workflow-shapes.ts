@@ -3,8 +3,8 @@ import type { SeededRandom } from '@synod/testkit';
 import { commandLine } from './process-table.js';
 
 /**
- * The resources that each simulated worker offers. They run out before the worker's limit on concurrent jobs is
- * reached.
+ * The resources that each simulated worker offers. The amounts are small, so that a worker runs out of resources before
+ * it reaches its limit on concurrent jobs.
  */
 export const OFFERED: Resources = { cpu: 2, gpu: 2, licence: 1 };
 

@@ -19,7 +19,7 @@ export class HeldAttempts {
     return [...this.#byKey.values()];
   }
 
-  /** The attempts that were sent to the guard and have not ended. */
+  /** The attempts that were sent to the guard (the process that runs the jobs' commands) and have not ended. */
   withGuard(): HeldAttempt[] {
     return this.all().filter((it) => it.phase === 'ordered' || it.phase === 'running');
   }
@@ -35,7 +35,10 @@ export class HeldAttempts {
     return held;
   }
 
-  /** Adds an attempt that the guard already has but this agent doesn't know, for example after an agent restart. */
+  /**
+   * Adds an attempt that this agent doesn't know, but that the guard (the process that runs the jobs' commands) already
+   * has. This happens after the agent restarts, for example.
+   */
   adopt(ref: AttemptRef, leaseMs: number): HeldAttempt {
     return this.add(heldAttempt(ref, leaseMs, 'ordered'));
   }

@@ -140,8 +140,8 @@ describe('the worker agent', () => {
     const bench = new Bench();
     bench.agent.heard(bench.nowMs);
     bench.nowMs += 9_300;
-    // Heartbeats work again. While they didn't, the assignment below was delayed and the cluster declared attempts
-    // lost.
+    // The lease has expired, and now a heartbeat succeeds again. The assignments below may have been delayed by the
+    // outage, so the cluster may already have declared some of them lost.
     bench.agent.heard(bench.nowMs);
     bench.agent.assigned([
       { ref: ref('outdated', 1), spec: spec() },

@@ -5,8 +5,8 @@ import type { ProcessSignals } from './attempt-host.js';
 const POLL_MS = 20;
 
 /**
- * Scanning all processes takes milliseconds. So while a known process group is still alive, only every fifth poll
- * scans.
+ * How many polls pass between full scans of the host's processes, which take milliseconds. The polls in between only
+ * check that one of the attempt's known process groups is alive, and scan if none is.
  */
 const POLLS_PER_SCAN = 5;
 
@@ -16,17 +16,17 @@ const POLLS_PER_SCAN = 5;
 const WIND_DOWN_MS = 100;
 
 /**
- * Pids can't wrap around within this time. So to find the processes of a younger session, it is enough to check the
- * pids issued after the session leader's.
+ * The age up to which an attempt's processes can be found with a cheaper scan. Process ids can't wrap around in this
+ * time, so the scan needs to check only the ids that were issued after the command's own.
  */
 const YOUNG_MS = 10_000;
 
 /**
- * Tracks an attempt's processes from the start of its command until none is left. Stopping them means SIGTERM, then
- * SIGKILL; the earliest requested deadline wins.
+ * Tracks an attempt's processes from the start of its command until none is left. They are stopped with SIGTERM,
+ * followed by SIGKILL after a grace period. A repeated request to stop never postpones the SIGKILL.
  *
- * If the command exits by itself, the rest of its session is stopped the same way, but a daemon with its own session
- * survives. If the attempt was ordered to stop, every process is stopped, daemons included.
+ * If the command exits by itself, the processes left in its Unix session are stopped, but a daemon that has started its
+ * own session survives. If the attempt was ordered to stop, every process is stopped, including daemons.
  */
 export class AttemptProcesses {
   /** The processes found by the latest scan. */
@@ -62,7 +62,8 @@ export class AttemptProcesses {
   terminate(): void {
     if (this.#gone || this.#includesDaemons) return;
     this.#includesDaemons = true;
-    // Signal again: leftovers in the command's session may have had a SIGTERM already, but daemons have not.
+    // Reset the flag, so that SIGTERM is sent even if it was sent before. An earlier SIGTERM went only to the processes
+    // in the command's Unix session, and missed any daemons.
     this.#terminated = false;
     this.#terminate();
   }
@@ -75,8 +76,9 @@ export class AttemptProcesses {
   }
 
   /**
-   * Call when the command has exited and was reaped. The kernel may reuse its pid once its session is empty, so from
-   * now on the session is signalled only while polls find live processes in it.
+   * Call this when the command has exited and was reaped. It starts polling for the processes left in the command's
+   * Unix session. Once they are gone, the kernel may reuse the command's pid. So signals are sent only while the polls
+   * still find live processes.
    */
   commandEnded(): void {
     if (this.#commandEnded) return;
@@ -99,7 +101,10 @@ export class AttemptProcesses {
     this.#signal('SIGKILL');
   }
 
-  /** Scans before signalling, because some processes can't be identified once their parent has died. */
+  /**
+   * Sends the signals to the attempt's processes. It lists the processes first, because a signal may kill a parent,
+   * after which some of its children can no longer be traced to the attempt.
+   */
   #signal(...signals: readonly NodeJS.Signals[]): void {
     this.#members = this.#scan();
     this.#send(this.#groups(), signals);

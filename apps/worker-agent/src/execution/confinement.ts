@@ -11,15 +11,17 @@ export interface Invocation {
 const SHELL_NAME = /^[A-Za-z_]\w*$/;
 
 /**
- * Rewrites an invocation that root starts as another user. The setup tools run as root and must take nothing from the
- * job: its LD_PRELOAD would run inside them, and its working directory might be one that the user can't reach. So the
- * job's variables (`names`) are passed under other names, and a shell that already runs as the user enters the
- * directory and restores them. Throws `variableUnusable`.
+ * Wraps a job's command in a shell script, so that root can safely start it as another user.
+ *
+ * The programs that switch the user run as root, so they must not get the job's environment or working directory. For
+ * example, the job's LD_PRELOAD would run code as root. The job's variables (`names`) are therefore passed under
+ * harmless names. The script, which already runs as the job's user, restores the variables and enters the directory.
+ * Throws `variableUnusable`.
  */
 export function confined({ command, args, env, cwd }: Invocation, names: readonly string[]): Invocation {
   const carried = names.map((name, at) => ({ name, carrier: `SYNOD_ENV_${at}` }));
-  // Names that a shell can't export are set through `env`. Its arguments show in the process list, which is why secrets
-  // can't have such names.
+  // A shell can't export a variable with a name such as `a-b`, so such variables are passed as arguments to `env`.
+  // Arguments are visible in the process list, which is why secrets may not have such names.
   const nonShellName = names.find((name) => !SHELL_NAME.test(name));
   if (nonShellName !== undefined && command.includes('=')) {
     const message = `a command with "=" in its path can't be given the variable ${nonShellName} on this host: rename one of them`;

@@ -36,7 +36,10 @@ export class ResultFiles {
     return { SYNOD_RESULT: this.own, ...(this.hasEarlier ? { SYNOD_RESULTS: this.earlier } : {}) };
   }
 
-  /** Writes the results of earlier steps. Call it before the command starts, while only the guard can write here. */
+  /**
+   * Writes the results of earlier workflow steps to files for the command to read. Call it before the command starts,
+   * while no job process can tamper with the directory.
+   */
   async provide(results: Readonly<Record<string, string>>): Promise<void> {
     this.hasEarlier = true;
     await mkdir(this.earlier, { recursive: true, mode: 0o700 });
@@ -49,13 +52,14 @@ export class ResultFiles {
   }
 
   /**
-   * Reads the result after the command has exited. The guard may be root, so it refuses symlinks, pipes and other
-   * users' files. Never throws.
+   * Reads the result file after the command has exited. This process may run as root, so a job could trick it into
+   * reading a protected file. It therefore refuses symlinks, pipes and files of other users. Never throws.
    */
   take(hidden: readonly Buffer[]): LeftResult {
     let fd: number | undefined;
     try {
-      // Most commands leave no result. `lstat` shows that without a file descriptor, which the host may be out of.
+      // Most commands write no result file. Check for that with `lstat`, which works even if file descriptors have run
+      // out.
       if (lstatSync(this.own, { throwIfNoEntry: false }) === undefined) return { result: '' };
       fd = openSync(this.own, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const stat = fstatSync(fd);
@@ -63,7 +67,7 @@ export class ResultFiles {
       const bytes = Buffer.alloc(Math.min(stat.size, RESULT_MAX_BYTES));
       const result = masked(bytes.subarray(0, readSync(fd, bytes)), hidden);
       const size = Math.max(stat.size, result.length);
-      // The file is unmasked and may contain secrets.
+      // If the job has secrets, delete the result file: unlike the returned result, it doesn't have them masked.
       if (hidden.length > 0) rmSync(this.own);
       if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
       return {

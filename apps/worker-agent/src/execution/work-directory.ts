@@ -17,13 +17,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AttemptDirectory } from '../storage/data-directory.js';
 
-// An attempt that runs as another user can't traverse the agent's data directory. It works in `OUTSIDE/work` instead,
-// where OUTSIDE is a new directory owned by the agent. This symlink in the attempt's directory points to it.
+// An attempt that runs as a different user than the agent can't enter the agent's data directory. The agent therefore
+// creates a temporary directory elsewhere, and the attempt works in its `work` subdirectory. `LINK` is the name of a
+// symlink from the attempt's own directory to that temporary directory.
 
 const LINK = 'outside';
-/** The directory next to `work` that holds the attempt's result files. */
+/** The name of the directory that holds an attempt's result files. It is a sibling of the working directory. */
 export const HANDED_DIRECTORY = 'handed';
-/** Preferred to /tmp, which is often in memory. */
+/** The default parent of temporary working directories. /tmp is avoided because it is often kept in memory. */
 const USUAL_PARENT = '/var/tmp';
 
 /** Creates a working directory that the user can reach, and returns its path. */
@@ -41,7 +42,10 @@ export function createUserWorkDirectory(
   return work;
 }
 
-/** Moves a finished attempt's files into its directory, out of reach of that user's later jobs. Never throws. */
+/**
+ * Moves a finished attempt's files from their temporary directory into the agent's data directory. Later jobs that run
+ * as the same user can't reach the files there. Never throws.
+ */
 export function reclaimWorkDirectory(files: AttemptDirectory): void {
   const outside = outsideDirectory(files);
   if (outside === undefined) return;
@@ -53,13 +57,15 @@ export function reclaimWorkDirectory(files: AttemptDirectory): void {
     rmdirSync(outside);
     unlinkSync(join(files.root, LINK));
   } catch {
-    // The rename fails across file systems. The directory then stays, inaccessible, until the attempt is pruned.
+    // The rename fails if the temporary directory is on another file system. The directory then stays where it is,
+    // closed to the job's user, until the attempt's files are pruned.
   }
 }
 
 /**
- * The attempt's directory outside the data directory, if any. Ownership is checked, because the host may have removed
- * the directory and another user may have reused its name.
+ * Returns the temporary directory that an attempt uses outside the agent's data directory, if it has one. The host may
+ * have deleted that directory, and another user may have reused its name. So the directory is returned only if this
+ * process's user owns it.
  */
 export function outsideDirectory(files: AttemptDirectory): string | undefined {
   try {

@@ -106,7 +106,8 @@ export async function startGuard(
   let closed = false;
   child.once('close', () => (closed = true));
   await eventually('the guard is ready', () => {
-    // A guard with a short grace period may have started and exited between two polls.
+    // Exit code 0 also counts as a successful start: a guard exits if no agent connects in time, which may happen
+    // between two polls.
     if (out.includes('ready') || child.exitCode === 0) return true;
     if (closed) throw new Error(`the guard ended with ${child.exitCode}: ${log}`);
     return false;
@@ -114,7 +115,7 @@ export async function startGuard(
   return { process: child, data, log: () => log };
 }
 
-/** Starts a guard with a short orphan grace period, and connects an agent before that period runs out. */
+/** Starts a guard process that exits soon unless an agent connects, and connects an agent in time. */
 export function startImpatientGuard(file: string): Promise<{ guard: RunningGuard; agent: TestAgent }> {
   return withEnoughTime(300, async (orphanGraceMs) => {
     const guard = await startGuard(file, temporaryFolder(), { orphanGraceMs });

@@ -70,7 +70,8 @@ describe('an exec attempt under the guard', () => {
     agent.start(order);
     const ending = await agent.ended(order.key);
     expect(ending).toMatchObject({ outcome: 'failed', signal: 'SIGTERM' });
-    // The guard waits 2 s to see whether it gets a SIGTERM too. The recorded finish time must not include that wait.
+    // The guard (the process that runs jobs) delays its report by 2 s, to see whether it gets a SIGTERM as the job did.
+    // The job's recorded finish time must not include that delay.
     expect(Date.now() - ending.finishedAtMs).toBeGreaterThan(1_900);
   });
 
@@ -275,7 +276,7 @@ describe('output beyond its bound', () => {
     const base = join(attemptDirectory(dataDirectory(bounded.data), order.key).root, 'stdout');
     const segments = listSegments(base);
     const bytes = segments.reduce((sum, it) => sum + statSync(it.path).size, 0);
-    // A segment is closed after the batch that fills it, so each may exceed its size limit by one batch.
+    // An output file is closed only after the write that fills it, so each file may exceed its size limit by one write.
     expect(bytes).toBeLessThan(1024 * 1024 + 8 * 512 * 1024);
     expect((segments.at(-1)?.position ?? 0) + statSync(segments.at(-1)?.path ?? '').size).toBe(30_000_003);
     expect(outputOf(bounded.data, order, 'stdout').endsWith('xEND')).toBe(true);

@@ -6,8 +6,9 @@ import { messageOf } from '../platform/platform.js';
 import type { AgentLink, Guard } from './guard.js';
 
 /**
- * Listens for agents on a unix socket. The caller holds the directory's lock, so an existing socket belongs to a dead
- * guard. The umask keeps other users out in the moment before the chmod.
+ * Listens for agents on a Unix socket. An existing socket file is replaced: the caller holds the data directory's lock,
+ * so the file can only be left over from a dead process. A strict umask keeps other users from connecting before the
+ * socket's permissions are set.
  */
 export function listenForAgents(path: string, guard: Guard, modules: { readonly log: Logger }): Promise<Server> {
   const server = createServer((socket) => serve(socket, guard, modules.log));

@@ -25,8 +25,8 @@ const blocked = new BlockList();
 for (const [network, bits] of PRIVATE_IPV4) blocked.addSubnet(network, bits, 'ipv4');
 for (const [network, bits] of PRIVATE_IPV6) blocked.addSubnet(network, bits, 'ipv6');
 /**
- * IPv6 prefixes that embed an IPv4 address (mapped, NAT64, 6to4): network, prefix length, and the index of the 16-bit
- * group where the IPv4 address starts.
+ * The IPv6 ranges whose addresses embed an IPv4 address (IPv4-mapped, NAT64, 6to4). Each row holds the network, its
+ * prefix length, and the index of the 16-bit group at which the IPv4 address starts.
  */
 const EMBEDDINGS: readonly (readonly [string, number, number])[] = [
   ['::ffff:0:0', 96, 6],

@@ -2,23 +2,29 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { listSegments, segmentPath } from './segments.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** The arrival time of a stream's bytes from `position` up to the next record's position. */
+/** A record of when output arrived. It covers the stream's bytes from `position` up to the next record's position. */
 export interface LogTime {
   readonly position: number;
   /** Unix time. */
   readonly timeMs: number;
-  /** How many bytes of the attempt's other stream had arrived by then, if known. This orders the two streams. */
+  /**
+   * How many bytes of the attempt's other output stream had arrived at `timeMs`, if known. This is used to merge stdout
+   * and stderr in their original order.
+   */
   readonly otherPosition?: number | undefined;
 }
 
 /**
- * Size of a record in `stdout.<position>.arrivals`, the index beside each segment. A chunk gets a record if it arrived
- * in a new millisecond or after a chunk of the other stream. Records are little endian and are written before their
- * data. An incomplete last record is ignored.
+ * The size in bytes of one record in an index file such as `stdout.<position>.arrivals`. Each file of job output has
+ * such an index, which says when its bytes arrived.
+ *
+ * A chunk of output gets a record if it arrived in a new millisecond, or if the job switched between stdout and stderr.
+ * Records are little endian, and are written before the output that they describe. An incomplete last record is
+ * ignored.
  */
 export const TIME_RECORD_BYTES = 24;
 
-/** The first release wrote `stdout.<position>.times`, without the other stream's position. */
+/** The record size in the first release's index files (`stdout.<position>.times`), which lack `otherPosition`. */
 const RELEASED_RECORD_BYTES = 16;
 
 export function timesPath(base: string, position: number): string {
@@ -50,7 +56,7 @@ function openIndex(base: string, segment: number): Index | undefined {
       if (errnoOf(error) !== 'ENOENT') throw error;
     }
   }
-  // The segment was just dropped by rotation.
+  // Log rotation has just deleted this output file and its index.
   return undefined;
 }
 
@@ -68,13 +74,16 @@ function readRecords({ fd, recordBytes }: Index, first: number, count: number): 
 export interface TimesOfPiece {
   /** Sorted by position. The first record may start before the requested range. Empty if no times are known. */
   readonly times: readonly LogTime[];
-  /** If the range has more than `maxTimes` records: the position where the returned records stop applying. */
+  /** Set if the result was cut off at `maxTimes` records: the byte position up to which the returned records apply. */
   readonly endPosition: number | undefined;
 }
 
 const NOTHING: TimesOfPiece = { times: [], endPosition: undefined };
 
-/** Reads at most `maxTimes` arrival times for `bytes` bytes from `position`. The range must lie in one segment. */
+/**
+ * Reads the arrival times, at most `maxTimes`, of the `bytes` bytes of output that start at `position`. Those bytes
+ * must all be in one output file (segment).
+ */
 export function readTimes(base: string, position: number, bytes: number, maxTimes: number): TimesOfPiece {
   const segment = listSegments(base).findLast((it) => it.position <= position);
   if (segment === undefined) return NOTHING;
@@ -105,7 +114,10 @@ function lastAtOrBefore(index: Index, count: number, position: number): number |
   return low === 0 ? undefined : low - 1;
 }
 
-/** The minimum time between two records, by how full the index is. A filling index gets coarser before it stops. */
+/**
+ * The minimum time between two records in the index of arrival times. Each row applies until the given share of the
+ * index's size limit is used. Records get rarer as the index fills up, so that it lasts longer.
+ */
 const COARSER: readonly (readonly [share: number, gapMs: number])[] = [
   [0.25, 1],
   [0.5, 10],

@@ -3,16 +3,21 @@ import type { Readable } from 'node:stream';
 import type { Timers } from '@synod/base';
 
 const CHECK_INTERVAL_MS = 200;
-/** If a daemon keeps writing to the pipe, stop recording its output after this many checks (one second). */
+/**
+ * How many checks (one second in total) a pipe is still read after the attempt has ended, if a daemon keeps writing to
+ * it. Later output is discarded.
+ */
 const MAX_CHECKS = 5;
-/** The capacity of the largest pipe. */
+/** The most bytes that an operating system pipe can buffer. */
 const PIPE_BYTES = 1024 * 1024;
 
 /**
- * Reads the rest of a pipe after the attempt's processes have exited, without waiting for a daemon that may hold it
- * open forever. The exited processes' output is complete in two cases: reading went on unpaused for a whole check
- * interval, or more bytes arrived than a pipe can hold. A timeout alone would not be safe: the disk may be slow, or the
- * guard may have been frozen.
+ * Reads the output that is left in a pipe after the attempt's processes have exited. It can't wait for the pipe to
+ * close, because a daemon may hold it open forever.
+ *
+ * Reading stops once all output of the exited processes must have arrived. That is certain if the pipe was read without
+ * a pause for a whole check interval, or if more bytes arrived than a pipe can hold. A plain timeout could lose output,
+ * because a slow disk or a freeze of this process can hold up the reading.
  */
 export function drainPipe(source: Readable, timers: Timers): void {
   let bytesLeft = PIPE_BYTES + source.readableLength;
@@ -25,7 +30,8 @@ export function drainPipe(source: Readable, timers: Timers): void {
     checks += 1;
     if (!hasData || checks >= MAX_CHECKS) leaveToCat(source);
   };
-  // Node reads pipes after its timers, and before `setImmediate`.
+  // Node's event loop runs timers, then reads pipes, then runs `setImmediate` callbacks. Deferring the check with
+  // `setImmediate` therefore lets pending data be read first.
   const stopChecking = timers.every(CHECK_INTERVAL_MS, () => void setImmediate(check));
   source.on('close', stopChecking);
   source.on('pause', () => (sinceLastCheck.wasPaused = true));
@@ -37,9 +43,9 @@ export function drainPipe(source: Readable, timers: Timers): void {
 }
 
 /**
- * Hands the pipe to a `cat` that discards further output. Without a reader, a daemon's next write would kill it with
- * SIGPIPE. `cat` outlives the guard and exits with the last writer. If `cat` can't be started, the pipe is simply
- * closed.
+ * Hands the pipe to a `cat` process that discards all further output. A daemon may still be writing to the pipe, and
+ * would be killed by SIGPIPE if the pipe had no reader. `cat` outlives this process, and exits when the last writer
+ * closes the pipe. If `cat` can't be started, the pipe is simply closed.
  */
 function leaveToCat(source: Readable): void {
   if (source.destroyed) return;

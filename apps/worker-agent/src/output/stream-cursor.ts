@@ -1,7 +1,7 @@
 import { readTimes, type LogTime } from './log-times.js';
 import { readStream } from './segments.js';
 
-/** The most bytes to read ahead at once. A read is cut short if it spans more than `MAX_TIMES` arrival times. */
+/** The most bytes of a job's output that are read from disk at once. */
 const PIECE_BYTES = 256 * 1024;
 const MAX_TIMES = 1_000;
 
@@ -22,11 +22,11 @@ export class StreamCursor {
   #data: Buffer = NOTHING;
   #times: readonly LogTime[] = [];
   #truncated = false;
-  /** The stream counts as read up to this position, although some bytes before it are missing. */
+  /** The position up to which missing bytes of this stream are no longer waited for. See `passOver`. */
   #passedOver = 0;
 
   constructor(
-    /** Path of the stream's segments without the position suffix, such as `…/stdout`. */
+    /** The common path prefix of the stream's files, such as `…/stdout`. Each file adds its start position. */
     readonly base: string,
     position: number,
     /** Reading stops at this position, however fast the job writes. */
@@ -36,8 +36,8 @@ export class StreamCursor {
   }
 
   /**
-   * Reads ahead if the buffer is empty. Returns false if there is no data yet. If the stream `hasEnded` with a gap, the
-   * gap is returned as a chunk without data.
+   * Fills the buffer from disk if it is empty. Returns false if there is no data yet. Set `hasEnded` once the job can
+   * write no more. If the stream's final bytes were lost, the next chunk is then an empty one marked as `truncated`.
    */
   fill(hasEnded: boolean): boolean {
     if (!this.isEmpty) return true;
@@ -57,14 +57,17 @@ export class StreamCursor {
     return this.#times[0]?.timeMs ?? 0;
   }
 
-  /** Whether this stream is next in arrival order: all bytes of `other` that arrived earlier have been handed out. */
+  /**
+   * Whether this stream's next bytes may be returned now, when stdout and stderr are merged in order of arrival. That
+   * is the case once all bytes that arrived earlier on the `other` stream have been returned.
+   */
   isNextAfter(other: StreamCursor): boolean {
     return isAfter(this.#times[0], other);
   }
 
   /**
-   * Takes buffered bytes, and stops where bytes of the `other` stream arrived in between. Pass undefined for `other` if
-   * that stream has no more data.
+   * Removes and returns up to `maxBytes` from the buffer. To keep stdout and stderr in order of arrival, it stops early
+   * at the point where the `other` stream's bytes come next. Pass undefined if the other stream has no more data.
    */
   take(maxBytes: number, other: StreamCursor | undefined): StreamPart {
     const position = this.#position;
@@ -75,7 +78,8 @@ export class StreamCursor {
     const data = this.#data.subarray(0, end - position);
     const behind = this.#times.findIndex((time) => time.position >= end);
     const times = behind < 0 ? this.#times : this.#times.slice(0, behind);
-    // Keep the record that covers the first remaining byte, even if the record starts before that byte.
+    // Drop the arrival times of the bytes just taken. One arrival time covers a range of bytes, so keep the last one if
+    // its range continues into the bytes that remain.
     this.#times = this.#times.slice(this.#times[behind]?.position === end ? behind : times.length - 1);
     this.#data = this.#data.subarray(data.length);
     this.#position = end;
@@ -83,7 +87,10 @@ export class StreamCursor {
     return { position, data, truncated, times };
   }
 
-  /** Gives up on bytes missing before `position`, so that the other stream stops waiting for them. */
+  /**
+   * Stops waiting for any bytes of this stream that are missing before `position`. Otherwise the merge of stdout and
+   * stderr would hold back the other stream until those bytes appear.
+   */
   passOver(position: number): void {
     this.#passedOver = Math.max(this.#passedOver, position);
   }
@@ -100,6 +107,6 @@ export class StreamCursor {
 function isAfter(time: LogTime | undefined, other: StreamCursor): boolean {
   if (time === undefined) return true;
   if (time.otherPosition !== undefined) return time.otherPosition <= other.reached;
-  // Guards of an earlier release recorded only the time.
+  // Output written by an earlier release has no `otherPosition`, so order the two streams by arrival time.
   return other.isEmpty || time.timeMs <= other.timeMs;
 }

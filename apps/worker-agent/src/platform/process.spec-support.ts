@@ -93,9 +93,9 @@ export async function eventually<Value>(what: string, poll: () => Value | undefi
 export const TOO_SLOW = Symbol('too slow');
 
 /**
- * Runs a scenario whose set-up races with a real time limit in another process, such as a command that has to install a trap
- * before its time-out. A scenario that lost the race has shown nothing, so it returns {@link TOO_SLOW} and runs again with twice
- * the limit. A failed assertion is never retried.
+ * Runs a test scenario whose set-up must finish before a real time limit in another process. For example, a command may
+ * have to install a signal handler before it times out. If the set-up was too slow, the scenario returns {@link
+ * TOO_SLOW}, and is run again with twice the limit. A failed assertion is never retried.
  */
 export async function withEnoughTime<Value>(
   firstLimitMs: number,

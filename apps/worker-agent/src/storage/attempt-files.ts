@@ -8,7 +8,10 @@ import { errnoOf } from '../platform/platform.js';
 export class AttemptFiles {
   constructor(readonly directory: DataDirectory) {}
 
-  /** Returns the last bytes of the output, or empty tails on a read error, which must not block the end report. */
+  /**
+   * Returns the last bytes of an attempt's stdout and stderr. A read error gives empty results instead of throwing, so
+   * that the attempt's end can still be reported.
+   */
   tails(key: string): Tails {
     try {
       return tailsIn(attemptDirectory(this.directory, key).root);
@@ -22,8 +25,8 @@ export class AttemptFiles {
   }
 
   /**
-   * Writes the ending of an attempt whose guard died. If the disk is full, the next agent finds the attempt unfinished
-   * and ends it again.
+   * Records on disk how an attempt ended, when the guard process that ran it died before doing so. If the disk is full,
+   * nothing is recorded, and the next agent process ends the attempt again.
    */
   keepEnding(key: string, ending: AttemptEnding): void {
     const files = attemptDirectory(this.directory, key);

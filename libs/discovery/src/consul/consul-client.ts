@@ -42,21 +42,22 @@ export interface ServicesAnswer {
 const DEFAULT_TIMEOUT_MS = 2_000;
 
 /**
- * Connection limits for one store: `MAX_CONNECTIONS` for ordinary requests, and `MAX_WATCHES` for blocking queries, one
- * per kind of node. Consul refuses a client address with more than 200 connections (`http_max_conns_per_client`), and
- * one host may run many worker agents.
+ * The most connections to Consul for non-blocking requests. Blocking queries have their own limit, `MAX_WATCHES`. Both
+ * limits are low, because one host may run many worker agents, and Consul accepts only 200 connections from one address
+ * (`http_max_conns_per_client`).
  */
 const MAX_CONNECTIONS = 5;
 const MAX_WATCHES = 3;
 
-/** The fraction by which a blocking query may exceed its wait time. Consul adds up to a sixteenth as jitter. */
+/** The fraction by which Consul may overrun a blocking query's wait time. It adds up to 1/16 as random jitter. */
 const BLOCKING_SLACK = 1 / 16;
 
 /** Consul's error messages are truncated to this length, because they can quote the whole request. */
 const MAX_TEXT_CHARACTERS = 500;
 
 /**
- * The hint for exceeding Consul's connection limit. Older versions just close the connection instead of returning 429.
+ * Advice to append to an error that may be caused by Consul's connection limit. At that limit, Consul responds with
+ * status 429, or in older versions just closes the connection.
  */
 const TOO_MANY = "; if this host has many connections to it, raise http_max_conns_per_client in Consul's configuration";
 
@@ -226,9 +227,9 @@ export class ConsulClient {
   }
 
   /**
-   * Sends a non-blocking request. It first waits here for a free connection, because the `consul` package would count
-   * that wait towards the request's timeout. The wait itself fails only if Consul has answered no request at all for
-   * the length of the timeout.
+   * Sends a non-blocking request to Consul. The request first waits in this method for a free connection, so that the
+   * wait doesn't count towards the `consul` package's timeout. If Consul answered no other request for a whole timeout
+   * period during that wait, this throws instead of sending.
    */
   private async ask(call: (common: object) => Promise<unknown>): Promise<Answer> {
     const askedAtMs = performance.now();
@@ -247,8 +248,8 @@ export class ConsulClient {
     if (this.closed) throw storeClosed();
     const context = Object.assign(new EventEmitter(), { includeResponse: true });
     this.open.add(context);
-    // The `consul` package detects errors with `instanceof`, so it returns errors from another JavaScript realm as
-    // results.
+    // Treat thrown and returned errors alike. The `consul` package recognizes errors with `instanceof`, which fails for
+    // an error from another V8 context (as under Jest). The package then returns that error as if it were a result.
     const answer = await call({ ctx: context, timeout: Math.ceil(timeoutMs) }).catch((error: unknown) => error);
     this.open.delete(context);
     if (this.closed) throw storeClosed();

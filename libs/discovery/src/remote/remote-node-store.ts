@@ -14,8 +14,8 @@ import { fromRpc } from './remote-errors.js';
 
 export interface RemoteNodeStoreOptions {
   /**
-   * Identifies this client, for example by node id. Rendezvous hashing of the key picks the address to try first. By
-   * default the first address is random.
+   * A key that identifies this client, such as its node id. A hash of the key decides which address is tried first, so
+   * the same client always prefers the same server. Without a key, the first address is random.
    */
   readonly preferenceKey?: string | undefined;
   /**

@@ -60,12 +60,12 @@ export type Admission =
 const EVICTED: Admission = { kind: 'evicted' };
 
 /**
- * The coordinators' client sessions, which ensure that a command is applied once even if the log repeats it (P9).
+ * Ensures that a command is applied only once, even if a retry put it into the log twice (pitfall P9).
  *
- * A session belongs to one incarnation of a node and keeps recent replies until they are acknowledged. Commands may be
- * applied out of order within a window of sequence numbers. A command that is {@link CLIENT_SESSION_WINDOW} or more
- * behind the newest is refused, because it is no longer known whether it was applied. A refusal is safe; a second
- * execution is not.
+ * Each coordinator process has a session, and numbers its commands. The session stores each command's reply until the
+ * coordinator acknowledges it, so a duplicate gets the stored reply. Commands may be applied out of order. But a
+ * command that is {@link CLIENT_SESSION_WINDOW} or more numbers behind the newest is refused, because the session no
+ * longer knows whether it was applied.
  */
 export class ClientSessions {
   private readonly byNode = new Map<string, ClientSession>();
@@ -84,8 +84,8 @@ export class ClientSessions {
   }
 
   /**
-   * Restores a session from a checkpoint. Returns undefined if the node already has one, or a reply is outside the
-   * window.
+   * Restores a session from a checkpoint. Returns undefined if the data is inconsistent: the node already has a
+   * session, or a stored reply's sequence number is repeated or outside the range that a session keeps.
    */
   restore(row: SessionRow): ClientSession | undefined {
     if (this.byNode.has(row.nodeId)) return undefined;
@@ -109,7 +109,10 @@ export class ClientSessions {
     }
   }
 
-  /** Finds or creates the session of the sending process. Returns undefined if its node has since restarted. */
+  /**
+   * Finds or creates the session of the process that sent a command. Returns undefined if that process is outdated,
+   * because a newer process of the same node already has a session.
+   */
   private sessionOf(origin: CommandOrigin, slot: number): ClientSession | undefined {
     let session = this.byNode.get(origin.nodeId);
     if (session !== undefined && origin.incarnation < session.incarnation) return undefined;

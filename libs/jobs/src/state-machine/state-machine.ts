@@ -53,19 +53,23 @@ export function createJobsStateMachine(options: Partial<JobsOptions> = {}): Chec
 
 /** Builds a state machine from the records of a checkpoint, one batch at a time. */
 export interface JobsRestore {
-  /** Adds records in any order; key order is fastest. Throws `imageDamaged`, after which the restore is unusable. */
+  /**
+   * Adds checkpoint records. Any order works, but key order is fastest. Throws `imageDamaged` for a damaged record,
+   * after which this object must not be used.
+   */
   add(records: Iterable<StateRecord>): void;
   /**
-   * Returns the state machine after all records were added. Throws `imageDamaged` if records are missing or
-   * inconsistent, or if their hash is not `stateHash`. Passing undefined skips the hash check, which is the only check
-   * that detects a mixture of records from different states.
+   * Returns the restored state machine. Call it after all records were added. Throws `imageDamaged` if records are
+   * missing or inconsistent, or if the state's hash differs from `stateHash`. Pass undefined to skip the hash check. A
+   * mixture of records from different checkpoints then goes undetected.
    */
   finish(stateHash: string | undefined): CheckedJobsStateMachine;
 }
 
 /**
- * Starts restoring the state as it was right after `slot`. `options` must equal the options that produced the state.
- * `add` throws `featureLevelUnsupported` for a checkpoint written by a newer program.
+ * Starts restoring a state machine from a checkpoint of log slot `slot`. `options` must equal those of the state
+ * machine that wrote the checkpoint. The result's `add` method throws `featureLevelUnsupported` if a newer version
+ * wrote it.
  */
 export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
   const resolved = resolveJobsOptions(options);

@@ -8,7 +8,7 @@ import type {
 } from '@synod/wire';
 import type { CoordinatorAddresses } from './coordinators.js';
 
-/** The subset of the gRPC heartbeat stream used here. `status` is its last event, whether it failed or not. */
+/** The part of the gRPC heartbeat stream that this file uses. `status` is the last event, on success or failure. */
 export interface HeartbeatStream {
   on(event: 'data', listener: (response: WireHeartbeatResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -33,13 +33,13 @@ export interface HeartbeatModules {
   /** The shortest lease among the worker's attempts: 0 if any has no lease, Infinity if there are no attempts. */
   readonly shortestLeaseMs: () => number;
   /**
-   * Called when a heartbeat is acknowledged, which requires a leader confirmed by a quorum. `sentAtMs` is by
-   * CLOCK_MONOTONIC.
+   * Called when the cluster acknowledges a heartbeat. Only a leader whose leadership a quorum has confirmed can do
+   * that. `sentAtMs` is the time at which the heartbeat was sent, on the CLOCK_MONOTONIC clock.
    */
   onAcknowledged(sentAtMs: number): void;
   /**
-   * Called when the session's coordinator (`home`) has twice failed to answer heartbeats, although another coordinator
-   * (`answering`) answered both times.
+   * Called when the worker should move its session to another coordinator. `home` is the coordinator that holds the
+   * session, and has twice failed to answer heartbeats. `answering` is the coordinator that answered instead.
    */
   onStranded(home: string, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
@@ -53,20 +53,23 @@ const DEFAULT_INTERVAL_MS = 1_000;
 /** How often to check whether a heartbeat is due or has timed out. */
 const CHECK_INTERVAL_MS = 100;
 
-/** The minimum time between opening a stream and opening its replacement, if it breaks. */
+/** The minimum time between opening a heartbeat stream and, if that stream breaks, opening the next one. */
 const REOPEN_MS = 200;
 
-/** Another coordinator is tried when a heartbeat is unanswered for this many intervals, or sooner for a short lease. */
+/**
+ * The heartbeat timeout, as a number of heartbeat intervals. After the timeout, the worker tries another coordinator. A
+ * short lease lowers the timeout: see `TIMEOUT_LEASE_FRACTION`.
+ */
 const TIMEOUT_INTERVALS = 3;
 /**
- * The timeout is at most this fraction of the shortest lease. A heartbeat may be sent a second into the lease, and
- * another coordinator must still have time to answer before the lease ends.
+ * Caps the heartbeat timeout at this fraction of the worker's shortest lease. After a timeout, the worker sends the
+ * heartbeat to another coordinator, whose answer must still arrive before the lease ends.
  */
 const TIMEOUT_LEASE_FRACTION = 0.25;
-/** The shortest timeout, which leaves time to connect to a coordinator. */
+/** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
 const MIN_TIMEOUT_MS = 500;
 
-/** A lease must span this many heartbeats, so that two can be late or lost without ending any attempt. */
+/** The minimum number of heartbeats per lease period. With three, two can be late or lost before a lease expires. */
 const HEARTBEATS_PER_LEASE = 3;
 
 export interface HeartbeatNeeds {
@@ -78,21 +81,24 @@ export interface HeartbeatNeeds {
 }
 
 /**
- * The time until the next heartbeat. The coordinators may ask for a longer interval than `intervalMs`. That interval is
- * used only if every lease lasts at least three times as long.
+ * Returns the time between heartbeats. The coordinators may ask for an interval (`wantedMs`) that is longer than the
+ * default (`intervalMs`). Their request is followed only if every lease lasts at least three times `wantedMs`.
  */
 export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: HeartbeatNeeds): number {
   return shortestLeaseMs < HEARTBEATS_PER_LEASE * wantedMs ? intervalMs : Math.max(intervalMs, wantedMs);
 }
 
 /**
- * Sends a worker's heartbeats on a dedicated connection. The worker's lease counts from when the last confirmed
- * heartbeat was SENT. The cluster counts from its receipt, which is later, so the lease always ends before the cluster
- * reassigns the work.
+ * Sends a worker's heartbeats on a dedicated connection.
  *
- * Heartbeats also test the coordinator that holds the worker's session. If it doesn't answer, heartbeats go to another
- * coordinator, and return as soon as that one has answered. The first failure may only mean that the cluster had no
- * leader. A second failure shows that the session's coordinator is at fault.
+ * Heartbeats renew the worker's lease, which is its permission to keep running attempts. The worker counts the lease
+ * from when it SENT the last confirmed heartbeat. The cluster counts from when it received that heartbeat, which is
+ * later. So the lease always ends on the worker before the cluster reassigns the work.
+ *
+ * Heartbeats also test the coordinator that holds the worker's session. If that coordinator doesn't answer, the
+ * heartbeats move to another one. As soon as the other one answers, the session's coordinator is tried again, because
+ * the first failure may only mean that the cluster had no leader. A second failure shows that the session's coordinator
+ * is at fault.
  */
 export class Heartbeats {
   #address: string | undefined;
@@ -104,17 +110,23 @@ export class Heartbeats {
   #wantedMs = 0;
   #lastSentAtMs = 0;
   #sequence = 0;
-  /** Send times of this stream's unanswered heartbeats, by sequence. An answer also covers all earlier heartbeats. */
+  /**
+   * The send time of each unanswered heartbeat on the current stream, by sequence number. An answer to one heartbeat
+   * also counts as the answer to all earlier ones.
+   */
   readonly #sentAtMs = new Map<number, number>();
-  /** The address of the session's coordinator. Undefined once the session was asked to move elsewhere. */
+  /**
+   * The address of the coordinator that holds the worker's session. Undefined after this class has asked the worker to
+   * move its session to another coordinator.
+   */
   #home: string | undefined;
   /**
-   * Tracks the second try of the session's coordinator after it failed to answer. `from` is the coordinator that
-   * answered instead.
+   * The progress of a retry of the coordinator that holds the worker's session. The retry starts when that coordinator
+   * has missed a heartbeat and another coordinator has answered. `from` is the address of the one that answered.
    */
   #return: { readonly from: string; phase: 'due' | 'tried' | 'failed' } | undefined;
   #clusterId = '';
-  /** The highest leader ballot seen in an answer from the current cluster. */
+  /** The highest leader ballot in any heartbeat answer from this cluster. Used to ignore former leaders. */
   #leader: WireBallot | undefined;
   #stopChecks: CancelTimer | undefined;
 
@@ -123,12 +135,16 @@ export class Heartbeats {
     readonly modules: HeartbeatModules,
   ) {}
 
-  /** Call when a session opens at `address`. Heartbeats move there, unless their current stream is being answered. */
+  /**
+   * Call this when a session opens with the coordinator at `address`. Heartbeats are then sent to that coordinator,
+   * unless they already have a stream to the same cluster that is getting answers.
+   */
   start({ clusterId, heartbeatIntervalMs }: Welcome, address: string): void {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
     this.#stopChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
     const isAnother = clusterId !== this.#clusterId;
-    // A restored cluster numbers its ballots from the start again, so forget the highest ballot seen.
+    // The cluster id changes when a cluster is restored from a backup, and ballot numbers then start over. Forget the
+    // old cluster's highest ballot, or the new leader's answers would be ignored as outdated.
     if (isAnother) this.#leader = undefined;
     this.#clusterId = clusterId;
     this.#home = address;
@@ -137,7 +153,7 @@ export class Heartbeats {
     else this.#beat();
   }
 
-  /** Call after new assignments. If they shorten the shortest lease, a heartbeat may now be due. */
+  /** Call this when the worker is assigned new attempts. Their leases may be short enough to need a heartbeat now. */
   assigned(): void {
     if (this.#wantedMs > this.#intervalMs) this.#beatIfDue(0);
   }
@@ -163,12 +179,16 @@ export class Heartbeats {
       this.#return.phase = 'failed';
       return this.#open(this.#return.from);
     }
-    // Two coordinators in a row failed to answer, so there is no reason to blame the session's coordinator.
+    // Two coordinators in a row failed to answer, so the whole cluster may be in trouble. Cancel the retry that tests
+    // whether the session's own coordinator is at fault, and try the next coordinator.
     this.#return = undefined;
     this.#open(this.modules.coordinators.after(this.#address));
   }
 
-  /** Sends a heartbeat up to `earlyMs` before it is due, so that the check nearest to the due time sends it. */
+  /**
+   * Sends a heartbeat if one is due within the next `earlyMs`. The periodic check uses this tolerance to send each
+   * heartbeat at the check that is closest to its due time.
+   */
   #beatIfDue(earlyMs: number): void {
     if (this.#nowMs() - this.#lastSentAtMs + earlyMs >= this.#paceMs()) this.#beat();
   }

@@ -13,7 +13,7 @@ import { toRpcError } from '../status-details.js';
 import type { CoordinatorAddresses } from './coordinators.js';
 import type { ReportOutbox } from './reports.js';
 
-/** The subset of the gRPC session stream used here. `status` is its last event, whether it failed or not. */
+/** The part of the gRPC session stream that this file uses. `status` is the last event, on success or failure. */
 export interface SessionStream {
   on(event: 'data', listener: (message: WireSessionResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -44,8 +44,8 @@ export interface SessionOwner {
   hello(): WireHelloInput;
   welcomed(welcome: WireWelcome, address: string): void;
   /**
-   * Handles assignments, cancellations, evictions and log requests. Throw if a message can't be understood: its
-   * coordinator is newer or broken, and the session then moves to another coordinator.
+   * Handles a coordinator's message: an assignment, cancellation, eviction or log request. Throw if the message can't
+   * be understood. The sender is then a newer version or broken, so the session moves to another coordinator.
    */
   received(message: WireSessionResponse, address: string): void;
   /**
@@ -55,7 +55,10 @@ export interface SessionOwner {
   closed(cause: unknown, address: string): void;
 }
 
-/** How long to wait for the Welcome. Opening a session goes through the log, which may need an election first. */
+/**
+ * How long to wait for the coordinator's Welcome message after opening a session. The coordinator must first commit the
+ * session to the replicated log, which may have to wait for a leader election.
+ */
 const WELCOME_TIMEOUT_MS = 5_000;
 
 /** A coordinator that acknowledges no report for this long is assumed to be cut off from the others. */
@@ -63,12 +66,16 @@ const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
 const GOODBYE_TIMEOUT_MS = 3_000;
 
-/** Spreads out reconnects, so that a dead coordinator's workers don't all reach the next coordinator at once. */
+/**
+ * The range of the random delay before a reconnect. The delay keeps all workers of a dead coordinator from arriving at
+ * the next coordinator at once.
+ */
 const RECONNECT_JITTER_MS = 200;
 
 /**
- * A worker's session with one coordinator at a time. When it breaks, it reopens at the next coordinator. It sends the
- * outbox's reports until they are acknowledged. The session's states are described in agent_service.proto.
+ * A worker's session with the cluster, held by one coordinator at a time. When the session breaks, it is reopened with
+ * the next coordinator. The worker's reports about its attempts wait in an outbox, and the session resends them until
+ * they are acknowledged. The session's states are described in agent_service.proto.
  */
 export class WorkerSession {
   #channel: SessionChannel | undefined;
@@ -80,18 +87,18 @@ export class WorkerSession {
   #nextAddress: string | undefined;
   #stopped = false;
   #flushing = false;
-  /** Set when this worker has cancelled the current stream itself, with the cause. */
+  /** Set when the worker itself has cancelled the current stream. `cause` is the error that made it cancel, if any. */
   #givenUp: { readonly cause: unknown } | undefined;
   #draining: string | undefined;
   /**
-   * The sequence number of the empty batch sent after a drain request. Its acknowledgement shows that the drain is in
-   * the log.
+   * The sequence number of the empty batch of reports that is sent right after a drain request. When the coordinator
+   * acknowledges that batch, the worker knows that the drain request is committed to the replicated log.
    */
   #drainSequence = 0;
   #drained: (() => void)[] = [];
   /** Why the worker temporarily can't take work, or undefined if it can. */
   #unhealthyReason: string | undefined;
-  /** Whether the worker has ever reported itself unable to work, which the cluster may still have on record. */
+  /** Whether the worker has ever reported itself as unhealthy. If so, the cluster may still list it as unhealthy. */
   #reportedUnhealthy = false;
   #knowsReady = false;
   #retry: CancelTimer | undefined;
@@ -115,7 +122,7 @@ export class WorkerSession {
     this.#connectAfter(0);
   }
 
-  /** Sends the outbox's reports, batched with any that are added in this turn of the event loop. */
+  /** Sends the pending reports. The send is deferred, so that reports added in this event loop turn share a batch. */
   flush(): void {
     if (this.#flushing) return;
     this.#flushing = true;
@@ -125,14 +132,18 @@ export class WorkerSession {
     });
   }
 
-  /** Replaces the session. The new Hello describes the worker again, and the new Welcome lists outdated attempts. */
+  /**
+   * Closes the session and opens a new one. The worker thereby sends its description again (in the Hello message), and
+   * learns which of its attempts are outdated (from the coordinator's Welcome message).
+   */
   renew(): void {
     this.#giveUp(undefined);
   }
 
   /**
-   * Moves the session to the coordinator `answering`, if it is still at `silent`. A coordinator that is cut off from the
-   * others keeps its connections open, but never learns what is assigned to its workers.
+   * Moves the session from the coordinator at the address `silent` to the one at `answering`. Does nothing if the
+   * session is no longer at `silent`. The move is needed when a coordinator is cut off from the other coordinators: its
+   * sessions stay open, but it never learns of new assignments for its workers.
    */
   leave(silent: string, answering: string): void {
     if (this.#stopped || this.#stream === undefined || this.#address !== silent) return;
@@ -141,8 +152,9 @@ export class WorkerSession {
   }
 
   /**
-   * Asks the cluster to assign no more work to this worker process, in this or any later session. Resolves when the
-   * drain is in the log and all earlier assignments have arrived. The promise stays pending while there is no session.
+   * Drains the worker: asks the cluster to assign no more work to this process, in this or any later session. Resolves
+   * when the request is committed to the replicated log and all earlier assignments have arrived. The promise stays
+   * pending while there is no session.
    */
   drain(reason: string): Promise<void> {
     this.#draining = reason;
@@ -152,9 +164,12 @@ export class WorkerSession {
   }
 
   /**
-   * Reports why the worker can't take work, or with undefined that it can again. The message precedes all later reports
-   * and is repeated in each new session. Attempts that the worker then reports as lost don't count against their jobs.
-   * Returns false, and sends nothing, if the coordinator is of an early release that can't undo a drain.
+   * Tells the cluster why the worker can't take work. Pass undefined when the worker has recovered.
+   *
+   * The message is sent ahead of any later attempt reports, and is repeated in each new session. Attempts that an
+   * unhealthy worker reports as lost don't count against their jobs.
+   *
+   * Returns false, and sends nothing, if the coordinator is too old to put a recovered worker back into service.
    */
   reportUnhealthy(reason: string | undefined): boolean {
     this.#unhealthyReason = reason;
@@ -162,7 +177,10 @@ export class WorkerSession {
     return this.#knowsReady;
   }
 
-  /** Ends the session in an orderly way and ignores further assignments. Resolves when it has ended or on a timeout. */
+  /**
+   * Ends the session gracefully, and ignores any further assignments. Resolves when the session has ended, or after a
+   * timeout.
+   */
   async goodbye(): Promise<void> {
     const stream = this.#stream;
     if (stream === undefined || !this.#open) return this.stop();
@@ -238,7 +256,8 @@ export class WorkerSession {
         let before: WireAssignment | undefined;
         for (const it of message.assignments?.assignments ?? []) {
           this.modules.followed.assigned(Number(it.fencingToken));
-          // To save space, consecutive tasks of an array share the spec and results of the first task.
+          // To keep the message small, the coordinator sends the spec and the earlier steps' results only with the
+          // first of several consecutive tasks of an array job. Copy them from the previous assignment.
           if (it.part && !it.spec && before?.part) {
             it.spec = before.spec;
             const { parent, step, size, results } = before.part;
@@ -265,8 +284,9 @@ export class WorkerSession {
   }
 
   /**
-   * Announces the drain, followed by an empty batch of reports. A coordinator handles messages in order, so when it
-   * acknowledges that batch, it has already sent every assignment that precedes the drain in the log.
+   * Sends the drain request, followed by an empty batch of reports. A coordinator handles messages in order, so the
+   * batch's acknowledgement shows that the drain request is committed. By then, the coordinator has also sent every
+   * assignment that was committed before the drain.
    */
   #sendDraining(reason: string): void {
     this.#stream?.write({ draining: { reason } });
@@ -322,8 +342,8 @@ export class WorkerSession {
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    // If the worker replaced the session on purpose, stay with the same coordinator, which is known to answer. After a
-    // failure, try the next coordinator.
+    // Choose the coordinator for the next session. Without an error (`cause`), the worker ended the session on purpose,
+    // so reuse the same coordinator. After an error, try the next one.
     this.#address = this.#nextAddress ?? (cause === undefined ? address : coordinators.after(address));
     this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);

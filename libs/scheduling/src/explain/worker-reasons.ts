@@ -10,9 +10,9 @@ export type Taker = Parameters<typeof workerFits>[0];
 /** The availability of workers for one job. */
 export interface WorkerAvailability {
   readonly reason: PendingReason | undefined;
-  /** The workers that can run the job, or that could once the remedy is applied. */
+  /** The workers that can run the job, or that could if the user followed the advice in `reason.remedy`. */
   readonly takers: readonly Taker[];
-  /** How many jobs these workers have room for. 0 means that a new worker is needed, and its capacity is unknown. */
+  /** How many such jobs the workers in `takers` have room for. 0 means that a new worker has to be started. */
   readonly room: number;
 }
 
@@ -81,8 +81,8 @@ function canUndrain({ closedByItself }: WorkerRecord): boolean {
 }
 
 /**
- * Returns the workers and their free room. If they have none, returns a hypothetical new worker with exactly what the
- * job needs.
+ * Returns the given workers, and how many jobs with this spec they have room for. If they have no room, returns instead
+ * a hypothetical new worker that offers exactly what the job needs.
  */
 function takersOf(workers: readonly WorkerRecord[], spec: JobSpec): Pick<WorkerAvailability, 'takers' | 'room'> {
   const { task, resources } = spec;

@@ -4,8 +4,8 @@ import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob } from './strategy.js';
 
 /**
- * Draws free workers uniformly at random. A drawn worker that turns out not to be free is removed for the rest of the
- * plan.
+ * Picks workers that have room for a job, uniformly at random. A worker that turns out to be full or unavailable is
+ * removed from the list for the rest of the current planner run.
  */
 export class DrawList {
   private readonly workerIndexes: number[];
@@ -24,7 +24,8 @@ export class DrawList {
   draw(job: PlacedJob, count: number): readonly number[] {
     const { workerIndexes, round } = this;
     const seed = murmur3(job.jobId, job.revision);
-    // Drawn workers are swapped to the front of the list, where they remain available for later draws.
+    // A partial shuffle: each picked worker is swapped to the front of the list, so this call can't pick it twice. It
+    // stays in the list for later calls.
     let drawn = 0;
     for (let attempt = 0; drawn < count && drawn < workerIndexes.length; attempt += 1) {
       const at = drawn + (murmur3(job.jobId, seed + attempt) % (workerIndexes.length - drawn));

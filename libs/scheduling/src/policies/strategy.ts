@@ -10,19 +10,20 @@ export interface PlacedJob {
 }
 
 /**
- * Implements one placement policy for jobs with the same worker requirements. An instance lives across plans, so that
- * policies such as round-robin continue where they stopped. Its state may be discarded at any time, and always is when
- * the leader changes.
+ * Implements one placement policy for jobs with the same worker requirements. An instance is reused across planner
+ * runs, so that a policy such as round-robin continues where it stopped. The instance may be discarded at any time, and
+ * always is when the leader changes.
  */
 export interface PlacementStrategy {
   /**
-   * Called at the start of a plan. `fitting` holds the ascending indexes of the active workers that fit the jobs. Some
-   * may be full.
+   * Called at the start of each planner run. `fitting` lists, in ascending order, the indexes of the active workers
+   * that meet the jobs' requirements. Some of those workers may be full.
    */
   begin(round: PlanRound, fitting: readonly number[]): void;
   /**
-   * Returns the index of a worker that fits, has room and is eligible, or undefined if there is none. The caller then
-   * raises that worker's load. Other strategies may raise loads between calls, but loads never fall within a plan.
+   * Chooses a worker for the job and returns its index, or undefined if no suitable worker has room. The caller then
+   * adds the job to that worker's load. Between two calls, other strategies may add load too. Within one planner run, a
+   * worker's load never falls.
    */
   choose(job: PlacedJob): number | undefined;
 }

@@ -5,8 +5,8 @@ import type { CallContext } from '@synod/rpc';
 /** How to answer the requests on a stream. One message may carry several requests or several answers. */
 export interface AnswerOptions<Message, Request, Answer, Reply> {
   /**
-   * The most unanswered requests, which bounds the stream's memory. The requests in the last message read may exceed
-   * this limit.
+   * The number of unanswered requests at which reading from the stream pauses, to bound memory use. One message can
+   * carry several requests, so the last message read may push the count above this limit.
    */
   readonly maxInFlight: number;
   readonly requestsOf: (message: Message) => readonly Request[];
@@ -45,7 +45,8 @@ export async function answerEach<Message, Request, Answer, Reply>(
     wake();
   };
   const answered = (response: Answer): void => {
-    // All answers from one log entry become ready in the same run of microtasks, so write them together after that run.
+    // Batch the answers. Commands in the same log entry are answered by consecutive microtasks, and `nextTick` delays
+    // the write until all of those have run.
     if (ready.length === 0) process.nextTick(write);
     ready.push(response);
   };

@@ -1,7 +1,8 @@
 import { ENUM_NAMES } from '@synod/wire';
 
 /**
- * Maps an enum's JSON names to its protobuf names. The unspecified value has no JSON name: it is an absent property.
+ * Maps an enum's JSON names to its protobuf names. The UNSPECIFIED value is left out, because JSON expresses it by
+ * omitting the property.
  */
 export function enumValuesOf(enumName: string): Readonly<Record<string, string>> {
   return ENUM_NAMES[enumName as keyof typeof ENUM_NAMES];
@@ -24,7 +25,10 @@ const HTTP_STATUS_OF: Readonly<Record<string, string>> = {
   UNAVAILABLE: '503',
 };
 
-/** Maps short enum names to JSON names. Proto comments write `TIMED_OUT` for `ATTEMPT_STATE_TIMED_OUT`. */
+/**
+ * Maps an enum value's name without its prefix, such as `TIMED_OUT`, to its JSON name. The comments in the protos use
+ * these short names instead of full ones such as `ATTEMPT_STATE_TIMED_OUT`.
+ */
 const SHORT_NAMES = new Map(
   pairs.map(([word]) => [word.replaceAll(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase(), word]),
 );

@@ -11,16 +11,17 @@ export interface MemberOriginsModules {
 
 const ROUND_MS = 1_000;
 /**
- * Members are polled for their HTTP addresses once per `ROUND_MS`. An address that is already known is refreshed only
- * once in this many polls, in case the member has moved.
+ * The number of polling rounds (each `ROUND_MS` long) after which a member is asked for its HTTP address again, in case
+ * the address has changed. A member whose address is unknown is asked in every round.
  */
 const REFRESH_EVERY_ROUNDS = 30;
 /** How long loading a console page waits for an unresponsive member. */
 const PAGE_TIMEOUT_MS = 250;
 
 /**
- * Tracks the origins at which the members serve the console. A console page may call any member, so that it keeps
- * working when its own coordinator dies. Addresses are collected in advance, because a dead member can't be asked.
+ * Tracks the origin (scheme, host and port) at which each member serves the web console. A console page needs these
+ * origins to switch to another member when its own coordinator dies. They are collected in advance, because a member
+ * can't be asked while it is down.
  */
 export class MemberOrigins {
   private readonly addresses = new Map<string, string>();

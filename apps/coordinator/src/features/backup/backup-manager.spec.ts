@@ -8,7 +8,7 @@ import type { BackupStore, StoredBackup } from './backup-store.js';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const TIMEOUT_MS = 10 * MINUTE_MS;
-/** 02:30 UTC. */
+/** The time at which each test's clock starts: 02:30 UTC. */
 const START_MS = Date.UTC(2026, 11, 22, 2, 30);
 
 /** An in-memory backup store. Each write waits until `gate` resolves or the write is aborted. */

@@ -1,7 +1,7 @@
 import type { ExposedMetrics } from '@synod/observability';
 import type { LocalBackupStatus } from './backup-manager.js';
 
-/** Registers the backup metrics. All members report the same backup shortly after it was created. */
+/** Registers the metrics about the latest backup. Shortly after a backup is made, all members report that backup. */
 export function addBackupMetrics(metrics: ExposedMetrics, backups: () => LocalBackupStatus | undefined): void {
   const addGauge = (name: string, help: string, read: (status: LocalBackupStatus) => number | undefined): void => {
     metrics.observed(name, help, [], () => {

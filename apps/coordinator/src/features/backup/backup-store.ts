@@ -1,6 +1,9 @@
 /** A backup that has been stored completely. */
 export interface StoredBackup {
-  /** The time and the cluster id, such as `20261222T023000Z-synod-0123456789ab.backup`. Names sort by time. */
+  /**
+   * The backup's file name, made of its time and the cluster id: `20261222T023000Z-synod-0123456789ab.backup`. Sorting
+   * by name sorts by time.
+   */
   readonly name: string;
   /** The backup holds the cluster's state as of this time. Rounded down to whole seconds, like the time in the name. */
   readonly madeAtMs: number;

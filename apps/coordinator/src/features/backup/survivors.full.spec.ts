@@ -37,7 +37,7 @@ function entryOf({ slot, queue, round = 1 }: Accepted) {
 
 describe('recovery of a group of five with several survivors', () => {
   let root: string;
-  /** Stands in for the lost members by closing every connection. */
+  /** A server that stands in for the members that were lost. It closes every connection at once. */
   let gone: Server;
 
   beforeAll(async () => {

@@ -11,8 +11,8 @@ const SLICE_JOBS = 50;
 /** How many jobs that are identical to their predecessor are read before yielding to the event loop. */
 const SLICE_IDENTICAL_JOBS = 2_000;
 /**
- * A job above this size may be a workflow with hundreds of steps, so its steps are decoded in batches, yielding to the
- * event loop between them.
+ * The encoded size above which a job may be a workflow with hundreds of steps. Such a job's steps are decoded in
+ * batches, yielding to the event loop between batches.
  */
 const LARGE_JOB_BYTES = 8_192;
 /** The protobuf field numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
@@ -96,8 +96,8 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
 }
 
 /**
- * Pauses between two batches of jobs. While the submission is small enough for one log command, this only yields to the
- * event loop. Beyond that size, the pacer decides how long to wait, to give other requests priority.
+ * Pauses between two batches of a submission's jobs, so that other requests can run. Up to `MAX_UNSTAGED_JOBS` jobs, it
+ * only yields to the event loop. For larger submissions, `pacer` may impose a longer wait.
  */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
   return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();

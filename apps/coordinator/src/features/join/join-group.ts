@@ -23,7 +23,7 @@ export interface JoinModules {
 
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
-/** A retry would fail with the same status, so these statuses abort the startup. */
+/** The gRPC statuses that abort the startup when joining fails, because a retry would fail in the same way. */
 const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',

@@ -16,8 +16,8 @@ export interface JoinServerModules {
 }
 
 /**
- * This port is unauthenticated, so everything that a caller can consume is tightly limited. Excess connections are
- * closed at once.
+ * The most open connections to the join port. Further ones are closed at once. The limit is low because callers on this
+ * port are not authenticated.
  */
 const MAX_CONNECTIONS = 128;
 const MAX_ORDER_BYTES = 16_384;

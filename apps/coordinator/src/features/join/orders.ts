@@ -21,7 +21,7 @@ export function readOrder(body: string): CertificateOrder {
 export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: Grant): void {
   const { role } = grant;
   if (!isIdentityName({ role, name })) throw badOrder('No certificate can have this name.');
-  // A wildcard name covers many workers, so the token must allow it explicitly.
+  // A token that is tied to no name allows any name except a wildcard (`name*`), which would cover many workers.
   if (grant.name === '' ? name.endsWith('*') : !mayActAs(grant, name)) {
     const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
     throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The join token is for ${whom}, not for ${name}.`);

@@ -25,18 +25,18 @@ export interface LogPositions {
 interface Manifest {
   /** True if the log was archived through to its end. */
   readonly complete: boolean;
-  /** The stream offsets at which each stored piece ends. */
+  /** For each stored blob (piece) of the log, the stdout and stderr offsets at which it ends. */
   readonly ends: readonly LogPositions[];
   /**
-   * For each stream, the offset just past the last stored byte. Output that was lost after that byte doesn't count.
-   * Manifests written by the first release lack this field.
+   * For stdout and for stderr, the offset just past the last byte that was stored. Output that was lost after that byte
+   * doesn't advance the offset. Logs archived by the first release lack this field.
    */
   readonly lastBytes?: LogPositions;
 }
 
 /** The size of one stored piece of a log, which is also the most that a writer buffers in memory. */
 export const PIECE_BYTES = 2 ** 20;
-/** A single log may use at most `maxBytes` divided by this number. */
+/** How many logs must at least fit into the archive. One log may use at most `maxBytes` divided by this number. */
 const MIN_LOGS_THAT_FIT = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
@@ -161,7 +161,7 @@ export class LogWriter {
     return true;
   }
 
-  /** Makes all added chunks durable. The last piece is rewritten if it has grown. */
+  /** Writes all chunks added so far to the store. The log's last blob is overwritten if chunks were added to it. */
   flush(complete = false): Promise<void> {
     this.lastWrite = this.lastWrite.then(() => (this.dirty || complete ? this.write(complete) : undefined));
     return this.lastWrite;
@@ -172,8 +172,8 @@ export class LogWriter {
     const { jobId, attempt, ends } = this;
     const open = this.bytes === 0 ? [] : [{ ...this.reached }];
     const lastBytes = { ...this.lastBytes };
-    // Write the job's record first, so that pruning can find the blobs. Write the manifest last, because it makes the
-    // piece visible.
+    // The order of these writes matters if one fails. The job's record goes first, because pruning finds a log's blobs
+    // through it. The manifest goes last, because it tells readers that the new blob exists.
     await this.store.putRecords([{ jobId, finishedAtMs: this.wallMs(), bytes: new Uint8Array(0) }]);
     if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.chunks));
     const manifest: Manifest = { complete, ends: [...ends, ...open], lastBytes };

@@ -21,7 +21,7 @@ export interface PeersOptions {
 
 /** Helpers for other features whose RPCs are called by coordinators. */
 export interface Peers {
-  /** Throws unless the caller is a member of this group and still has its known data directory. */
+  /** Throws unless the caller is a member of this group, and has the same data directory as when it became one. */
   readonly checkMember: (asker: Parameters<typeof checkMember>[1], call: CallContext) => void;
   /** Describes this group to a coordinator that isn't a member yet. */
   readonly groupIdentity: (members: MemberSet) => WireGroupIdentityInput;
@@ -52,8 +52,8 @@ export function peersFeature(
       if (address !== '') members.foundAt(from, address);
       return transport.registerStream(from, answer);
     },
-    // A storage id identifies a member's data directory. For a member that joined later, the id is in the replicated
-    // member list. For a founding member, use the id that it sent at first contact.
+    // A storage id identifies a member's data directory. For a member that joined after the group was founded, the
+    // replicated member list has the id. For a founding member, use the id that it sent when it first connected.
     storageIdOf: (peer) =>
       members.set.members.find(({ nodeId }) => nodeId === peer)?.storageId || host.storageIdOf(peer),
   };

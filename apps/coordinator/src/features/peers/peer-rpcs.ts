@@ -54,7 +54,9 @@ export interface PeerRpcModules {
   readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
-/** The most unanswered requests from one follower. A follower's command gateway stays below this limit. */
+/**
+ * The most requests forwarded by one follower that may be unanswered at once. Followers stay below this on their own.
+ */
 const MAX_FORWARDED_IN_FLIGHT = 4_096;
 
 /** The RPCs of PaxosService, which the other coordinators call. */
@@ -67,7 +69,8 @@ export function peerRpcs(modules: PeerRpcModules) {
         let onClosed = (): void => undefined;
         // Send the headers now. Otherwise the sender would never learn that the stream is established.
         stream.sendMetadata(new Metadata());
-        // Use 'data' events: async iteration would cost more per message than handling it, and nothing here awaits.
+        // Read with 'data' events rather than `for await`, whose overhead per message is more than the cost of handling
+        // it.
         stream.on('data', ({ messages }: WireExchangeRequest) => {
           try {
             for (const wire of messages) {
@@ -147,7 +150,7 @@ function superseded(formerClusterId: string, clusterId: string): Error {
   return failedPrecondition(GROUP_SUPERSEDED, message);
 }
 
-/** Describes this group. Any caller may see the result, so it omits the key for join tokens. */
+/** Describes this group. The result may go to any caller, so it leaves out the secret key behind join tokens. */
 export function groupIdentity(
   { clusterId, formerClusterIds, groupId, base, needsTokens }: PeerRpcModules,
   { version, members }: MemberSet,
@@ -175,8 +178,8 @@ function checkVersion({ header: { from, formatVersion } }: Message, logger: Logg
 }
 
 /**
- * Throws unless the caller is a member of this group with its known data directory. Only members may fetch state and
- * history.
+ * Throws unless the caller is a member of this group, and still has the data directory that the group knows it by. Only
+ * such members may fetch snapshots and job history.
  */
 export function checkMember(
   modules: PeerRpcModules,

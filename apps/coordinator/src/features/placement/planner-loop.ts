@@ -22,11 +22,11 @@ export interface PlannerLoopModules {
 /** The most assignments in one run of the planner. This bounds the run's duration and the size of its command. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 /**
- * The time budget for one run of the planner. A garbage collection may overrun it. When the time is up, the planner
- * lets the leader do other work, and then continues in a new run.
+ * The time limit for one run of the planner. When the time is up, the planner yields to the event loop, and later
+ * continues in a new run. A garbage collection pause can make a run exceed the limit.
  */
 const MAX_PASS_MS = 2;
-/** The most planner runs whose assignments may be proposed but not yet applied. */
+/** The most planner runs whose assignments may be waiting to be committed and applied at the same time. */
 const MAX_PASSES_IN_FLIGHT = 4;
 /** How often the leader checks for lost workers and drain deadlines, and runs the planner even without a wake-up. */
 const CHECK_INTERVAL_MS = 200;
@@ -47,7 +47,7 @@ export class PlannerLoop implements LeaderTask {
     this.loops = [this.planning, this.monitoring];
   }
 
-  /** The number of planner runs whose command has been neither applied nor refused yet. */
+  /** The number of planner runs whose assignments were proposed to the log, but not yet applied or refused. */
   get passesInFlight(): number {
     return this.inFlight;
   }

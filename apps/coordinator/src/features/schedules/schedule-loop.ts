@@ -9,7 +9,8 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 export interface ScheduleLoopModules {
   readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs'>;
   /**
-   * Must be the clock that timestamps log entries, so that whatever is due here is also due when the entry is applied.
+   * This must be the same clock that timestamps log entries. Otherwise a schedule that is due by this clock might not
+   * be due yet when the state machine applies the entry.
    */
   readonly clock: Clock;
   readonly timers: Timers;
@@ -29,10 +30,11 @@ const RETRY_AFTER_MS = 100;
 const SETTLE_BATCH_SIZE = 20;
 
 /**
- * A leader task that computes when schedules are due, and proposes the commands that start their jobs. Calendars and
- * time zones are handled here, not in the state machine. The state machine accepts a proposal only if it was computed
- * from the current state. So if this leader fails, the next one continues right after the last scheduled time in the
- * log.
+ * Runs on the leader, computes when schedules are due, and proposes the commands that start their jobs. Calendars and
+ * time zones are handled here, not in the state machine.
+ *
+ * The state machine refuses a command that was computed from outdated state. After a change of leader, the new leader
+ * continues from the last scheduled time that the log records.
  */
 export class ScheduleLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
@@ -75,7 +77,8 @@ export class ScheduleLoop implements LeaderTask {
 
   private decide(): number | Promise<number> {
     const { view, clock } = this.modules;
-    // The applied time may be ahead of this clock if the previous leader's clock was ahead.
+    // The state machine's time can be ahead of this node's clock, if the previous leader's clock was fast. Use the
+    // later one.
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const waitMs = (this.due.nextFireMs ?? Infinity) - nowMs;
     if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
@@ -101,8 +104,9 @@ export class ScheduleLoop implements LeaderTask {
   }
 
   /**
-   * Parses a stored timing. Timings are validated when they are set, so an unreadable one was written by a newer
-   * version or by a coordinator with different time zone data.
+   * Parses a schedule's stored timing, such as its cron expression. Returns undefined if that fails. Timings are
+   * validated before they are stored, so a failure means that a newer version, or a coordinator with other time zone
+   * data, stored it.
    */
   private timesOf(timing: string): NominalTimes | undefined {
     try {

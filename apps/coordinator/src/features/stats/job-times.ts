@@ -41,7 +41,10 @@ export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   return Math.max(0, nowMs - Math.max(dueAtMs(job), job.attempts.at(-1)?.finishedAtMs ?? 0));
 }
 
-/** Returns, for each queue, the longest wait among the jobs that are next in line. */
+/**
+ * Returns how long each queue's jobs have been waiting to start. A queue's ready jobs are grouped by their
+ * requirements, and the result is the longest wait of any group's first job.
+ */
 export function headWaitsMs(view: Pick<JobsView, 'readyClasses' | 'job'>, nowMs: number): ReadonlyMap<string, number> {
   const waits = new Map<string, number>();
   let visited = 0;

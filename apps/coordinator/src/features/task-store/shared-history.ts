@@ -15,7 +15,7 @@ export interface SharedHistoryModules {
 
 /** The most records that are scanned for one page. */
 const MAX_SCANNED_RECORDS = 10_000;
-/** Kept small, because a batch is decoded without yielding to the event loop. */
+/** How many job records are read from the store at once. Kept small, because decoding them blocks the event loop. */
 const LIST_BATCH_SIZE = 100;
 const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
 
@@ -46,7 +46,10 @@ export class SharedHistory {
     return mergePages(own, stored, limit);
   }
 
-  /** The store has no index for filters, so this scans jobs in order. A page may be short without being the last. */
+  /**
+   * Lists one page of matching jobs from the task store. The store has no index for filters, so this scans a limited
+   * number of jobs in id order. A page can therefore have fewer than `limit` jobs even though more pages follow.
+   */
   private async listStored(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     try {
       const records: JobRecord[] = [];
@@ -72,8 +75,8 @@ export class SharedHistory {
 export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
-  // Both pages are complete only down to the higher of their two cursors, so stop there. Below that id, one source has
-  // jobs that were not read yet, and the merged page would skip them.
+  // Each page lists jobs in descending id order, down to its own `nextBeforeJobId`. End the merged page at the higher
+  // of those two ids. Below it, one source has jobs that weren't read yet, which the merged page would skip.
   const [seenThrough] = ends.sort().reverse();
   const seen = [...byId.keys()].filter((id) => seenThrough === undefined || id >= seenThrough);
   const ids = seen.sort().reverse().slice(0, limit);

@@ -26,7 +26,7 @@ export { WorkerLiveness } from './worker-liveness.js';
 
 export interface WorkersOptions {
   readonly propose: ProposeFor;
-  /** Above this number of workers, each is asked to send fewer heartbeats. Tests lower it. */
+  /** If the cluster has more workers than this, they are asked to send heartbeats less often. Tests lower it. */
   readonly manyWorkers?: number;
 }
 
@@ -37,7 +37,7 @@ export interface Workers {
   readonly pace: HeartbeatPace;
   /** The leader's record of when each worker last sent a heartbeat. */
   readonly liveness: WorkerLiveness;
-  /** Reads the leader's liveness record from any member. */
+  /** Lets any member, including a follower, read when the leader last heard from each worker. */
   readonly livenessReader: LivenessReader;
   readonly declarer: LostDeclarer;
   readonly evictor: WorkerEvictor;

@@ -5,13 +5,14 @@ import { callerOf } from '../../api/access/caller.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { AgentSessionModules } from './agent-session.js';
 
-// An agent's certificate contains its worker id. A token doesn't, so the first session binds the worker id to the
-// token.
+// The checks in this file keep a caller from posing as another worker. A caller with a certificate may use only the
+// worker id in that certificate. An access token names no worker, so a worker id is tied to the token that first opens
+// a session with it.
 
 /**
- * A worker's incarnation is its start time, and may be at most this far in the future. A worker id belongs to the
- * process with the highest incarnation. A start time in the far future would therefore block the id long after the
- * caller's token has expired.
+ * How far in the future a worker's start time (its `incarnation`) may be. When two processes use the same worker id,
+ * the one with the later start time wins. Without this limit, a caller could claim a start time in the far future, and
+ * block the worker id long after its access token has expired.
  */
 const MAX_AHEAD_MS = 300_000;
 
@@ -39,8 +40,8 @@ export function sessionModulesFor(
         ? shared.propose(command, timeoutMs)
         : propose(boundTo(token, command), { sheddable: false, timeoutMs }, call);
     },
-    // Ignore a token holder's claim that the cluster is outdated. Only the cluster's own processes are trusted with
-    // that.
+    // A worker's first message can show that this cluster's state is out of date. Only the cluster's own processes are
+    // trusted with such evidence, so ignore it if the caller authenticated with an access token.
     foundOutdated: (...found) => {
       if (callerOf(call)?.token === undefined) shared.foundOutdated(...found);
     },
@@ -75,8 +76,9 @@ export function checkHello(workerId: string, call: CallContext): void {
 }
 
 /**
- * Whether the caller may send heartbeats for this worker. A token's heartbeat for a worker that isn't bound to that
- * token is dropped rather than refused, because this replica may not have applied the worker's Hello yet.
+ * Whether the caller may send heartbeats for this worker. A caller with an access token may do so only if the worker's
+ * session was opened with that token. A mismatch returns false instead of throwing, because this replica may simply not
+ * have applied the log entry that opened the session yet.
  */
 export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<JobsView, 'worker'>): boolean {
   const { token, endedBy } = callerOf(call) ?? {};

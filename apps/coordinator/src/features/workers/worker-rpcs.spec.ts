@@ -23,7 +23,7 @@ describe('scheduling of workers and fences over gRPC', () => {
   let workers: ClientPool<InstanceType<(typeof services)['WorkerService']>>;
   let jobs: ClientPool<InstanceType<(typeof services)['JobService']>>;
   let reads: number;
-  /** Runs between the arrival of a read and its confirmation. */
+  /** A hook that runs after a read-only request has arrived, but before the read is confirmed as up to date. */
   let beforeRead: () => void;
 
   beforeEach(async () => {

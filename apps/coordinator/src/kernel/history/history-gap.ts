@@ -17,16 +17,16 @@ export interface HistoryGapModules {
   readonly logger: Logger;
 }
 
-/** The delay before retrying when no member could supply all missing blocks. */
+/** The delay before retrying when no other member could supply all the missing records of finished jobs. */
 const RETRY_MS = 1_000;
 const RETRY_AFTER_MS = 500;
 /** How long another member may take to answer whether its history is complete. */
 const ANSWER_TIMEOUT_MS = 1_000;
 
 /**
- * Fills the gap that installing a snapshot leaves in the history. A snapshot holds only the active state, so this
- * coordinator misses the jobs that left the state while it was behind. Their records are fetched from other members in
- * the background, across restarts. Until then, no query gets an answer that could be wrong.
+ * Fetches the finished jobs that this coordinator's history lacks after a snapshot was installed. A snapshot holds no
+ * history, so the jobs that finished while this coordinator lagged are missing. They are fetched from other members in
+ * the background, and the fetch resumes after a restart. Meanwhile, no query is answered from incomplete data.
  */
 export class HistoryGap {
   private filling = false;
@@ -36,7 +36,8 @@ export class HistoryGap {
   constructor(private readonly modules: HistoryGapModules) {}
 
   /**
-   * True while records are missing. A job that isn't found locally may then still exist, and lists would be incomplete.
+   * True while this coordinator's history lacks some finished jobs. A job that isn't found locally may then still
+   * exist, and job lists would be incomplete.
    */
   get isOpen(): boolean {
     return this.modules.history.missing !== undefined;
@@ -48,25 +49,28 @@ export class HistoryGap {
   }
 
   /**
-   * Records on disk that the blocks through `slot` are missing. Await it before installing the snapshot of that slot.
+   * Records on disk that the history lacks the finished jobs up to log slot `slot`. Await this before installing the
+   * snapshot of that slot.
    */
   open(slot: number, preferredId: NodeId): Promise<void> {
     return this.modules.history.skipTo(slot, preferredId);
   }
 
-  /** Starts fetching the missing blocks in the background. Called at startup and after a snapshot was installed. */
+  /** Starts fetching the missing job records in the background. Called at startup and after installing a snapshot. */
   startFilling(): void {
     void this.fill();
   }
 
   /**
-   * Asks the other members for a job that is missing locally. Returns undefined if there is no gap, or if a member with
-   * a complete history doesn't know the job either. Rejects with `noLeader` if no such member answers.
+   * Asks the other members for a finished job that may be missing from the local history. Returns undefined if the
+   * local history is complete, or if a member with a complete history doesn't know the job. Rejects with `noLeader` if
+   * no member with a complete history answers.
    */
   async find(jobId: JobId): Promise<JobRecord | undefined> {
     const { missing } = this.modules.history;
     if (missing === undefined) return undefined;
-    // `throughSlot` makes a member that is further behind refuse, instead of wrongly answering "not found".
+    // Send the last log slot that is missing here. A member that has not reached that slot then refuses the query,
+    // instead of wrongly answering "not found".
     const query = { jobId, throughSlot: String(missing.throughSlot) };
     for (const peer of this.peersInOrder()) {
       try {
@@ -92,7 +96,8 @@ export class HistoryGap {
 
   private async knowsAllJobs(peer: NodeId): Promise<boolean> {
     try {
-      // Ask for a job that can't exist. Only a member with a complete history answers "not found"; others refuse.
+      // Test the peer by asking for a job id that can't exist. A peer with a complete history answers "not found". A
+      // peer with an incomplete history refuses the query, which throws.
       for await (const _none of this.modules.fetch(peer, { jobId: 'never', throughSlot: '0' }));
       return true;
     } catch {
@@ -112,7 +117,7 @@ export class HistoryGap {
     this.filling = true;
     try {
       for (const peer of this.peersInOrder()) {
-        // Repeat, because another snapshot may have widened the gap during the fetch.
+        // Repeat while records are missing: a snapshot installed during the fetch makes more of them go missing.
         while (this.isOpen && !this.stopped && (await this.fillFrom(peer)));
       }
     } finally {

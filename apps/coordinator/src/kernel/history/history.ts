@@ -25,15 +25,15 @@ export interface HistoryModules {
 
 /** An external store that copies finished jobs from the history. */
 export interface HistoryReader {
-  /** Returns the first slot whose jobs the reader still needs. Never rejects. */
+  /** Returns the lowest log slot whose finished jobs the external store has yet to copy. Never rejects. */
   neededFromSlot(): Promise<number>;
-  /** Called when the history has pruned jobs that the reader may not have copied. */
+  /** Called when the history has deleted `jobs` finished jobs that the external store may not have copied yet. */
   missed(jobs: number): void;
 }
 
 /**
- * How many jobs beyond `maxRecords` are kept for a reader that is unreachable. The bound keeps the disk from filling
- * up.
+ * How many extra finished jobs, beyond `maxRecords`, are kept while an external store has not copied them yet. The
+ * limit keeps the disk from filling up if that store stays unreachable.
  */
 const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
@@ -41,27 +41,29 @@ const READ_AT_ONCE_BYTES = 64 * 1024;
 const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /**
- * Blocks are collected for this long, or up to `MAX_GATHERED_BYTES`, and written in one transaction. This keeps the
- * history's disk flushes rare, so that they seldom delay the flushes of the log.
+ * How long records of finished jobs are collected in memory before they are written in one transaction. They are
+ * written sooner if they reach `MAX_GATHERED_BYTES`. Batching keeps these disk flushes rare, so they seldom delay the
+ * flushes of the replicated log.
  */
 const GATHER_MS = 2_000;
 const MAX_GATHERED_BYTES = 2 ** 20;
 /**
- * The most unwritten data held in memory for a slow disk. Beyond it, newly finished jobs are dropped from the history.
+ * The most bytes of job records that may wait in memory to be written. If a slow disk causes more to pile up, newly
+ * finished jobs are left out of the history.
  */
 const MAX_WAITING_BYTES = 64 * 2 ** 20;
 
 /**
- * Stores the records of jobs that left the active state, in blocks on this coordinator's disk. The log is the source of
- * truth: replaying it after a crash restores records that were not written, and a failing store does not stop the
- * coordinator.
+ * Stores finished jobs on this coordinator's disk after the state machine has dropped them. Their records are grouped
+ * into blocks by log slot. Records that a crash kept from being written are restored when the replicated log is
+ * replayed. A failure of this store does not stop the coordinator.
  */
 export class History {
-  /** If set, pruning keeps the jobs that this reader has not copied yet, up to `MAX_HELD_JOBS`. */
+  /** An external store that copies finished jobs. Pruning spares up to `MAX_HELD_JOBS` that it has not copied yet. */
   reader: HistoryReader | undefined;
   private cancelPrune: CancelTimer | undefined;
   private cancelGathering: CancelTimer | undefined;
-  /** Blocks that are not on the disk yet, oldest first. */
+  /** Blocks of finished jobs' records that have not been written to disk yet, oldest first. */
   private readonly waiting: HistoryBlock[] = [];
   private waitingBytes = 0;
   private lastWrite: Promise<void> = Promise.resolve();
@@ -76,14 +78,14 @@ export class History {
     this.throughSlot = store.extent.throughSlot;
   }
 
-  /** The range of blocks that must still be fetched from other members; undefined if the history is complete. */
+  /** The range of job records that must still be fetched from other members, or undefined if none are missing. */
   get missing(): MissingBlocks | undefined {
     return this.store.extent.missing;
   }
 
   /**
-   * Adds the jobs that the entry in `slot` removed from the state. `find` returns them at once, before they are
-   * written. Slots that are already stored are skipped, which happens during log replay.
+   * Adds the finished jobs that the state machine dropped when it applied log slot `slot`. `find` returns these jobs at
+   * once, even before they are on disk. A slot that is already stored is ignored, as happens during log replay.
    */
   retired(slot: number, records: readonly JobRecord[]): void {
     if (records.length === 0 || slot <= this.throughSlot) return;
@@ -100,14 +102,14 @@ export class History {
     else this.gather();
   }
 
-  /** Writes all waiting blocks. Resolves when the write has finished, even if it failed. */
+  /** Writes all job records that are waiting in memory. Resolves when the write has ended, even if it failed. */
   written(): Promise<void> {
     this.writesInProgress += 1;
     this.lastWrite = this.lastWrite.then(() => this.write());
     return this.lastWrite;
   }
 
-  /** Returns the job's record. If the job finished more than once, returns the latest. */
+  /** Returns a finished job's record. A job that was retried can have several, and the latest is returned. */
   find(jobId: JobId): JobRecord | undefined {
     const place = parseJobId(jobId);
     if (place === undefined) return undefined;
@@ -133,7 +135,10 @@ export class History {
     yield* scanHistory(this.searched(), filter);
   }
 
-  /** Yields all jobs that left the state through `slot`, in small batches. A job that finished twice appears twice. */
+  /**
+   * Yields, in small batches, all finished jobs that were added to the history up to log slot `slot`. A job that was
+   * retried and finished again appears twice.
+   */
   async *endedThrough(slot: number): AsyncGenerator<readonly JobRecord[]> {
     for (let from = { slot: 0, part: 0 }; ;) {
       const blocks = this.blocksFrom(from, slot, READ_AT_ONCE_BYTES);
@@ -166,20 +171,21 @@ export class History {
   }
 
   /**
-   * Marks the blocks between the last stored slot and `slot` as missing, before a snapshot of `slot` is installed.
-   * Resolves when the mark is on disk.
+   * Records that the history lacks the finished jobs from the last stored log slot up to `slot`. Call this before
+   * installing a snapshot of `slot`, because the snapshot skips those log entries. Resolves when the record is on disk.
    */
   async skipTo(slot: number, preferredId: string): Promise<void> {
     await this.written();
     await this.store.write([], ({ throughSlot, missing }) => {
-      // An empty history also misses slot 0, which holds the jobs migrated from version 0.1.
+      // If the history is empty, the missing range starts at slot 0 rather than 1. Slot 0 holds the jobs that were
+      // migrated from version 0.1.
       const from = missing?.from ?? { slot: throughSlot === 0 ? 0 : throughSlot + 1, part: 0 };
       return { throughSlot: slot, missing: { from, throughSlot: slot, preferredId } };
     });
     this.throughSlot = slot;
   }
 
-  /** Stores blocks fetched from another member, and moves the start of the missing range to `next`. */
+  /** Stores job records fetched from another member. `next` is the first block of records that is still missing. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
     const described: HistoryBlock[] = [];
     let bytes = 0;
@@ -220,8 +226,8 @@ export class History {
   }
 
   /**
-   * Yields the blocks that hold the job, newest first. Unwritten blocks are scanned without an index, which is fast
-   * enough because callers mostly ask for a job that has just finished.
+   * Yields the blocks of records that contain the job, newest first. Blocks that are still in memory have no index, so
+   * they are searched one by one. That is fast enough, because callers mostly ask for a job that has just finished.
    */
   private *blocksOf(place: JobPlace): Generator<BlockKey & Partial<HistoryBlock>> {
     for (let at = this.waiting.length - 1; at >= 0; at -= 1) {
@@ -279,7 +285,8 @@ export class History {
     const { store, reader } = this;
     const { limits, clock } = this.modules;
     const finishedBeforeMs = clock.wallMs() - limits.keptForMs;
-    // The age limit applies even if the reader is behind, because the reader would drop such old jobs too.
+    // First delete the jobs that are past the age limit, even if the external store (`reader`) has not copied them yet.
+    // That store would delete such old jobs too.
     await store.prune({ maxJobs: reader ? Infinity : limits.maxRecords, finishedBeforeMs });
     if (reader === undefined) return;
     await store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs, keptFromSlot: await reader.neededFromSlot() });

@@ -5,7 +5,8 @@ import { StampClock } from './stamp-clock.js';
 const HOUR = 3_600_000;
 
 /**
- * The leader of three members. `receiveOffsets` simulates messages from peers whose clocks differ by the given offsets.
+ * A test fixture for the leader of a three-member group. `receiveOffsets` simulates messages from peers whose clocks
+ * differ from the leader's by the given offsets.
  */
 class Scene {
   wallMs = 1_000_000_000;
@@ -92,7 +93,7 @@ describe('stamp clock', () => {
       const scene = new Scene();
       const before = scene.wallMs - offsetMs;
       scene.stamps.followed(before);
-      // A second entry doesn't advance the time, as in an idle cluster.
+      // Thirty seconds later, another log entry arrives with the same timestamp, as happens in an idle cluster.
       scene.pass(30_000);
       scene.stamps.followed(before);
       scene.stamps.setLeading(true);

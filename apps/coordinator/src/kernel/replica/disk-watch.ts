@@ -12,7 +12,10 @@ export interface DiskWatchModules {
   readonly createBallast: (directory: string) => Promise<unknown>;
 }
 
-/** Short enough that even a busy coordinator can't cross two free-space thresholds between two checks. */
+/**
+ * How often the free disk space is checked. The interval is short enough that even a busy coordinator can't use up the
+ * space between two warning levels unnoticed.
+ */
 const POLL_INTERVAL_MS = 250;
 
 /** How often to recreate the filler file that reserves disk space, if it is missing and the disk has room. */
@@ -25,7 +28,7 @@ const ADVICE: Readonly<Record<DiskLevel, string>> = {
   full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of its data directory; it then resumes by itself',
 };
 
-/** Polls the free space of the data directory, to detect a full disk before a write fails on it (P15). */
+/** Polls the free space of the data directory, to detect a full disk before a write fails (pitfall P15). */
 export class DiskWatch {
   private last: DiskHealth | undefined;
   private polling = false;

@@ -2,8 +2,8 @@ import type { Logger } from '@synod/base';
 import type { Leadership } from './replica-host.js';
 
 /**
- * Logs a change of leadership and its cause, which is the first thing an operator looks for after an outage.
- * `unfitReason` says why this node may not lead now, and is empty if it may.
+ * Logs a change of leadership and its cause, to help operators investigate an outage. `unfitReason` says why this node
+ * currently may not lead. It is empty if the node may lead.
  */
 export function logLeadership(
   logger: Logger,

@@ -17,27 +17,27 @@ export interface StateComparisonModules {
   readonly leading: () => boolean;
   /** Sends these hashes to the leader, and resolves with the hashes that a majority agrees on. */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
-  /** Hashes some of the state's changes in advance, so that the next full state hash doesn't block the event loop. */
+  /** Does part of the hashing in advance, so that computing the state hash later doesn't block the event loop. */
   readonly prepareHash: () => void;
-  /** Called when a majority has a different state than this replica at the same slot (I11). */
+  /** Called when this replica's state hash differs from the majority's at the same slot, violating invariant I11. */
   readonly differs: (own: StateAt, agreed: StateAt) => void;
 }
 
 /** States are compared at slots that are multiples of this number. */
 export const COMPARED_EVERY_SLOTS = 1_000;
-/** Hashing starts this many slots before a comparison, with one `prepareHash` call per slot to spread the work. */
+/** How many slots before a state comparison the hashing begins. A part is hashed at each slot, to spread the work. */
 const PREPARING_SLOTS = 40;
 /**
- * How many hashes a member keeps. They span 8,000 slots, so members that are slightly apart still have a slot in
- * common.
+ * How many of its recent state hashes a member keeps. Eight hashes span 8,000 log slots, so a member that lags slightly
+ * still has a hash for a slot that the others remember too.
  */
 const MAX_REMEMBERED = 8;
 const ASK_INTERVAL_MS = 1_000;
 
 /**
- * Compares the members' state hashes at the same slots (I11). The leader collects the hashes. A state counts as correct
- * only if more than half of *all* voters, reachable or not, have it. A member with a different state stops, even the
- * leader, so at most a minority ever stops. A disagreement without a majority is only logged.
+ * Checks that all members have the same state at the same log slot (invariant I11). The leader collects the members'
+ * state hashes. A hash counts as correct if more than half of *all* voters, reachable or not, report it. A member with
+ * a different hash stops, even if it is the leader. If no hash has a majority, the disagreement is only logged.
  */
 export class StateComparison {
   private readonly own = new Map<Slot, string>();
@@ -95,7 +95,8 @@ export class StateComparison {
       known.set(nodeId, hash);
       this.reported.set(slot, known);
     }
-    // Members at different positions report slots out of order, so keep the highest slots rather than the latest.
+    // Bound the memory by keeping only the hashes of the highest slots. Sort by slot rather than by arrival, because a
+    // lagging member reports low slots after the others have reported higher ones.
     const slots = [...this.reported.keys()].sort((a, b) => b - a);
     for (const slot of slots.slice(2 * MAX_REMEMBERED)) {
       this.reported.delete(slot);
@@ -129,7 +130,7 @@ export class StateComparison {
       const asked = [...this.own].map(([slot, hash]) => ({ slot, hash }));
       const agreed = await this.modules.askLeader(asked);
       this.check(agreed);
-      // If no majority has reached the newest slot yet, the next round asks about it again.
+      // Mark the newest slot as done only if a majority agreed on its hash. Otherwise the next call asks again.
       if (agreed.some(({ slot }) => slot === newest)) this.newestAsked = newest;
     } catch {
       // The leader is unreachable, or there is none. The next round retries.

@@ -7,8 +7,8 @@ import type { AppliedEntry, CommandEnvelope, CommandReply, JobsStateMachine, Job
 export type AppliedListener = (applied: AppliedEntry, envelopes: readonly CommandEnvelope[]) => void;
 
 /**
- * Called synchronously after a checkpoint or snapshot of `slot` has replaced the state. The entries that it skips are
- * never reported to `AppliedListener`s.
+ * Called synchronously after the state was replaced by a checkpoint or snapshot of `slot`. The log entries up to `slot`
+ * are then skipped, so no `AppliedListener` is called for them.
  */
 export type ReplacedListener = (slot: Slot) => void;
 

@@ -60,11 +60,13 @@ export class Fleet {
 
   private add(nodeId: NodeId, disk: string, introduction: Introduction): SimulatedHost {
     const { plan, clock, random, wrapReplica, origin } = this.modules;
-    // The plan only describes the founding nodes, so a joining node reuses the clock settings of one of them.
+    // The run's plan has clock settings only for the initial nodes. A node that joins later reuses those of an initial
+    // node.
     const node = plan.nodes[(this.hosts.length + this.former.length) % plan.nodes.length];
     const { clock: skew } = node ?? { clock: { rate: 1, wallOffsetMs: 0 } };
     const { members, contacts } = introduction;
-    // A joining node gets a new priority, so that its ballots differ from those of a removed node with the same name.
+    // A ballot includes its node's priority. Give a joining node an unused priority, so that its ballots differ from
+    // those of a removed node with the same name.
     const priority = contacts === undefined ? (node?.priority ?? 0) : MAX_PRIORITY + contacts.version;
     const host = new SimulatedHost(nodeId, disk, {
       ...this.modules,

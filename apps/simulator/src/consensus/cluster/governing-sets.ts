@@ -1,15 +1,18 @@
 import type { MemberSet, NodeId, Slot } from '@synod/consensus';
 
-/** A set of members. It governs (votes on) the slots above `slot`, up to and including the slot of the next set. */
+/**
+ * One version of the group's membership. It votes on ("governs") the log slots after `slot`, up to and including the
+ * slot in which the next version is chosen.
+ */
 export interface GoverningSet {
   readonly version: number;
-  /** The slot in which this set was chosen. For the founding set, the slot before the group's first. */
+  /** The log slot in which this member set was chosen. For the initial members, the slot just before the log starts. */
   readonly slot: Slot;
   readonly voters: ReadonlySet<NodeId>;
   readonly quorum: number;
   /**
-   * The voters that have durably recorded that everything through `slot` is chosen, and so know that this set is in
-   * force.
+   * The voters that know that this member set is in force, because their disks record that all slots up to `slot` are
+   * chosen.
    */
   readonly knownBy: Set<NodeId>;
 }
@@ -22,13 +25,14 @@ export interface Span {
 }
 
 /**
- * Tracks which members vote on which slots, derived only from the chosen slots. A set takes over from earlier sets once
- * a quorum of its voters has durably recorded that it is chosen. Until then the earlier members are still needed.
+ * Tracks which members vote on which log slots, using only the chosen log entries. After a membership change, the old
+ * members are still needed for a while. The new member set takes over once a quorum of its voters has recorded on disk
+ * that the change is chosen.
  */
 export class GoverningSets {
   /**
-   * The member sets that are still needed: the latest one that a quorum of its voters durably knows to be chosen,
-   * followed by any newer ones.
+   * The member sets that the group still depends on, oldest first. The first is the newest set for which a quorum of
+   * its voters has recorded on disk that the set is chosen. All newer sets follow.
    */
   private needed: GoverningSet[] = [];
   /** Every chosen set, in version order. */
@@ -36,7 +40,7 @@ export class GoverningSets {
   /** Sets that a leader was asked to propose and that may still be chosen. */
   private awaited: GoverningSet[] = [];
 
-  /** `startsAfter` is the slot of the group's initial state. */
+  /** `startsAfter` is the log slot just before the group's first entry. */
   constructor(
     first: MemberSet,
     private readonly startsAfter: Slot = 0,
@@ -76,26 +80,28 @@ export class GoverningSets {
     }
   }
 
-  /** Records that this set may be chosen from now on, until some set with the same version is chosen. */
+  /**
+   * Records that this member set was proposed. It may be chosen at any time, until a set with its version is chosen.
+   */
   await(set: MemberSet): void {
     const awaited = governing(set, Infinity);
     const isKnown = this.awaited.some((other) => isSame(other, awaited));
     if (set.version > this.latest.version && !isKnown) this.awaited.push(awaited);
   }
 
-  /** Every set that must keep a healthy majority: the sets still needed, and the sets that may yet be chosen. */
+  /** The member sets that must each keep a healthy majority: those the group still depends on, and proposed ones. */
   get inUse(): readonly GoverningSet[] {
     return [...this.needed, ...this.awaited];
   }
 
-  /** True if the node is a voter in the current set, or in an earlier set that is still needed. */
+  /** True if the node is a voter in the current member set, or in an earlier one that the group still depends on. */
   needs(nodeId: NodeId): boolean {
     return this.needed.some(({ voters }) => voters.has(nodeId));
   }
 
   /**
-   * Splits a slot range into spans, according to which member set must keep copies of each slot. That is the set that
-   * voted on the slot, unless a later set has taken over.
+   * Splits a range of log slots into parts, by which member set must keep copies of the slots. Normally that is the set
+   * that voted on them. Once the group no longer depends on that set, a later set is responsible.
    */
   spans(fromSlot: Slot, throughSlot: Slot): Span[] {
     return this.needed

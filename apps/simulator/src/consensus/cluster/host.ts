@@ -47,9 +47,12 @@ export class SimulatedHost implements DurableView {
   readonly counters: Partial<Record<keyof ReplicaCounters, number>> = {};
   readonly ownClock: NodeClock;
   alive = false;
-  /** True if the host must not restart: it was removed or shut down, or was refused after losing its disk (I10). */
+  /**
+   * True if the host must not restart. It was removed from the group, or was shut down, or the other members rejected
+   * it because it lost its disk (invariant I10).
+   */
   out = false;
-  /** False once the host has lost its disk. Its votes under the new storage id must not count. */
+  /** False once the host has lost its original disk. From then on, the checker doesn't count the host's votes. */
   genuine = true;
   incarnation = 0;
   role: Role = 'follower';
@@ -134,7 +137,10 @@ export class SimulatedHost implements DurableView {
     return log.trimmedThroughSlot > this.goodCheckpointSlot;
   }
 
-  /** True if the checkpoint is beyond the log's chosen slot, as happens right after a snapshot is installed. */
+  /**
+   * True if the checkpoint's slot is above the last slot that the log records as chosen. This happens right after a
+   * snapshot is installed.
+   */
   get checkpointIsAhead(): boolean {
     return !this.isInstalling && this.checkpoint.slot > this.log.chosenThroughSlot;
   }
@@ -143,7 +149,10 @@ export class SimulatedHost implements DurableView {
     return this.state.isInstalling;
   }
 
-  /** The replica's current promise, which it attaches to reads that it forwards. Undefined while down or paused. */
+  /**
+   * The Paxos promise that the replica currently holds, or undefined while the process is down or paused. It is sent
+   * along with the reads that this host forwards to the leader.
+   */
   get promise(): HeldPromise | undefined {
     return this.paused ? undefined : this.replica?.promise;
   }
@@ -184,7 +193,7 @@ export class SimulatedHost implements DurableView {
     this.log.store({ kind: 'chosenThrough', slot: checkpoint.slot });
   }
 
-  /** Reads the disk as a recovery does: returns the applied state and the entries accepted above it. */
+  /** Reads what a disaster recovery would find on this disk: the applied state and the later accepted log entries. */
   survey(): Remains {
     const checkpoint = this.checkpoint.read();
     const { durable, replay } = this.log.load(this.checkpoint.slot);
@@ -211,8 +220,8 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Cuts the power. Returns true if the disk lost writes that it had already reported as flushed. The disk is then
-   * replaced by an empty one, unless `forgets` is set, in which case the node keeps it and doesn't notice the loss.
+   * Simulates a power cut. Returns true if the disk lost writes that it had already reported as flushed. By default,
+   * such a disk is replaced by an empty one. With `forgets`, the node keeps the disk and doesn't notice the loss.
    */
   cutPower(forgets: boolean): boolean {
     if (this.alive) this.stop();
@@ -310,7 +319,7 @@ export class SimulatedHost implements DurableView {
     this.input({ type: 'timerTick', nowMs: ownClock.monotonicMs(), wallMs: ownClock.wallMs(), health });
   }
 
-  /** Counts the rare situations that a campaign must reach. */
+  /** Counts rare situations when they occur, so that a series of simulated runs can show that it covered them. */
   private observe(input: Input): void {
     const { events, checker } = this.modules;
     if (input.type === 'message' && input.message.body.type === 'prepare' && this.isInstalling) {
@@ -352,7 +361,7 @@ export class SimulatedHost implements DurableView {
         return this.changeRole(effect);
       case 'membersReported':
       case 'membersRefused':
-        // Nothing to do: the operator polls the leader's status and retries its changes.
+        // These effects need no handling: the simulated operator polls the leader's status and retries on its own.
         return;
       case 'fetchSnapshot':
         events.add('snapshotsAsked');
@@ -461,9 +470,8 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Returns the checkpoint to send as a snapshot. If the plan has no periodic checkpoints, a peer's request starts a
-   * checkpoint write. Otherwise the last copy of the state might stay in memory forever, whereas a real coordinator
-   * would soon write it to disk.
+   * Returns the checkpoint to send to a peer that asked for a snapshot. If this run has no periodic checkpoints, the
+   * request also starts writing one. Otherwise the state might never reach the disk, and the peer could never get it.
    */
   private checkpointToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;

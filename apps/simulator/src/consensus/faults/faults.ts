@@ -23,7 +23,8 @@ const FAULTS: Readonly<Record<InjectedKind, InjectFault>> = {
 
 const TRY_AGAIN_AFTER_MS = 50;
 /**
- * Faults that are retried at short intervals, because they need a snapshot transfer, which can be over very quickly.
+ * The faults that can be injected only while a snapshot is being transferred. A transfer can be over very quickly, so
+ * the injection is retried at short intervals.
  */
 const WATCH_CLOSELY: ReadonlySet<string> = new Set(['crashServer']);
 const WATCH_EVERY_MS = 3;

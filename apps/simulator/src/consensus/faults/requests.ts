@@ -9,7 +9,7 @@ import { leaders, present } from './targets.js';
 
 type RequestKind = 'transfer' | 'strangers';
 
-/** The ballot round of forged messages. No run gets near it, so it is obvious if a node accepts such a message. */
+/** The ballot round of forged messages. Real rounds stay far lower, so a node that accepts a forgery stands out. */
 const STRANGER_ROUND = 1_000_000;
 
 export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {
@@ -56,7 +56,8 @@ function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
     { ...honest, formatVersion: MESSAGE_FORMAT_VERSION + 1 },
     { ...honest, to: 'stranger' },
   ];
-  // If the membership changes, a lagging node must accept unknown senders, because they may be the current members.
+  // Forge an unknown sender only in runs without membership changes. In other runs, a lagging node rightly accepts
+  // unknown senders, because they may be members that it hasn't heard of yet.
   if (!changesMembers(context.plan.injections)) lies.push({ ...honest, from: 'stranger' });
   // A node can detect a false storage id only if it knows the real one.
   if (posed !== to && to.knowsDiskOf(posed)) {

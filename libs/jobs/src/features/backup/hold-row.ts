@@ -6,15 +6,15 @@ import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
 const hold = record({
   /**
-   * The state machine's time when the backup was taken. Its clock stays at this value until an operator releases the
-   * cluster.
+   * The state machine's time when the backup was taken. After a restore, the state machine's clock stands still at this
+   * time until an operator releases the cluster to run jobs again.
    */
   backupMs: count,
   /** The wall-clock time at which the group was restored. */
   restoredAtMs: count,
   /**
-   * The longest `lostAfterMs` among unfinished jobs. A worker may still run an attempt that started after the backup
-   * for this long.
+   * The longest `lostAfterMs` among the unfinished jobs. Workers may have started attempts after the backup was taken,
+   * which the restored cluster doesn't know about. This is how long such an attempt may keep running.
    */
   lostAfterMs: count,
 });
@@ -55,7 +55,7 @@ export class HoldRow {
     this.entry = undefined;
   }
 
-  /** Restores the hold from a checkpoint. Returns undefined if a hold was already restored. */
+  /** Loads the record that pauses a restored cluster from a checkpoint. Returns undefined if one is already loaded. */
   restore(value: Hold): HoldEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new HoldEntry(value);

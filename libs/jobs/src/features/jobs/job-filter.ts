@@ -19,7 +19,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && job.firing?.scheduleId !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
-  // Check the spec last, because reading it may require unpacking.
+  // Check the spec's fields last, because a spec may be stored as JSON that has to be parsed first.
   if (queue !== '' && queue !== job.spec.queue) return false;
   for (const label in labels) {
     const own = job.spec.labels;

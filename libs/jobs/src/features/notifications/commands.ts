@@ -23,7 +23,8 @@ const reviewIncidents = record({
   membersRemoved: texts,
 });
 /**
- * Reports the alerts that only the leader can detect. Also creates the summaries and ends the incidents that are due.
+ * A log command in which the leader reports late schedules and absent members, which the state machine can't detect
+ * itself. Applying it also creates the summary notifications that are due, and closes the incidents that are over.
  */
 export type ReviewIncidents = ValueOf<typeof reviewIncidents>;
 

@@ -7,8 +7,8 @@ import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
 /**
- * The number is limited because each finished job is matched against all notifications. Changing the limit needs a new
- * feature level.
+ * The most notifications that a cluster may define. There is a limit because each finished job is matched against all
+ * of them. All replicas must use the same limit, so changing it needs a new feature level.
  */
 const MAX_NOTIFICATIONS = 200;
 
@@ -38,8 +38,8 @@ function setNotification(state: JobsState, { name, notification, keepsKey }: Set
   const spec = keepsKey && signingKey !== '' ? { ...notification, signingKey } : notification;
   if (notificationSpec.equal(spec, known.spec)) return changed('unchanged');
   notifications.set({ ...known, spec });
-  // A receiver that replaces another is treated as a corrected address, and gets the old receiver's undelivered
-  // messages.
+  // If this update replaces one receiver with another, assume that the user corrected the address. The new receiver
+  // then gets the messages that could not be delivered to the old one.
   const gone = known.spec.to.filter((to) => !spec.to.includes(to));
   const come = spec.to.filter((to) => !known.spec.to.includes(to));
   for (const message of messagesOf(state, name).filter(({ to }) => gone.includes(to))) {

@@ -6,8 +6,9 @@ export type Resources = Readonly<Record<string, number>>;
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * A worker's resources are stored among its labels, under a prefix that users can't set. The worker's description
- * therefore has the same form at every feature level, and a session opened during an upgrade need not be reopened.
+ * The prefix of the labels that store a worker's resources. Users can't set labels with this prefix. Storing resources
+ * as labels keeps a worker's description the same at every feature level, so workers need not reconnect after an
+ * upgrade.
  */
 const OFFER_PREFIX = '!has.';
 

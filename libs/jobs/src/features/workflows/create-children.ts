@@ -13,9 +13,13 @@ import type { ChildStates } from './child-states.js';
 import type { ChildPlace } from './records.js';
 import { MAX_ITEMS } from './records.js';
 
-// These constants affect what commands do, so changing one needs a new feature level.
+// The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
+// therefore needs a new feature level.
 
-/** An array creates tasks ahead of time, so that as many are ready as are running, but within these bounds. */
+/**
+ * The lower bound on the number of tasks that an array job keeps ready to run. An array aims to have as many ready
+ * tasks as running tasks, but at least this many and at most `MAX_READY_TASKS`.
+ */
 const MIN_READY_TASKS = 256;
 const MAX_READY_TASKS = 2_048;
 /**
@@ -24,20 +28,31 @@ const MAX_READY_TASKS = 2_048;
  */
 const INITIAL_TASKS = 32;
 /**
- * Once a log entry has created this many jobs, further child jobs are created later, so that it stays quick to apply.
+ * The most jobs that one log entry creates before it postpones the creation of further child jobs. The limit keeps each
+ * entry quick to apply.
  */
 const MAX_JOBS_BEFORE_DEFERRING = 10_000;
-/** Once a log entry has read this many characters of step results, further children are deferred. */
+/**
+ * The limit on how many characters of workflow step results are read while one log entry is applied. Once the limit is
+ * reached, the creation of further child jobs is postponed.
+ */
 const MAX_READ_UNITS = 2 ** 19;
 /**
- * Bounds the memory of `forEach` steps, each of which copies its items from an earlier result. Once a workflow's
- * running `forEach` steps have read this many characters, the next such step waits until one of them finishes.
+ * A limit, in characters, on the step results that a workflow's running `forEach` steps have read. Each `forEach` step
+ * copies its items from an earlier step's result, which takes memory. Above the limit, the next `forEach` step waits
+ * until a running one finishes.
  */
 const MAX_LOOP_UNITS = 2 ** 22;
-/** How long a parent waits before it checks again for room in the cluster or, for a broadcast, for matching workers. */
+/**
+ * How long a parent job waits before it tries again to create child jobs. It has to wait when the cluster is at its
+ * limit of unfinished jobs, or when a broadcast job has no matching worker yet.
+ */
 const RETRY_INTERVAL_MS = 1_000;
 
-/** Creates a job for each step whose dependencies have finished, or skips, cancels or fails the step without a job. */
+/**
+ * Starts the workflow steps whose dependencies have finished. A step that should run gets a child job. Any other step
+ * is marked as skipped, cancelled or failed, and gets no job.
+ */
 export function createSteps(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, jobId } = parent;
   let loopUnits: number | undefined;
@@ -68,8 +83,8 @@ function unitsOfLoops({ parts }: ParentEntry): number {
 }
 
 /**
- * Removes `expiresAtMs` from a child's spec if the parent was retried manually. As for any job, a retry lifts the
- * deadline.
+ * Returns the spec for a new child job. If the parent job was retried manually, `expiresAtMs` is removed from the spec,
+ * because a manual retry lifts a job's expiry time.
  */
 function forThisRun({ retriedAtMs }: ParentEntry, spec: JobSpec): JobSpec {
   if (!retriedAtMs) return spec;
@@ -105,8 +120,8 @@ function wantedReady({ size, counts: { waiting, ready, running } }: ChildStates)
 }
 
 /**
- * Fails the broadcast tasks pinned to an offline worker, since no other worker can run them. The worker must have no
- * active attempts.
+ * Fails the broadcast tasks that belong to a worker that has gone offline. A broadcast job runs one task on each
+ * worker, so no other worker can run these tasks. Call this only when the worker has no active attempts.
  */
 export function failBroadcastsTo(state: JobsState, entry: EntryContext, workerId: string): void {
   const pinned = [...state.parents.running.values()].flatMap(({ spec, parts }) =>
@@ -131,7 +146,8 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
 }
 
 /**
- * Whether a child is waiting and may be created now. If a limit prevents that, sets the parent's timer to try again.
+ * Whether the parent job has a child left to create, and may create it now. If a limit forbids that for now, this also
+ * sets the time at which the parent tries again.
  */
 function canCreateChildOrDefer(
   { unfinishedCount, options }: JobsState,

@@ -6,10 +6,10 @@ import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StagedSlice } from '../state/staged-jobs.js';
 import { beginJob } from '../transitions.js';
 
-// Decoding and creating ten thousand jobs in one entry would block all other commands, so a large submission takes
-// three steps. First, `stageJobs` commands upload it in slices. Then one `submitJobs` accepts all slices or none and
-// reserves the job ids. Finally, each `advanceTime` creates the jobs of one slice. Any leader can finish the last step
-// without the coordinator that received the request.
+// Creating ten thousand jobs in one log entry would block all other commands, so a large submission takes three steps.
+// First, `stageJobs` commands upload the jobs in batches ("slices"). Then one `submitJobs` command accepts all batches
+// or none, and reserves the job ids. Finally, each `advanceTime` command creates the jobs of one batch. Any leader can
+// finish that last step, even if the coordinator that received the submission has died.
 
 export function stageJobs(state: JobsState, entry: EntryContext, { stagingId, specs }: StageJobs): StoredReply {
   const { maxStagedJobs: limit } = state.options;

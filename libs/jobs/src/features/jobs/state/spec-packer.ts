@@ -18,21 +18,21 @@ export interface SpecPack {
   at(place: number): JobDetails;
 }
 
-/** Packing fewer jobs than this would save no memory. */
+/** The fewest jobs whose specs are packed into one string. Packing fewer would save no memory. */
 const MIN_JOBS = 4;
 
 /**
- * Packs the specs of waiting jobs into strings. As objects, a million different specs take 400 MB, and V8 visits each
- * of them in every full garbage collection. Packing affects memory use, never a result.
+ * Saves memory by packing the specs of waiting jobs into JSON strings. As objects, a million different specs take 400
+ * MB, and slow down every full garbage collection. Packing never changes the state machine's behaviour.
  */
 export class SpecPacker {
   private lastTerms: JobTerms | undefined = undefined;
-  /** The most recently decoded pack. Jobs are mostly read in order, so caching one pack is enough. */
+  /** A cache of the most recently decoded string of specs. One is enough, because jobs are mostly read in order. */
   private readonly open: OpenPack = { pack: undefined, details: [] };
 
   /**
-   * Serializes the tasks and labels of one checkpoint page's jobs into one string. The string is rebuilt each time, so
-   * that it does not keep the data of removed jobs in memory.
+   * Packs the tasks and labels of these jobs, which share one page of the checkpoint, into one JSON string. Each call
+   * builds a new string, so that the data of jobs that were removed from the page is freed.
    */
   pack(page: readonly JobEntry[]): void {
     const jobs = page.filter((job) => job.isPackable);
