@@ -23,8 +23,8 @@ const MANIFESTS = join(ROOT, 'tools/peers');
 const NPM_TIMEOUT_MS = 300_000;
 
 /**
- * Returns `{ servers: { NAME: { path, libraries } }, packages }`. Throws if something is missing and can't be
- * downloaded.
+ * Finds or downloads the servers and npm packages that the benchmarks compare Synod with. Returns `{ servers: { NAME: {
+ * path, libraries } }, packages }`. Throws if something is missing and can't be downloaded.
  */
 export function findPeers(names) {
   const unknown = names.find((name) => !Object.hasOwn(SERVERS, name));

@@ -67,7 +67,8 @@ export const SERVER_NAMES = Object.keys(SERVERS);
 export function findServer(name) {
   const { needs, test = [] } = SERVERS[name];
   const inPath = programInPath(name);
-  // A `zookeeper` in the PATH is ignored, because no standard program has that name.
+  // Use the program in the PATH if it works. Skip this for a server that `needs` a runtime (ZooKeeper needs Java),
+  // because no standard program is called `zookeeper`.
   if (inPath !== undefined && needs === undefined && runs(inPath, test)) return { path: inPath };
   if (needs !== undefined && programInPath(needs) === undefined)
     return { reason: `${name} needs ${needs}, which is not in the PATH` };

@@ -30,7 +30,8 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     coordinators: 3,
     joining: 2,
     agents: 0,
-    // In production the new member has its own host. Here it gets only the CPU time that the others leave (SCHED_IDLE).
+    // In production the new member has its own host, and takes no CPU time from the other members. To imitate that, run
+    // it at idle priority.
     coordinatorWrapper: (id) => (id === NEW_MEMBER ? ['chrt', '--idle', '0'] : []),
   });
   let ownDisk = (): void => undefined;
@@ -87,7 +88,8 @@ async function hasVote(cluster: LocalCluster): Promise<true | undefined> {
 }
 
 /**
- * Links `directory` to memory if there is room, since a real new member has its own disk. Returns a cleanup function.
+ * Makes `directory` a symlink to a RAM disk, if that has enough room. In production a new member has a disk to itself,
+ * so here it shouldn't compete for the disk of the other members. Returns a cleanup function.
  */
 function diskInMemory(directory: string): () => void {
   const { bavail, bsize } = existsSync(MEMORY_DISK) ? statfsSync(MEMORY_DISK) : { bavail: 0, bsize: 0 };

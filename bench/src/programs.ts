@@ -35,7 +35,10 @@ export class Program {
     this.lines.on('line', listener);
   }
 
-  /** Kills the program. Its work no longer matters, and a graceful stop could hang on a cluster that has shut down. */
+  /**
+   * Kills the program instead of stopping it gracefully. Its work no longer matters, and a graceful stop could hang if
+   * the cluster has already shut down.
+   */
   async stop(): Promise<void> {
     const ended = once(this.child, 'exit');
     this.child.kill('SIGKILL');

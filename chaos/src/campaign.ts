@@ -22,13 +22,14 @@ export interface Campaign {
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** With this many faults, an episode takes about a minute. */
+/** The number of faults that are injected into one test cluster (one episode). That takes about a minute. */
 const FAULTS_OF_EPISODE = 8;
 const MINUTE_MS = 60_000;
 
 /**
- * Runs episodes until the time is up, and always at least one. The seed determines the networks, the faults and their
- * order, but not the timing, because the processes are real.
+ * Runs chaos episodes (each on a cluster that suffers a series of faults) until the time is up, and always runs at
+ * least one. The seed determines the kind of network, the faults and their order. It doesn't determine the exact
+ * timing, because the processes are real.
  */
 export async function runCampaign(options: CampaignOptions, log: (text: string) => void): Promise<Campaign> {
   const endsAtMs = performance.now() + options.minutes * MINUTE_MS;
@@ -44,8 +45,8 @@ export async function runCampaign(options: CampaignOptions, log: (text: string) 
     const reason = requires.map((requirement) => missing.get(requirement)).find((it) => it !== undefined);
     return reason === undefined ? [] : [{ name, reason }];
   });
-  // Without namespaces, partitions use proxies. Real packet-level partitions are then untested, so report them as
-  // skipped.
+  // If this machine can't create network namespaces, partitions are simulated with TCP proxies. Partitions that drop
+  // real packets are then untested, so report them as skipped.
   if (noNamespaces !== undefined) skipped.push({ name: 'partitions in network namespaces', reason: noNamespaces });
   for (const { name, reason } of skipped) log(`skipped  ${name}: ${reason}`);
   const available = FAULT_KINDS.filter(({ requires }) => !requires.some((requirement) => missing.has(requirement)));

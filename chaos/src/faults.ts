@@ -23,7 +23,10 @@ export interface FaultKind {
   readonly requires: readonly Requirement[];
   /** The shortest and longest duration of the fault, in milliseconds. */
   readonly lastsMs: readonly [number, number];
-  /** If true, no other fault overlaps with this one, because the other fault would need a leader or a majority. */
+  /**
+   * If true, no other fault is injected while this one is active. An overlap could leave the cluster without the leader
+   * or majority that one of the two faults needs.
+   */
   readonly alone?: boolean;
   /** Injects the fault. Returns a function that ends it, after which no process is paused, partitioned or down. */
   readonly inject: (scene: Scene) => Promise<() => Promise<void>>;
@@ -32,7 +35,10 @@ export interface FaultKind {
 const NOTHING_NEEDED: readonly Requirement[] = [];
 const HEAL_LIMIT_MS = 60_000;
 const MIB = 1024 * 1024;
-/** The size of a small disk. A coordinator won't lead with less than 10 % free, and stops writing below 3 %. */
+/**
+ * The size of the small disk that tests fill up. A coordinator refuses to lead when less than 10 % of its disk is free,
+ * and stops writing below 3 %.
+ */
 export const SMALL_DISK_MIB = 512;
 const LOW_BYTES = 30 * MIB;
 
@@ -211,8 +217,8 @@ function flush(
       const victim = scene.cluster.process(await pickTarget(scene));
       const fault = await FlushFault.inject(victim.pid, kind);
       return async () => {
-        // Under load every member flushes constantly, so the victim must have exited. If it survived a failed flush, it
-        // could report lost data as durable.
+        // Check that a coordinator whose flushes fail has exited. Under load it flushes constantly, so it must have hit
+        // the failure by now. If it kept running, it could acknowledge data that never reached the disk.
         if ('fails' in kind && victim.isRunning) throw new Error(`${name}: ${victim.id} lives on after a failed flush`);
         await fault.end();
         await startDead(scene);

@@ -42,9 +42,9 @@ export class Workload {
   readonly probes: SteadyLoad;
   readonly reads: FreshReads;
   readonly submissions: Submission[] = [];
-  /** The violations that the writers have observed. */
+  /** The broken guarantees that the job-submitting clients have observed so far. */
   readonly violations: string[] = [];
-  /** Attempts that the handler ran, by job: `attempt/token`. */
+  /** For each job, the attempts that the in-process handler ran, each written as `attempt number/fencing token`. */
   readonly handled = new Map<string, string[]>();
   readonly journal: string;
   unanswered = 0;
@@ -115,7 +115,8 @@ export class Workload {
         else if (earlier?.kind === 'nobody' && random.chance(0.5)) await this.cancel(client, earlier);
         else await this.submit(client, this.newSubmission(`writer${String(index)}-${String(count)}`, random));
       } catch {
-        // The outcome is unknown. The final checks resolve it by resubmitting with the same key.
+        // It is unknown whether the job was created. At the end of the test, resubmitting with the same idempotency key
+        // settles that.
         this.unanswered += 1;
       }
     }
@@ -151,8 +152,8 @@ export class Workload {
   }
 
   /**
-   * Records a submission's job id, and checks that it never changes. The final checks also call this when they
-   * resubmit.
+   * Records the job id that a submission was answered with. Checks that every answer for the same submission has the
+   * same id, including the answers to the resubmissions at the end of the test.
    */
   settle(submission: Submission, jobId: string): void {
     if (submission.jobId === undefined) {
@@ -166,7 +167,8 @@ export class Workload {
 }
 
 /**
- * Checks a job whose cancellation was acknowledged. No worker can run this job, so it must be in a final state at once.
+ * Checks a job whose cancellation was acknowledged, and returns the violation if there is one. The test's workers can't
+ * run this job, so there is no attempt to stop, and the job must already be in a final state.
  */
 function mustBeFinal(job: Job): string | undefined {
   return isFinal(job.state) ? undefined : `is ${job.state} after its cancellation was acknowledged`;

@@ -61,7 +61,8 @@ const hasStrace = (() => {
       const { jobId } = await cluster.client.submit({ handler: { handler: 'nobody' }, labels: { marker } });
       samples.push({ marker, jobId });
     }
-    // The tracer logs a call when it has returned, which can be after the client has received the answer.
+    // Wait for the traces to be complete. strace logs a system call only after it returns, which can be after the
+    // client has received the answer.
     await until('every acknowledgement in the traces', () => {
       const traces = cluster.coordinatorIds().map((id) => readTrace(cluster.directory, id));
       const isTraced = (jobId: string): boolean => traces.some((own) => Number.isFinite(firstSent(own, jobId)));
@@ -87,8 +88,9 @@ function firstSent(calls: readonly SystemCall[], jobId: string): number {
 }
 
 /**
- * When the log record that contains `marker` became durable on this coordinator. That takes three steps: the record's
- * write, an fdatasync, and the synchronous write of the database's meta page.
+ * Returns the time at which the log record that contains `marker` became durable on this coordinator. The record is
+ * durable after three system calls: the write of the record, an fdatasync, and the synchronous write of LMDB's meta
+ * page.
  */
 function durableAt(calls: readonly SystemCall[], marker: string): number {
   const ofLog = calls.filter(({ text }) => isLogFile(text));

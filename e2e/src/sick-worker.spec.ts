@@ -14,7 +14,10 @@ const LOAD_INTERVAL_MS = 100;
 const noMount = mountMissing();
 if (noMount !== undefined) process.stderr.write(`skipped: a worker whose disk is full: ${noMount}\n`);
 
-/** `npm run bench -- recovery` measures how long jobs wait, and how soon the worker is back. */
+/**
+ * These tests check only outcomes. How long jobs wait, and how soon the worker recovers, is measured by `npm run bench
+ * -- recovery`.
+ */
 describe('cluster (3 coordinators, 3 workers) under load', () => {
   let cluster: LocalCluster;
   let disk: SmallDisk;
@@ -44,7 +47,9 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     return worker.scheduling === wanted ? worker.schedulingReason : undefined;
   };
 
-  /** Waits for every job of the load that has been acknowledged so far. */
+  /**
+   * Waits until all jobs that the background load has successfully submitted so far have finished, and returns them.
+   */
   async function endedJobs(): Promise<Job[]> {
     const jobIds = load?.jobIds.slice() ?? [];
     const jobs: Job[] = [];
@@ -110,7 +115,8 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     const firstEnd = async () => (await cluster.client.get(jobId)).attempts[0]?.finishedAtMs;
     await until('its end', firstEnd).finally(() => limitFiles(1_000));
     const { attempts } = await cluster.client.wait(jobId);
-    // Duplicate states are ignored, because the worker may have returned the job without starting it in between.
+    // Compare only the distinct attempt states. While the worker is unhealthy it may hand the job back without starting
+    // it, which adds attempts with a repeated state.
     expect([...new Set(attempts.map(({ state }) => state))]).toEqual(states);
     await until('the worker to take work again', () => scheduling('active'));
   });

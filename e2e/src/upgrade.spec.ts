@@ -16,8 +16,8 @@ else if (built.status !== 0) throw new Error(`the earlier version can't be built
 const earlier = built.stdout.trim();
 
 /**
- * With these flags, a stopping agent leaves its jobs running for its successor, which may be slow to start on a busy
- * machine.
+ * Agent flags for the upgrade: a stopping agent leaves its jobs running, and the agent that replaces it has one minute
+ * to take them over. The time is generous because an agent may start slowly on a busy machine.
  */
 const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
 
@@ -75,7 +75,8 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await restartAgent('w2', earlier);
     expect(errorsInLogs()).toEqual([]);
 
-    // A downgrade is no longer possible, and attempting one does no harm.
+    // The feature level has been raised, so the old version must now refuse to start. The failed start must not damage
+    // the data.
     await expect(restart(last, earlier)).rejects.toThrow(
       /feature level \d+, and this program supports 4: run a newer version/,
     );
@@ -106,7 +107,10 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     return jobIds;
   }
 
-  /** Restarts a coordinator on its data directory with the build in `apps`. Resolves when it has caught up. */
+  /**
+   * Restarts a coordinator with its existing data directory, using the programs in the folder `apps`. Resolves when the
+   * coordinator has caught up.
+   */
   async function restart(id: string, apps: string | undefined): Promise<void> {
     expect(await cluster.process(id).end('SIGTERM')).toEqual({ code: 0, signal: null });
     cluster.apps = apps;
@@ -152,8 +156,8 @@ function summary({ state, attempts }: Job): string {
 }
 
 /**
- * Returns the state hashes that conflict. Each hash starts with a version, and only hashes of the same version must be
- * equal.
+ * Returns the state hashes that show that coordinators disagree. Each hash starts with the version of the hash format,
+ * and only hashes with the same version can be compared.
  */
 function differentStates(hashes: readonly string[]): string[] {
   const distinct = [...new Set(hashes)];

@@ -1,7 +1,7 @@
 // Reports the results of a mutation run as text, as a Markdown table and as JSON.
 import { PITFALLS } from './pitfalls.mjs';
 
-/** When the whole catalogue runs, the simulator must kill at least this many mutants. */
+/** The minimum number of mutants (deliberate bugs) that the simulator must detect in a run of all mutants. */
 export const LEAST_SIMULATOR_KILLS = 15;
 
 /**
@@ -86,7 +86,10 @@ export function summaryText(summary) {
   return `${lines.join('\n')}\n`;
 }
 
-/** A Markdown table with a row for each pitfall, listing its mutants and what killed them. */
+/**
+ * Returns a Markdown table with one row for each pitfall (a known class of bug). A row lists the mutants that introduce
+ * such a bug, and the test that detected each.
+ */
 export function markdownTable(summary) {
   const mutants = summary.results.filter(({ control }) => !control);
   const rows = [...new Set(mutants.map(({ pitfall }) => pitfall))].map((pitfall) => {

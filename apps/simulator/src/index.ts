@@ -12,7 +12,7 @@ export type { RunModules } from './consensus/run.js';
 export { consensusWorld } from './consensus/world.js';
 export type { BasePlan, Failure, Injection, PlanOverrides, RunReport, World } from './common/world.js';
 
-/** Simulates one run of the consensus core. Pass `{ onlyFaults: [] }` for a run without faults or noise. */
+/** Simulates one run of the consensus core. For a run without any faults, pass `{ onlyFaults: [] }` as `overrides`. */
 export function simulate(seed: number, modules: RunModules = {}, overrides: PlanOverrides = {}): RunReport {
   const world = consensusWorld(modules);
   return world.simulate(overridePlan(world, seed, overrides));

@@ -2,10 +2,13 @@ import { dirname, join } from 'node:path';
 import { runApp } from '@synod/observability';
 import { bootstrap } from './bootstrap.js';
 
-/** The build puts the guard beside the agent. */
+/** The path of the guard program, which runs the jobs. The build puts it in the same directory as the agent. */
 const guardEntry = join(dirname(process.argv[1] ?? ''), 'guard.cjs');
 
-/** Exceeds the longest `--stop-timeout`, because a drain may wait longer for at-most-once attempts. */
+/**
+ * How long a graceful stop may take before the process is ended by force. It is longer than any `--stop-timeout`,
+ * because a stopping agent waits beyond that timeout for jobs that must run at most once.
+ */
 const STOP_DEADLINE_MS = 24 * 3_600_000;
 
 void runApp({

@@ -11,7 +11,10 @@ import {
 import { CAPACITY_MAX } from '@synod/wire';
 import { DEFAULT_ORPHAN_GRACE_MS } from './guard/options.js';
 
-/** Default capacity per processor. Shell jobs mostly wait; hosts with CPU-bound jobs should set a lower capacity. */
+/**
+ * The default number of jobs that a worker runs at once, per processor. It is above 1 because shell jobs mostly wait
+ * for I/O. Hosts with CPU-bound jobs should configure a lower capacity.
+ */
 const ATTEMPTS_PER_PROCESSOR = 4;
 
 const DEFINITIONS = {

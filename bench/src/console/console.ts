@@ -18,17 +18,20 @@ const MAX_UNENDED = 10_000;
 const RECORDED_JOBS = 2_500;
 
 export interface ConsoleOptions {
-  /** The number of jobs in the cluster when the first page is opened, and in each run of the CPU measurement. */
+  /**
+   * How many jobs the cluster holds when the first page load is measured. Each run of the CPU measurement also uses
+   * this many jobs.
+   */
   readonly jobs?: number | undefined;
   /** The number of rounds of the CPU measurement. */
   readonly rounds?: number | undefined;
-  /** Size of the large log. */
+  /** The size in MiB of the job log that is used to measure how the console displays large output. */
   readonly logMib?: number | undefined;
 }
 
 /**
- * Measures the console in Chromium: its first page load, a flood of events, its CPU cost to the cluster, and a large
- * log.
+ * Benchmarks the web console in Chromium. It measures the first page load, the behaviour under a flood of events, the
+ * CPU load that an open console puts on the cluster, and the display of a large log.
  */
 export async function measureConsole({ jobs = 100_000, rounds = 5, logMib = 1_024 }: ConsoleOptions = {}): Promise<
   Row[]

@@ -2,7 +2,10 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js';
 import { BARE_CALL } from './bare-call.js';
 
-/** This program answers every call with these bytes. Run it as `node bare-server.cjs`; it prints its address. */
+/**
+ * The fixed response that this minimal server gives to every call. Run the server as `node bare-server.cjs`; it prints
+ * its address.
+ */
 const ANSWER = Buffer.alloc(32, 1);
 
 const server = new Server();

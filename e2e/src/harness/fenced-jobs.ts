@@ -17,8 +17,8 @@ export function numbered(prefix: string, count: number): string[] {
 }
 
 /**
- * Jobs that keep writing to the test's file server, which checks fencing tokens, until the test lets them finish. Each
- * job writes one file, and is identified by that file's name.
+ * Test jobs that write repeatedly to a file server until the test lets them finish. The server checks the fencing token
+ * of each write. Each job writes to one file, and the test refers to the job by that file's name.
  */
 export class FencedJobs {
   private readonly jobs = new Map<string, { readonly jobId: string; readonly gate: Gate }>();

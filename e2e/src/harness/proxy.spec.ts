@@ -3,7 +3,9 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { CLIENTS } from './network.js';
 import { ProxyNetwork } from './proxy.js';
 
-/** Tests that inject network faults rely on this proxy, so it is tested here with sockets of this process. */
+/**
+ * Tests the TCP proxy with which other tests inject network faults. Both ends of each connection are in this process.
+ */
 describe('proxy network', () => {
   let network: ProxyNetwork;
   let echo: Server;

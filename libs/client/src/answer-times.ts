@@ -1,11 +1,15 @@
-/** The weight of the newest sample in the moving average, which therefore reflects about the last ten calls. */
+/**
+ * The weight of the newest call duration in the moving average. With 1/8, the average reflects roughly the last ten
+ * calls.
+ */
 const NEWEST = 1 / 8;
 /** A call's timeout is at least this multiple of the recent average duration. */
 const MARGIN = 3;
 
 /**
- * A moving average of this client's call durations, including calls that timed out. Timeouts adapt to this average: if
- * all coordinators or this process are slow, short timeouts would cause retries that add even more load.
+ * A moving average of this client's call durations, including calls that timed out. Timeouts grow with this average.
+ * Otherwise, when all coordinators or this process are slow, calls would time out and be retried, which adds even more
+ * load.
  */
 export class AnswerTimes {
   private usualMs = 0;

@@ -96,7 +96,8 @@ describe('submit', () => {
         throw rpcError('UNAVAILABLE', reason, 'no quorum');
       },
     });
-    // The deadline must expire during a pause. If it interrupted a try, the job might or might not have been accepted.
+    // Use a fake clock, so that the deadline expires between two tries and not during one. If it interrupted a try, the
+    // client couldn't know whether the job was accepted.
     const time = clockWithPausesOf(HANG_LIMIT_MS / 4);
     const client = new SynodClient(
       { addresses: [await deadAddress(), fake!.address], deadlineMs: HANG_LIMIT_MS },
@@ -412,7 +413,7 @@ describe('logs', () => {
     const [fake] = await coordinators(1, {
       submitJob: () => ({ jobId: 'j2' }),
       logs(_request, stream) {
-        // Sends four times the size of a connection's flow-control window.
+        // Send 4 MiB of output, which is four times the connection's HTTP/2 flow-control window.
         for (let at = 0; at < 64; at += 1) {
           const data = Buffer.alloc(64 * 1024);
           stream.write({ attempt: 1, stream: 'LOG_STREAM_STDOUT', position: at * data.length, data });

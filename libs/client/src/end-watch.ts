@@ -3,16 +3,22 @@ import { pause } from './backoff.js';
 import { clientError } from './errors.js';
 import { watch, type WatchStep } from './watch.js';
 
-/** The most job ids that a coordinator accepts for one stream. Above this limit, the stream covers all jobs. */
+/**
+ * The most job ids that one event stream can be filtered by. If callers wait for more jobs than this, the client
+ * subscribes to the events of all jobs.
+ */
 const MAX_WATCHED_IDS = 1_000;
-/** How long to collect newly awaited jobs before opening a stream for all of them. */
+/** How long to wait before opening an event stream, so that several waits that start close together can share it. */
 const GATHER_MS = 10;
 /**
- * The minimum lifetime of a stream. HTTP/2 servers close a connection on which streams are cancelled too often (33 per
- * second in Node).
+ * How long an event stream stays open at least, before it is replaced by another. Replacing a stream cancels it, and an
+ * HTTP/2 server closes a connection whose streams are cancelled too often (more than 33 per second in Node).
  */
 const SHORTEST_STREAM_MS = 250;
-/** A stream is replaced after this long, because a partitioned coordinator would keep it open but never send events. */
+/**
+ * How long an event stream is used before it is replaced by a new one. Without this limit, a coordinator that is cut
+ * off from the cluster could keep the stream open forever without sending events.
+ */
 const LONGEST_STREAM_MS = 15_000;
 
 /** The callbacks of a caller that waits for a job to finish. */
@@ -23,19 +29,19 @@ export interface EndWaiter {
   fail(error: unknown): void;
 }
 
-/** Shares one stream of `jobFinished` events among all of a client's waits. */
+/** Lets a client wait for many jobs to finish, using a single shared stream of `jobFinished` events. */
 export class EndWatch {
   private readonly waiters = new Map<string, Set<EndWaiter>>();
   /**
-   * Jobs that a caller has just started to wait for. Each must be fetched once after the event stream includes it, in
-   * case it finished earlier.
+   * The ids of jobs that a caller has just started to wait for. Such a job may have finished before the event stream
+   * began to report on it. So each job is fetched once, as soon as the stream covers it.
    */
   private readonly joined = new Set<string>();
   private running = false;
   private stream = new AbortController();
   private openedAtMs = -Infinity;
   private endPlanned = false;
-  /** Whether the stream is established. `watched` holds the jobs that it covers, or undefined if it covers all jobs. */
+  /** Whether the event stream is established, meaning that the coordinator has sent its first message. */
   private standing = false;
   private watched: ReadonlySet<string> | undefined;
 
@@ -97,8 +103,9 @@ export class EndWatch {
   }
 
   /**
-   * Tells the waiters of each newly awaited job to fetch it, in case it finished before the event stream included it.
-   * If the stream doesn't include the job yet, the stream is replaced first.
+   * Handles the jobs that callers have just started to wait for. If the event stream covers such a job, its callers are
+   * told to fetch it once, because it may have finished earlier. If the stream doesn't cover the job, the stream is
+   * ended, so that a new one is opened that does.
    */
   private checkJoined(): void {
     for (const jobId of this.joined) {

@@ -14,8 +14,8 @@ export interface JobSelection {
   readonly jobIds?: readonly string[] | undefined;
   readonly filter?: JobSetFilter;
   /**
-   * Returns the jobs that would be changed, without changing them. Pass their ids in the next call to leave newer jobs
-   * untouched.
+   * If true, returns the jobs that would be changed, without changing them. To then change exactly those jobs, and none
+   * submitted since, pass their ids as `jobIds` in a second call.
    */
   readonly dryRun?: boolean | undefined;
 }
@@ -73,7 +73,8 @@ export class JobSets {
     { filter = {}, ...rest }: JobSelection,
     options: CallOptions,
   ): Promise<BulkResult> {
-    // On the wire an empty list is the same as no list, which would select every job that matches the filter.
+    // An empty `jobIds` list must select no jobs, so don't send the request. Protobuf can't tell an empty list from a
+    // missing one, and the server would select every job that matches the filter.
     if (rest.jobIds?.length === 0) return NOTHING;
     const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
     const answer: { readonly result: WireBulkResult | null } = await this.calls.withoutRetry(

@@ -8,7 +8,10 @@ import { readStream } from './read-stream.js';
 import { ReachedOutput } from './reached-output.js';
 import { isFinal, type LogOptions } from './types.js';
 
-/** How long to keep retrying, without new data, when the end of the output is missing. The worker may reconnect. */
+/**
+ * How long to keep retrying when the end of a job's output is missing and no new data arrives. Retrying can help
+ * because the job's worker may reconnect.
+ */
 const COMPLETION_MS = 10_000;
 
 /**
@@ -54,7 +57,8 @@ export async function* readLogs(
       await outage.pause(signal);
     } catch (error) {
       const fault = toClientError(error);
-      // A lagging coordinator may not know a new job yet. The linearizable read throws if the job really is missing.
+      // "Not found" may only mean that this coordinator is behind and hasn't seen the new job yet. `getJob` always
+      // reads up-to-date state, so it throws only if the job really doesn't exist.
       if (fault.code === 'notFound') await getJob(calls, jobId, { signal });
       else if (fault.facts.reason !== 'LOG_INCOMPLETE') await outage.handleFailure(error, coordinator, signal);
       else if (isGivenUp()) throw fault;

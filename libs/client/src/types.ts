@@ -43,14 +43,15 @@ export interface WatchOptions {
   /** Only events for these jobs, at most 1,000. Defaults to all jobs. */
   readonly jobIds?: readonly string[];
   readonly types?: readonly string[];
-  /** `queue` and `schedule` select the events for that queue or schedule and for its jobs. */
+  /** Selects only the events of this queue and of its jobs. `schedule` does the same for a schedule. */
   readonly queue?: string | undefined;
   readonly schedule?: string | undefined;
   /** Only events for this workflow or array and its child jobs. */
   readonly parent?: string | undefined;
   /**
-   * Coalesces events over this interval, keeping the latest event for each job, worker, queue and schedule. If there
-   * are more than 50, a `changesOmitted` event stands for the rest.
+   * If set, events are delivered in batches at this interval. A batch has only the latest event for each job, worker,
+   * queue and schedule. It has at most 50 such events; a `changesOmitted` event then says that more may have been left
+   * out.
    */
   readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -75,7 +76,10 @@ export interface LogOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The outcome required of an earlier step. A skipped step counts as `succeeded`, and a cancelled step as `failed`. */
+/**
+ * The outcome that a workflow step requires of a step that it depends on. A skipped step counts as `succeeded`, and a
+ * cancelled step as `failed`.
+ */
 export type NeededEnd = 'succeeded' | 'failed' | 'finished';
 
 /** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
@@ -86,7 +90,10 @@ export interface CertificateGrant {
   readonly role: 'coordinator' | 'agent' | 'registry' | 'client';
   /** How many certificates the token grants. Defaults to one. */
   readonly uses?: number;
-  /** The only name for which certificates are granted. An agent name may end in `*`. Defaults to any name. */
+  /**
+   * Restricts the token to certificates with this name. For agents, a trailing `*` matches any suffix. By default any
+   * name is allowed.
+   */
   readonly name?: string;
 }
 

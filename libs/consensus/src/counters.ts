@@ -5,15 +5,25 @@ export interface ReplicaCounters {
   droppedWrongGroup: number;
   droppedWrongAddressee: number;
   droppedNotMember: number;
-  /** Messages that used a known node id with a different storage id (I10). */
+  /**
+   * Messages that were dropped because the sender's node id is known with a different data directory (invariant I10).
+   */
   droppedStorageIdConflict: number;
   /** `rejected` replies sent to nodes that used a known node id with a different storage id. */
   rejectedStrangers: number;
-  /** Messages from a peer whose storage id isn't flushed yet. */
+  /**
+   * Messages that were dropped because this replica hadn't yet saved the sender's storage id (the id of its data
+   * directory) to disk.
+   */
   droppedUnidentified: number;
-  /** Leader or candidate messages whose sender doesn't own the ballot. */
+  /**
+   * Messages from a leader or candidate that were dropped because their ballot belongs to a node other than the sender.
+   */
   droppedForeignBallot: number;
-  /** Accepts too far above this replica's chosen slots. The replica has to catch up by fetching first. */
+  /**
+   * `accept` messages that were dropped because their slots were too far beyond the last slot that this replica knows
+   * to be chosen. The replica must first fetch the entries that it lacks.
+   */
   droppedBeyondHorizon: number;
   droppedOverloaded: number;
   /** Election rounds that were lengthened because replies took longer than a round. */
@@ -31,15 +41,23 @@ export interface ReplicaCounters {
   diskFullRefusals: number;
   gaveWayNoQuorum: number;
   candidaciesStalled: number;
-  /** Candidacies abandoned because all peers had trimmed the entries that this replica lacked. */
+  /**
+   * Times that this replica gave up trying to become leader, because it lacked entries that all peers had trimmed from
+   * their logs.
+   */
   candidaciesWithoutLog: number;
   holesFilled: number;
   valuesRecovered: number;
-  /** Values that a new leader recovered although the acceptors that reported them were too few for a phase-2 quorum. */
+  /**
+   * Values that a new leader proposed again after finding them in Paxos phase 1, although fewer than a quorum of
+   * acceptors reported them.
+   */
   minorityValuesRecovered: number;
   /** Times that phase 1 had to wait because too many acceptors had a damaged record for the same slot. */
   phase1BlockedByUnknown: number;
-  /** Candidacies that succeeded although an acceptor had trimmed entries that the candidate lacked. */
+  /**
+   * Times that this replica became leader although one of the acceptors had trimmed entries that this replica lacked.
+   */
   recoveredWithTrimmedAcceptor: number;
   promisesSent: number;
   promisesChunked: number;
@@ -64,19 +82,24 @@ export interface ReplicaCounters {
   snapshotsInstalled: number;
   snapshotsDiscarded: number;
   slotsTrimmed: number;
-  /** Trim requests that went beyond the checkpoint and were clamped to it (I7). */
+  /**
+   * Requests to trim slots that the checkpoint doesn't cover yet. The log was trimmed only up to the checkpoint
+   * (invariant I7).
+   */
   trimsClamped: number;
-  /** Log reads whose first slot was trimmed, or replaced by a snapshot, before the read finished. */
+  /**
+   * Reads of the log for a lagging peer during which the first requested slot was trimmed or replaced by a snapshot.
+   */
   loadsPassedByTrim: number;
   recordsRepaired: number;
-  /** Damaged records that can't be repaired because all peers have trimmed them. */
+  /** Damaged log records that can't be repaired, because all peers have already trimmed those slots from their logs. */
   recordsGivenUp: number;
   startsWithLostImage: number;
   startsWithGap: number;
   leadershipTransfers: number;
   transfersTimedOut: number;
   handOversSent: number;
-  /** Candidacies started because the leader handed over to this replica. */
+  /** Times that this replica started an election because the leader asked it to take over. */
   handOversTaken: number;
   readsConfirmed: number;
   readsRefused: number;

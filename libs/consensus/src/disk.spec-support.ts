@@ -26,7 +26,10 @@ export class TestDisk {
   trimmedThroughSlot: Slot = 0;
   image: TestCheckpoint = NO_CHECKPOINT;
   readonly peers = new Map<NodeId, string>();
-  /** The flush count. Undefined disables the check for an older copy of the disk. */
+  /**
+   * How many times the log was flushed. Peers compare this count to detect a disk that was replaced by an older copy.
+   * Undefined turns that check off.
+   */
   flushes: number | undefined;
   heardFlushes: ReadonlyMap<string, number> = new Map();
   pending: PendingPersist[] = [];
@@ -44,7 +47,8 @@ export class TestDisk {
   }
 
   /**
-   * The last slot that a host can restore at start: the checkpoint, plus the chosen and readable log entries above it.
+   * The last slot up to which a node can rebuild its state from this disk when it starts. It loads the checkpoint, and
+   * then replays the following log entries that are chosen and readable.
    */
   get replayableThrough(): Slot {
     if (this.image.slot < this.trimmedThroughSlot) return this.image.slot;

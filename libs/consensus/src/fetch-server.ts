@@ -12,7 +12,10 @@ interface Load {
   readonly throughSlot: Slot;
 }
 
-/** The serving side of catch-up. Sends chosen entries from memory, or asks the host to load them from the log. */
+/**
+ * Answers the requests of lagging peers for chosen entries. It sends the entries from memory if it can, and otherwise
+ * has them read from the log on disk.
+ */
 export class FetchServer {
   private readonly loads = new Map<number, Load>();
   private lastToken = 0;
@@ -55,9 +58,10 @@ export class FetchServer {
   }
 
   /**
-   * Sends the entries that the host loaded. They are consecutive from the requested slot, and may be fewer than
-   * requested, or none if they are unreadable or trimmed. Entries read before a concurrent trim are still the chosen
-   * values, so they are sent.
+   * Called when log entries that a lagging peer asked for have been read from disk, and sends them to that peer. The
+   * entries are consecutive and start at the requested slot. There may be fewer than requested, or none if they are
+   * damaged or trimmed. If the log was trimmed during the read, the entries that were read are still valid, and are
+   * sent.
    */
   onEntriesLoaded(token: number, entries: readonly SlotEntry[], damagedSlot: Slot | undefined): void {
     const load = this.loads.get(token);
@@ -93,8 +97,9 @@ export class FetchServer {
   }
 
   /**
-   * Replies after the next flush, because the reply contains the promised ballot, which must be durable first.
-   * `goneThroughSlot` is a slot whose record is damaged. The reply reports the log as trimmed through that slot.
+   * Sends entries to a lagging peer. The reply also carries this node's promised ballot, which must be on disk first,
+   * so it is sent after the next flush. If a requested slot is unreadable here, pass it as `goneThroughSlot`. The reply
+   * then claims that the log is trimmed through that slot, so that the peer doesn't expect it from this node.
    */
   private reply(to: NodeId, entries: readonly SlotEntry[], goneThroughSlot: Slot = 0): void {
     this.env.outbox.sendAfterFlush(to, {

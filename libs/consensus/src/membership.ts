@@ -2,30 +2,38 @@ import { assert } from '@synod/base';
 import type { MemberSet, NodeId } from './types.js';
 
 /**
- * The group size is limited because votes are stored as the bits of one integer, so that counting allocates nothing.
+ * The maximum number of members in a group. Votes are stored as the bits of one integer, so that counting them
+ * allocates no memory, and each member needs one bit.
  */
 export const MAX_MEMBERS = 30;
 
 /**
- * This node's view of the group's members, and their quorums.
+ * This node's view of the group's members, and of their quorums.
  *
- * The log decides which member set governs a slot. An entry with a new set is proposed with nothing above it, and the
- * new set chooses all later slots. So a node that knows the log through some slot knows the set that governs the next
- * slot. That set is called "in force", and it alone is used to count votes.
+ * Membership changes are log entries. A leader proposes nothing after such an entry until it is chosen, and the new
+ * members vote on all later slots. So a node that has the log up to some slot knows which members vote on the next
+ * slot. That member set is called the set "in force", and only it is used to count votes.
  *
- * A node that was offline or has just joined may learn of a newer set than its log has reached. It then talks to every
- * node that it has met, because the members in force may be gone, or may be the only nodes that know the later slots.
+ * A node that was offline or has just joined may hear of a newer set before its log reaches that set. Until it has
+ * caught up, it talks to every node that it knows of, old or new, because it can't tell which of them are still running
+ * and have the missing entries.
  */
 export class Membership {
-  /** Voters of the set in force, sorted: the index of a voter is the number of its bit. */
+  /**
+   * The ids of the current voters, sorted. A voter's index in this list is also its bit position in the bit masks of
+   * votes.
+   */
   members: readonly NodeId[] = [];
   /** The voters other than this node, sorted. Only their messages count in a quorum or an election. */
   peers: readonly NodeId[] = [];
   /** Nodes that receive and apply the log but don't vote, sorted. */
   learners: readonly NodeId[] = [];
-  /** The nodes that a leader sends the log to: `peers`, then learners. */
+  /** The nodes to which this node sends the log when it leads: the other voters, then the non-voting members. */
   followers: readonly NodeId[] = [];
-  /** All nodes to talk to: `followers` first, then the nodes that this node has met while catching up. */
+  /**
+   * All nodes that this node exchanges messages with: the other members first, then any further nodes that it learned
+   * of while its log was behind.
+   */
   others: readonly NodeId[] = [];
   /** False if this node is a learner or was removed. It then never votes or becomes a candidate. */
   selfVotes = false;
@@ -53,22 +61,28 @@ export class Membership {
     this.use();
   }
 
-  /** The newest set that this node knows of, which may not be in force here yet. */
+  /**
+   * The newest member set that this node has heard of. If this node's log hasn't reached that set yet, votes are still
+   * counted with an older set.
+   */
   get set(): MemberSet {
     return this.latest;
   }
 
-  /** The version of the set in force. */
+  /** The version of the member set with which this node currently counts votes. */
   get version(): number {
     return this.inForce.version;
   }
 
-  /** True if this node's log has reached the newest set that it knows of. */
+  /** True if this node's log has reached the newest member set that the node has heard of. */
   get isCurrent(): boolean {
     return this.inForce.version === this.latest.version;
   }
 
-  /** Both phases use a majority. All vote counting takes its quorum from these two getters. */
+  /**
+   * The number of votes needed in Paxos phase 1: a majority, as in phase 2. All code that counts votes uses this getter
+   * or `phase2Quorum`.
+   */
   get phase1Quorum(): number {
     return Math.floor(this.members.length / 2) + 1;
   }
@@ -77,7 +91,7 @@ export class Membership {
     return Math.floor(this.members.length / 2) + 1;
   }
 
-  /** True if the newest set doesn't contain this node. */
+  /** True if the newest known member set doesn't contain this node, which means that the node was removed. */
   get selfIsGone(): boolean {
     return this.latest.members.every(({ nodeId }) => nodeId !== this.self);
   }
@@ -90,9 +104,9 @@ export class Membership {
   }
 
   /**
-   * Switches to `set`, once its log entry and all earlier entries are chosen. The set is ignored unless its version is
-   * the next one. Two leaders may each have proposed a set with the same version, and a third leader may have recovered
-   * both entries.
+   * Switches to the member set in a log entry. Call it once that entry and all earlier entries are chosen. The set is
+   * ignored unless its version is exactly one higher than the current version. The log can contain two sets with the
+   * same version, if two leaders each proposed one and a third leader recovered both; only the first takes effect.
    */
   reach(set: MemberSet): void {
     if (this.inForce.version >= 0 && set.version !== this.inForce.version + 1) return;
@@ -103,12 +117,13 @@ export class Membership {
   install(set: MemberSet): void {
     if (set.version <= this.inForce.version) return;
     this.inForce = set;
-    // Replace `latest` even if its version is the same, because a set that came from a peer lacks the invite key.
+    // Replace `latest` even if it has the same version. It may have come from a peer's message, which omits the member
+    // set's key for inviting new members.
     if (set.version >= this.latest.version) this.latest = set;
     this.use();
   }
 
-  /** Records a set that a peer sent. Returns true if it is newer than any known set. */
+  /** Records a member set that a peer sent. Returns true if it is newer than every set that this node knew. */
   hear(set: MemberSet): boolean {
     if (set.version <= this.latest.version) return false;
     this.latest = set;
@@ -118,8 +133,8 @@ export class Membership {
   }
 
   /**
-   * Handles a poll from a node that is in no known set. Returns true, and remembers the node, if this node is behind,
-   * because the sender may have the missing entries.
+   * Handles an election poll from a node that is in no member set known here. If this node's log is behind, the sender
+   * may be a newer member that has the missing entries. In that case, remembers the sender and returns true.
    */
   meet(nodeId: NodeId): boolean {
     if (this.isCurrent) return false;
@@ -141,33 +156,39 @@ export class Membership {
     return this.bits.has(nodeId) && !this.indexes.has(nodeId);
   }
 
-  /** True for this node and for the nodes in `others`. */
+  /** True if `nodeId` is this node, or one of the nodes that this node exchanges messages with. */
   knows(nodeId: NodeId): boolean {
     return nodeId === this.self || this.others.includes(nodeId);
   }
 
   /**
-   * Returns the storage id that a member joined with, from the set in force or else from the newest set. Undefined for
-   * a founding member.
+   * Returns the storage id (the id of the data directory) with which a member joined the group. Looks in the current
+   * member set first, and then in the newest known set. Undefined for the group's original members.
    */
   storageIdOf(nodeId: NodeId): string | undefined {
     const storageId = this.storageIds.get(nodeId);
     return storageId === '' ? undefined : storageId;
   }
 
-  /** True if the newest set contains a member with this node id and this storage id. */
+  /** True if the newest known member set contains a member with this node id and this storage id. */
   names(nodeId: NodeId, storageId: string | undefined): boolean {
     return this.latest.members.some((member) => member.nodeId === nodeId && member.storageId === storageId);
   }
 
-  /** Returns the node's bit in acknowledgement masks. Voters have the low bits, and learners the bits above them. */
+  /**
+   * Returns the bit that stands for this node in the bit masks that record who has acknowledged a message. Voters have
+   * the low bits, and non-voting members the bits above them.
+   */
   bitOf(nodeId: NodeId): number {
     const index = this.bits.get(nodeId);
     assert(index !== undefined, 'only members acknowledge', () => nodeId);
     return 1 << index;
   }
 
-  /** True if this node reuses the id of a removed member, and the member set in force still lists that older member. */
+  /**
+   * True if this node reuses the node id of a removed member, and this node's log hasn't reached that removal yet. The
+   * member set in use then lists the old member under this id, not this node.
+   */
   private get hasPredecessor(): boolean {
     const joinedWith = this.storageIdOf(this.self);
     return joinedWith === undefined ? this.names(this.self, this.storageId) : joinedWith !== this.storageId;

@@ -8,8 +8,8 @@ export interface MessageHeader {
   readonly from: NodeId;
   readonly to: NodeId;
   /**
-   * The id that was generated when the sender's data directory was formatted. A node id never changes its storage id
-   * (I10).
+   * The random id of the sender's data directory, generated when the directory was formatted. A node id must always
+   * appear with the same storage id (invariant I10), so a different storage id reveals a lost disk.
    */
   readonly storageId: string;
 }
@@ -18,7 +18,10 @@ export interface MessageHeader {
 export interface MemberReport {
   /** The highest ballot that the sender has durably promised, to itself or to another node. */
   readonly ballot: Ballot;
-  /** The ballot of the leader that the sender follows, or its own as leader or candidate; the zero ballot if none. */
+  /**
+   * The ballot of the leader that the sender follows. If the sender is itself leader or candidate, this is its own
+   * ballot. If it knows no leader, this is the zero ballot.
+   */
   readonly leader: Ballot;
   readonly happy: boolean;
   readonly wallMs: number;
@@ -27,20 +30,26 @@ export interface MemberReport {
   readonly featureLevel: number;
   /** Why the sender isn't fit to lead; empty if it is fit. */
   readonly unfitReason: string;
-  /** The version of the member set that is in force and durable on the sender. */
+  /**
+   * The version of the member set that the sender uses to count votes, as far as that set is already on the sender's
+   * disk.
+   */
   readonly membersVersion: number;
   /**
-   * How often the sender's log has ever been flushed. Peers remember the count, to detect a disk that was rolled back.
-   * Undefined if the sender's version doesn't report it.
+   * The total number of times that the sender has flushed its log. Peers remember this count: if it ever falls, the
+   * sender's disk was replaced by an older copy. Undefined if the sender's version doesn't report it.
    */
   readonly flushes?: number | undefined;
 }
 
-/** Ballot leader election: the request that a node sends to its peers once per round. */
+/**
+ * The request that a node sends to its peers once per round of the leader election (the Ballot Leader Election
+ * algorithm).
+ */
 export interface PollBody {
   readonly type: 'poll';
   readonly pollRound: number;
-  /** Undefined if the sender's version doesn't send its status with polls. */
+  /** The sender's status. Undefined if the sender runs an older version that doesn't include its status in polls. */
   readonly report?: MemberReport | undefined;
 }
 
@@ -48,15 +57,15 @@ export interface PollReplyBody extends MemberReport {
   readonly type: 'pollReply';
   readonly pollRound: number;
   /**
-   * The highest flush count that the polling member has ever reported to the sender. If the polling member's own count
-   * is lower, its disk is an older copy.
+   * The highest count of log flushes that the recipient of this reply has ever reported to the sender. If the
+   * recipient's current count is lower, its disk has been replaced by an older copy.
    */
   readonly heardFlushes?: number | undefined;
 }
 
 /**
- * Paxos phase 1a: a candidate asks for a promise covering all slots from `fromSlot`, the first that it doesn't know to
- * be chosen.
+ * Paxos phase 1a: a candidate asks for a promise that covers `fromSlot` and all later slots. `fromSlot` is the first
+ * slot that the candidate doesn't know to be chosen.
  */
 export interface PrepareBody {
   readonly type: 'prepare';
@@ -74,16 +83,17 @@ export interface PromisedBody {
   readonly chunkIndex: number;
   readonly chunkCount: number;
   /**
-   * The acceptor knows that slots up to this one are chosen. The candidate fetches through the highest such slot before
-   * it proposes.
+   * The acceptor knows that all slots up to this one are chosen. Before the candidate proposes anything, it fetches the
+   * chosen entries up to the highest such slot that an acceptor reported.
    */
   readonly chosenThroughSlot: Slot;
   /** Slots up to this one are no longer in the acceptor's log. */
   readonly trimmedThroughSlot: Slot;
   readonly accepted: readonly AcceptedEntry[];
   /**
-   * Slots whose log record is damaged. They must not be mistaken for empty, so this promise doesn't count for them
-   * (P14).
+   * The slots whose record in the acceptor's log is damaged. The acceptor may have accepted a value there, so the
+   * candidate must not treat them as empty (pitfall P14). For these slots, this promise doesn't count towards the
+   * quorum.
    */
   readonly unknownSlots: readonly Slot[];
 }
@@ -95,7 +105,7 @@ export interface NackedBody {
   readonly promised: Ballot;
 }
 
-/** Phase 2a, several slots at a time, each with the ballot of the message. */
+/** Paxos phase 2a: the leader asks an acceptor to accept entries for several slots, all at the message's ballot. */
 export interface AcceptBody {
   readonly type: 'accept';
   readonly ballot: Ballot;
@@ -103,7 +113,9 @@ export interface AcceptBody {
   readonly chosenThroughSlot: Slot;
 }
 
-/** Phase 2b: these slots are flushed at this acceptor with this ballot. */
+/**
+ * Paxos phase 2b: an acceptor reports that it has accepted these slots at this ballot, and has flushed them to disk.
+ */
 export interface AcceptedBody {
   readonly type: 'accepted';
   readonly ballot: Ballot;
@@ -111,7 +123,8 @@ export interface AcceptedBody {
 }
 
 /**
- * Tells followers up to which slot the log is chosen. Sent only when no `accept` message is going out to carry that.
+ * Tells followers up to which slot the log is chosen. `accept` messages carry the same information, so this message is
+ * sent only when there is no `accept` to send.
  */
 export interface ChosenBody {
   readonly type: 'chosen';
@@ -119,7 +132,7 @@ export interface ChosenBody {
   readonly chosenThroughSlot: Slot;
 }
 
-/** Catch-up: asks for chosen entries. */
+/** A lagging node's request for the chosen entries that it lacks. */
 export interface FetchBody {
   readonly type: 'fetch';
   readonly fromSlot: Slot;
@@ -129,9 +142,9 @@ export interface FetchBody {
 export interface FetchedBody {
   readonly type: 'fetched';
   /**
-   * The ballot that the responder has promised, which is at least as high as any ballot at which these entries were
-   * chosen. The receiver stores the entries with this ballot or a higher one. That way, a pair of slot and ballot never
-   * has two different values (I3).
+   * The ballot that the sender has promised. It is at least as high as the ballots at which these entries were chosen.
+   * The receiver must store the entries under this ballot or a higher one, because a lower ballot may have proposed
+   * other values, and one ballot must never have two values for a slot (invariant I3).
    */
   readonly ballot: Ballot;
   readonly entries: readonly SlotEntry[];
@@ -140,8 +153,8 @@ export interface FetchedBody {
 }
 
 /**
- * Before serving reads, the leader asks a peer to confirm that it has promised no higher ballot (the read-index
- * protocol). Each batch of reads gets a new `confirmRound`.
+ * Sent by the leader before it serves reads, to check that it is still the leader (the read-index protocol). The peer
+ * confirms that it has promised no higher ballot. Each batch of reads gets a new `confirmRound`.
  */
 export interface ConfirmBody {
   readonly type: 'confirm';
@@ -156,8 +169,8 @@ export interface ConfirmedBody {
 }
 
 /**
- * Tells a node that its node id is known with another storage id (I10). `storageId` is the refused id, so that a node
- * ignores a late rejection that was meant for another disk.
+ * Tells a node that it is refused, because its node id is already known with another data directory (invariant I10).
+ * `storageId` identifies the refused directory. A node ignores the message if that isn't its own directory.
  */
 export interface RejectedBody {
   readonly type: 'rejected';
@@ -165,21 +178,24 @@ export interface RejectedBody {
 }
 
 /**
- * Leadership transfer: the leader of `ballot` asks the receiver, which has all its entries, to become a candidate at
- * once.
+ * Transfers leadership: the leader asks the receiver to start an election at once. The receiver already has all of the
+ * leader's entries. `ballot` is the leader's ballot.
  */
 export interface HandOverBody {
   readonly type: 'handOver';
   readonly ballot: Ballot;
 }
 
-/** The current member set. Sent to members that have an older set, and to non-members. */
+/**
+ * Announces the group's current member set. It is sent to members that have an older set, and to nodes that aren't
+ * members.
+ */
 export interface MembersBody {
   readonly type: 'members';
   readonly set: MemberSet;
   /**
-   * True if a quorum of these members has persisted the log up to the entry that introduced this member set. Removed
-   * members are then no longer needed.
+   * True if a quorum of the new members has the log on disk, up to and including the entry that introduced this member
+   * set. From then on, the group no longer needs the members that were removed.
    */
   readonly isSettled: boolean;
 }

@@ -14,11 +14,11 @@ export interface ReplicaOptions {
   readonly resendAfterMs: number;
   /** The maximum number of open slots (proposed but not yet chosen). */
   readonly maxOpenSlots: number;
-  /** The maximum total size of the entries in open slots. */
+  /** The maximum total size of the entries that are proposed but not yet chosen. */
   readonly maxOpenBytes: number;
   /**
-   * How many of the leader's flushes may run before new proposals wait and are batched into the next entry (group
-   * commit).
+   * The maximum number of log flushes that the leader has in progress at once. At this limit, new proposals wait, and
+   * are then written together as one log entry (group commit).
    */
   readonly maxFlushesInFlight: number;
   /** The maximum total size of the commands in one entry. */
@@ -31,11 +31,17 @@ export interface ReplicaOptions {
   readonly maxQueuedReads: number;
   /** Bytes of chosen entries kept in memory for peers that lag a little; older ones are loaded from the log. */
   readonly maxCachedBytes: number;
-  /** The maximum size of the entries in one `accept`, `fetched` or `promised` message. */
+  /** The maximum total size of the log entries in one `accept`, `fetched` or `promised` message. */
   readonly maxTransferBytes: number;
-  /** A node isn't fit to lead if its wall clock differs from the median of a quorum by more than this. */
+  /**
+   * The largest tolerated error of a node's wall clock. A node must not lead if its clock differs by more than this
+   * from the median clock of a quorum.
+   */
   readonly maxClockSkewMs: number;
-  /** How long a leader refuses proposals during a transfer before it gives up and resumes. */
+  /**
+   * The time limit for a leadership transfer. The leader refuses proposals during a transfer; after this time it
+   * abandons the transfer and accepts proposals again.
+   */
   readonly transferTimeoutMs: number;
 }
 
@@ -88,29 +94,37 @@ export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
 });
 
 /**
- * How far an acceptor may accept entries beyond the last slot that it knows to be chosen, in multiples of
- * `maxOpenSlots`. An up-to-date follower needs a factor of 1; the rest is slack for a follower that learns late which
- * slots are chosen. A follower that is further behind must catch up first, which bounds its memory.
+ * Limits how far ahead an acceptor accepts entries: at most this number × `maxOpenSlots` slots beyond the last slot
+ * that it knows to be chosen. A follower that is further behind must catch up first, which bounds its memory. A factor
+ * of 1 would suffice for an up-to-date follower. The larger factor allows for a follower that learns late which slots
+ * are chosen.
  */
 export const ACCEPT_HORIZON_WINDOWS = 4;
 
-/** The longest time between two ticks. Resends and timeouts can be this late; election rounds end on time. */
+/**
+ * The longest time between two ticks (the inputs that tell the replica the time). Resends and timeouts are checked on
+ * ticks, so they can be late by this much. The end of an election round is not delayed.
+ */
 export const MAX_TICK_INTERVAL_MS = 50;
 
 /**
- * A non-voting member that is far behind asks for a snapshot, even if peers still have the log. That is the case if it
- * lacks more than `slots` slots, or if it lacks more than `largeSlots` slots and their total size exceeds `bytes`. The
- * size is estimated from the entries fetched last.
+ * The thresholds above which a lagging non-voting member fetches a snapshot instead of log entries, even if its peers
+ * still have the entries. It fetches a snapshot if it lacks more than `slots` slots. It also does so if it lacks more
+ * than `largeSlots` slots and their entries total more than `bytes`, as estimated from the entries that it fetched
+ * last.
  */
 export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
 
 /**
- * Every member polls all others once in this many rounds. In between it polls only the peers that it needs
- * (`Election`).
+ * The number of election rounds from one full round to the next. In a full round, a member polls all other members. In
+ * the other rounds it polls only the peers that it needs, such as its leader (see `Election`).
  */
 export const ROUNDS_BETWEEN_FULL_ONES = 5;
 
-/** How many rounds a measured clock offset stays valid. Longer than the interval between rounds that poll all peers. */
+/**
+ * For how many election rounds a measurement of a peer's clock offset stays valid. Some peers are measured only every
+ * `ROUNDS_BETWEEN_FULL_ONES` rounds, so this value must be larger than that.
+ */
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 
 /**
@@ -120,32 +134,38 @@ export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 export const MAX_UNHAPPY_ROUNDS = 5;
 
 /**
- * A candidate gives up if phase 1 makes no progress for this many times `resendAfterMs`. It then retries with a new
- * ballot.
+ * A candidate for leadership gives up if Paxos phase 1 makes no progress for this number × `resendAfterMs`. It then
+ * retries with a new ballot.
  */
 export const CANDIDACY_STALLS_AFTER_RESENDS = 5;
 
 /**
- * A candidate that gave up because it needs a snapshot waits this many election rounds before trying again. A peer
- * needs two or three rounds to become leader.
+ * How many election rounds a node waits before it tries to become leader again, after it gave up because it needs a
+ * snapshot. The wait lets another node win, which takes two or three rounds.
  */
 export const ROUNDS_BEFORE_STANDING_AGAIN = 4;
 
-/** With this many messages waiting for a slow disk, an acceptor drops new prepares, accepts and fetches. */
+/**
+ * The maximum number of outgoing messages that may wait for a log flush. When a slow disk causes this many to pile up,
+ * the node drops incoming prepare, accept and fetch messages.
+ */
 export const MAX_WITHHELD_MESSAGES = 4_096;
 
-/** The maximum number of concurrent log reads for catch-up, over all peers. */
+/**
+ * The maximum number of log reads that may be in progress at once for peers that are catching up, summed over all
+ * peers.
+ */
 export const MAX_LOADS_IN_FLIGHT = 4;
 
 /**
- * The maximum size of the entries in one catch-up reply, because reading and sending them delays the sender. A single
- * entry may be larger.
+ * The maximum total size of the entries in one reply to a peer that is catching up. It is limited because reading and
+ * sending the entries delays the sender's other work. A reply with a single entry may exceed it.
  */
 export const MAX_FETCHED_BYTES = 256 * KIB;
 
 /**
- * The maximum number of entries in one catch-up reply. The receiver applies them in one step, so a thousand small
- * entries would block it for too long.
+ * The maximum number of entries in one reply to a peer that is catching up. The peer applies a whole reply in one step,
+ * so a reply with a thousand small entries would block it for too long.
  */
 export const MAX_FETCHED_ENTRIES = 256;
 
@@ -155,7 +175,7 @@ function assertRange(name: keyof ReplicaOptions, value: number, min: number, max
   });
 }
 
-/** Throws unless every option is in its range and their relations hold. */
+/** Throws if an option is outside its allowed range, or is inconsistent with another option. */
 export function assertReplicaOptions(options: ReplicaOptions): void {
   assertRange('electionRoundMs', options.electionRoundMs, 10, 10_000);
   assertRange('resendAfterMs', options.resendAfterMs, 10, 60_000);

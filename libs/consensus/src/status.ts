@@ -5,7 +5,7 @@ import type { Ballot, MemberSet, NodeId, Slot } from './types.js';
 /** What this replica last learned about a peer. */
 export interface PeerStatus {
   readonly nodeId: NodeId;
-  /** `nowMs` when the peer last reported its status; undefined before the first report. */
+  /** When the peer last reported its status, by this node's monotonic clock. Undefined before the first report. */
   readonly heardAtMs: number | undefined;
   /** The peer's wall clock minus this node's at the last report, not corrected for network delay. */
   readonly wallOffsetMs: number | undefined;
@@ -17,8 +17,8 @@ export interface PeerStatus {
   readonly featureLevel: number;
   readonly learner: boolean;
   /**
-   * Only on the leader: how many slots were sent to the peer and not yet acknowledged. `stalled` means that sending has
-   * stopped.
+   * How many slots the leader has sent to this peer without receiving an acknowledgement. Only meaningful on the
+   * leader.
    */
   readonly inFlightSlots: number;
   readonly stalled: boolean;
@@ -26,10 +26,10 @@ export interface PeerStatus {
 
 /**
  * Whether a learner (a non-voting member) is up to date enough to become a voter. It may lack at most `maxLagSlots`
- * slots, and all of them must still be in the leader's log.
+ * slots, and those slots must still be in the leader's log.
  *
- * A small lag alone is not enough. In a group restored from a backup, the first slot stands for the whole restored
- * state, so a learner that lacks that slot has no state at all.
+ * The second condition matters after a restore from a backup. The whole restored state then counts as a single slot
+ * that isn't in the log. A learner can thus be only one slot behind and yet have no state at all.
  */
 export function hasCaughtUp(
   learner: NodeId,
@@ -47,7 +47,10 @@ export function hasCaughtUp(
 /** A read-only view of a replica, for metrics, tests and the simulator. */
 export interface ReplicaStatus {
   readonly role: Role;
-  /** The ballot held as leader or candidate, or that of the leader followed; the zero ballot when none. */
+  /**
+   * This node's own ballot if it is leader or candidate, and otherwise the ballot of the leader that it follows. The
+   * zero ballot if it knows no leader.
+   */
   readonly ballot: Ballot;
   readonly leader: NodeId | undefined;
   readonly serving: boolean;
@@ -69,8 +72,8 @@ export interface ReplicaStatus {
   /** The latest set of members that this node knows. */
   readonly set: MemberSet;
   /**
-   * True once this node knows that a quorum of `set` has persisted the log up to the entry that introduced `set`.
-   * Removed members are then no longer needed.
+   * True once this node knows that a quorum of `set` has the log on disk, up to and including the entry that introduced
+   * `set`. From then on, the group no longer needs the members that were removed.
    */
   readonly setIsSettled: boolean;
   readonly openSlots: number;
@@ -84,6 +87,6 @@ export interface ReplicaStatus {
   readonly loadsInFlight: number;
   readonly peers: readonly PeerStatus[];
   readonly counters: Readonly<ReplicaCounters>;
-  /** True after a fatal effect or a broken invariant: every further step does nothing. */
+  /** True after a fatal error or a broken invariant. The replica then ignores all further input. */
   readonly stopped: boolean;
 }

@@ -53,7 +53,8 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
   });
   if (stepMs % MINUTE_MS !== 0) violations.add('', 'step_ms', 'must be whole minutes');
   const sinceMs = violations.unsigned('', 'since_ms', request.sinceMs ?? nowMs - HOUR_MS);
-  // Allow an extra hour, because the caller's clock may differ from ours.
+  // Statistics are kept for 24 hours. Accept a start time up to an hour older than that, because the caller's clock may
+  // differ from ours.
   if (sinceMs < nowMs - DAY_MS - HOUR_MS)
     violations.add('', 'since_ms', 'is more than 24 hours ago: older figures are not kept');
   const queue = violations.text('', 'queue', request.queue, FILTER_VALUE_RULE);

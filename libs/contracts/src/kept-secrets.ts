@@ -17,9 +17,9 @@ export function hasMasks(wire: WireJobSpec): boolean {
 }
 
 /**
- * Replaces the masks in `wire` with the secrets of the stored spec. Restored values stay marked as secret whatever
- * `wire` says; otherwise removing the mark would reveal them. A mask with no stored secret is left in place, and
- * validation rejects it.
+ * Restores the secrets in an edited job spec: each masked value in `wire` is replaced by the real value from the stored
+ * spec. A restored value is always marked as secret, even if `wire` removed the mark, because otherwise an editor could
+ * reveal it. A masked value that has no stored secret is left as it is, and fails validation later.
  */
 export function withKeptSecrets(wire: WireJobSpec, { task, onFailure }: JobSpec): WireJobSpec {
   const job = { ...wire };

@@ -28,8 +28,8 @@ import type {
 import { ContractError } from './errors.js';
 import { integerFromWire, unsignedFromWire } from './integers.js';
 
-// Converts Paxos messages between replicas. Commands pass through as raw bytes without copying, so a received buffer
-// stays in memory while any of its commands is referenced.
+// Converts Paxos messages to and from their protobuf form. The commands in log entries are not copied, but remain views
+// into the received buffer. So that whole buffer stays in memory while any of its commands is referenced.
 
 export function ballotToWire(ballot: Ballot): WireBallotInput {
   return { round: ballot.round, priority: ballot.priority, nodeId: ballot.nodeId };

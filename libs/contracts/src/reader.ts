@@ -11,14 +11,15 @@ import type { IntegerRule, TextRule, Violations } from './violations.js';
 // for every field that has its own limit or default.
 
 /**
- * Reads one field. `prefix` is the path of the enclosing message and `field` is the proto name. If the rule returns
- * undefined, the property is omitted from the domain object.
+ * Validates and converts one field of a protobuf message. Errors are added to `violations`, under the path made of
+ * `prefix` (the enclosing message) and `field` (the name in the proto file). If the rule returns undefined, the
+ * property is omitted from the result.
  */
 export type Rule<Value> = (value: unknown, violations: Violations, prefix: string, field: string) => Value;
 
 /**
- * The rules for a message. An optional property needs no rule: by default only its type is checked, and it is omitted
- * when empty.
+ * The validation rules for a message, one for each property. The rule for an optional property may be left out. The
+ * field's type is then still checked, and an empty value omits the property.
  */
 export type Rules<Read> = {
   readonly [Name in keyof Read]: Rule<object extends Pick<Read, Name> ? Read[Name] | undefined : Read[Name]>;
@@ -27,9 +28,11 @@ export type Rules<Read> = {
 export type Reader<Read> = (wire: object, prefix: string, violations: Violations) => Read;
 
 /**
- * Builds a function that validates a wire message and converts it to a domain object. Each rule produces one property,
- * even if the message has no field of that name. Fields listed in `apart` are skipped, because the caller reads them
- * itself. The function's result is valid only if it added no violations.
+ * Builds a function that validates a protobuf message and converts it to a domain object. That function records errors
+ * in a list of violations, and its result is valid only if it added none.
+ *
+ * Each rule produces one property, even if the message has no field of that name. The fields listed in `apart` are
+ * skipped, because the caller reads them itself.
  */
 export function messageReader<Read extends object>(
   message: string,
@@ -113,7 +116,10 @@ export const inside =
   (value, violations, prefix, field) =>
     value ? read(value, pathOf(prefix, field), violations) : undefined;
 
-/** Returns `unset` for an unset field and applies `rule` otherwise. For fields where 0 is a meaningful value. */
+/**
+ * Wraps a validation rule for an optional field. If the field is absent, the result is `unset`; otherwise `rule` is
+ * applied. Use it for fields in which 0 means something other than absent.
+ */
 export const whenSet =
   <Value, Unset>(rule: Rule<Value>, unset: Unset): Rule<Value | Unset> =>
   (value, violations, prefix, field) =>

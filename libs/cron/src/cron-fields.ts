@@ -5,13 +5,14 @@ export interface CronPattern {
   /** Six fields: second, minute, hour, day of month, month, day of week. */
   readonly fields: string;
   /**
-   * True if the second, minute or hour starts with `*`. Such a job follows the wall clock through daylight saving
-   * changes, whereas other jobs mean a fixed time of day (cron(8), "special considerations").
+   * True if the second, minute or hour field starts with `*`. This matters when daylight saving time changes: such a
+   * schedule simply follows the wall clock, whereas any other is treated as a fixed time of day that must run once. See
+   * "special considerations" in cron(8).
    */
   readonly isWildcard: boolean;
   /**
-   * True if a date must match both the day of month and the day of week. As in crontab(5), either is enough when
-   * neither field starts with `*`.
+   * True if a date must match both the day-of-month field and the day-of-week field. As in crontab(5), this is false
+   * when neither field starts with `*`; matching one of the two fields is then enough.
    */
   readonly bothDays: boolean;
 }
@@ -64,8 +65,8 @@ const MACROS: Readonly<Record<string, string>> = {
 const MAX_EXPRESSION_LENGTH = 1_000;
 
 /**
- * Validates an expression: five fields start with the minute, six with the second. Throws `cronInvalid`, which names
- * the field.
+ * Parses and validates a cron expression. It has either five fields, starting with the minute, or six, starting with
+ * the second. Throws `cronInvalid`, which names the invalid field.
  */
 export function parseCronFields(expression: string): CronPattern {
   const text = expression.trim();
@@ -105,9 +106,10 @@ export function parseCronFields(expression: string): CronPattern {
 }
 
 /**
- * Refuses numeric weekdays in an expression that looks like another dialect (a `?`, or six fields with `6L`). Quartz
- * and AWS count Sunday as 1 and cron as 0, so the meaning is ambiguous. Throws `cronInvalid` with both readings as day
- * names. Schedules that are already stored keep their meaning.
+ * Refuses an expression whose weekday numbers are ambiguous. Quartz and AWS number Sunday as 1, whereas cron numbers it
+ * as 0. An expression is taken to come from Quartz or AWS if it has a `?`, or has six fields and a weekday such as
+ * `6L`. The `cronInvalid` error shows both interpretations, written with day names. Schedules that are already stored
+ * are not affected.
  */
 export function refuseForeignWeekdays(expression: string): void {
   const fields = expression.trim().split(/\s+/);

@@ -3,7 +3,10 @@ import type { DstRule } from './timing.js';
 import type { WallTimes } from './wall-times.js';
 import type { ZoneClock, ZoneSegment } from './zone-clock.js';
 
-/** Bounds the search. No time zone has this many clock changes between two dates that match a cron expression. */
+/**
+ * The most periods of constant UTC offset that the search for the next run examines. It only guards against an endless
+ * loop: no time zone changes its clock this often between two runs of a schedule.
+ */
 const MAX_SEGMENTS = 1_000;
 const MINUTE_MS = 60_000;
 /** cron(8) treats a clock change of this size or more as a correction, not as daylight saving time. */
@@ -55,8 +58,8 @@ export class CronTimes implements NominalTimes {
   }
 
   /**
-   * If this segment starts with a forward clock jump, runs that the jump skipped may be made up right after it. Returns
-   * true if such a run is due at `atMs`.
+   * Whether a run is due at `atMs` to make up for a run that was skipped when the clock jumped forward. This applies
+   * only if the given period of constant UTC offset starts with such a jump.
    */
   private isMadeUpFor({ startMs, offsetMs, previousOffsetMs }: ZoneSegment, atMs: number): boolean {
     const skippedFromMs = startMs + previousOffsetMs;
@@ -76,7 +79,10 @@ export class CronTimes implements NominalTimes {
     return wallMs !== undefined && wallMs < toWallMs;
   }
 
-  /** Counts the minutes in the range that have a matching time. cron has no seconds, so each minute counts once. */
+  /**
+   * Counts the minutes in this range of wall-clock time in which the expression matches at least once. Minutes are
+   * counted instead of runs to imitate Debian's cron, which has no seconds.
+   */
   private minutesDue(fromWallMs: number, toWallMs: number): number {
     let minutes = 0;
     for (let fromMs = fromWallMs; ; minutes += 1) {

@@ -4,9 +4,9 @@ import { asDiscoveryError, DiscoveryError, incarnationOutdated, isFinal } from '
 import type { NodeKind, NodeStore, StoreHealth } from './node-store.js';
 
 /**
- * Combines several stores into one. The membership is their union, with the newest incarnation of each node. A
- * registration goes to every store, and succeeds if at least one accepts it and none refuses it. Unhealthy stores are
- * not waited for, unless all are unhealthy.
+ * Combines several node stores into one. It lists the nodes of all stores; if a node is in several, the record from its
+ * latest restart wins. A registration is sent to every store, and succeeds if at least one store accepts it and none
+ * refuses it. Calls don't wait for unhealthy stores, unless all stores are unhealthy.
  */
 export function mergeNodeStores(stores: readonly NodeStore[]): NodeStore {
   const [only] = stores;
@@ -51,7 +51,8 @@ class MergedNodeStore implements NodeStore {
     const known = new Map<NodeStore, readonly NodeRecord[]>();
     const notify = (store: NodeStore, nodes: readonly NodeRecord[]): void => {
       known.set(store, nodes);
-      // Wait for each healthy store's first result, but don't let a store that is down hide what the others know.
+      // Before reporting the nodes, wait until every healthy store has delivered its first list. Don't wait for
+      // unhealthy stores, or one store that is down would hide the nodes of all the others.
       const awaited = this.stores.some((each) => !known.has(each) && each.health().healthy);
       const merged = newestOfEach([...known.values()].flat());
       const text = JSON.stringify(merged);

@@ -11,7 +11,10 @@ interface GoldenPlacement {
   readonly preferenceLists: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Never re-record this file: keys must not move between versions of Synod, runtimes or machines. */
+/**
+ * The file of recorded key-to-node placements. Never re-record it: a key must map to the same node in every version of
+ * Synod, on every runtime and machine.
+ */
 const file = join(__dirname, '..', 'testdata', 'golden-placements.json');
 const golden = JSON.parse(readFileSync(file, 'utf8')) as readonly GoldenPlacement[];
 

@@ -13,7 +13,8 @@ export interface PlacedPoints {
 /** Returns pairs of point and node index, sorted by point. Equal points keep the order of `nodes`. */
 export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   const total = nodes.reduce((sum, node) => sum + node.points.length, 0);
-  // Pack each point and its node's rank into one exact float, so that a numeric sort orders by both.
+  // Pack each point and its node's position in `nodes` into a single number. One numeric sort then orders by point
+  // first and by node second. The numbers stay below 2^53, so a float holds them exactly.
   const rankRange = nodes.length + 1;
   assert(rankRange < 2 ** 21, 'a ring has fewer than 2^21 nodes');
   const keys = new Float64Array(total);
@@ -33,8 +34,8 @@ export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
 }
 
 /**
- * Builds the bucket index: for each value of a hash's upper bits, the position of the first point with these bits or
- * higher.
+ * Builds a table that speeds up lookups on the ring. Hashes are grouped into buckets by their upper bits. For each
+ * bucket, the table holds the position in `entries` of the first point in that bucket or a later one.
  */
 export function startsOf(entries: Uint32Array, lowBits: number): Uint32Array {
   const starts = new Uint32Array(2 ** (32 - lowBits));
@@ -47,9 +48,9 @@ export function startsOf(entries: Uint32Array, lowBits: number): Uint32Array {
 }
 
 /**
- * Updates the result of {@link startsOf} in place after the `changed` points were added or removed. Each bucket shifts
- * by `step` for every changed point in an earlier bucket. This is faster than rebuilding, which branches at every
- * point.
+ * Updates the lookup table from {@link startsOf} in place, after the `changed` points were added to or removed from the
+ * ring. Each changed point moves the start position of all later buckets by `step`. This is faster than rebuilding the
+ * table.
  */
 export function shiftStarts(starts: Uint32Array, lowBits: number, changed: Uint32Array, step: number): void {
   let bucket = 0;
@@ -62,7 +63,10 @@ export function shiftStarts(starts: Uint32Array, lowBits: number, changed: Uint3
   for (; bucket < starts.length; bucket += 1) starts[bucket] = (starts[bucket] as number) + shift;
 }
 
-/** Copies an entries array while skipping or inserting points. Unchanged runs are copied in bulk. */
+/**
+ * Copies the ring's sorted array of points, while the caller removes or inserts individual points. The unchanged
+ * stretches in between are copied in bulk.
+ */
 export class BlockCopy {
   size = 0;
   private from = 0;
@@ -72,7 +76,7 @@ export class BlockCopy {
     readonly entries: Uint32Array,
   ) {}
 
-  /** Copies the remaining old entries up to index `end`, exclusive. */
+  /** Copies entries from the old array, from the current position up to but not including index `end`. */
   upTo(end: number): void {
     if (end === this.from) return;
     this.entries.set(this.old.subarray(this.from, end), this.size);

@@ -16,19 +16,28 @@ export interface RpcSecurity {
   /** Paths of this process's certificate and key, as PEM files. */
   readonly tlsCertFile?: string | undefined;
   readonly tlsKeyFile?: string | undefined;
-  /** The authorities that the peer's certificate must chain to. Without it, a channel trusts the system's. */
+  /**
+   * The file with the CA certificates that the other side's certificate must chain to. Without it, outgoing connections
+   * trust the system's CAs.
+   */
   readonly tlsCaFile?: string | undefined;
   /** Allows non-loopback addresses without TLS. Anyone who can reach them may do anything. */
   readonly insecure: boolean;
   /** The file with the shared secret that authenticates the cluster's processes without TLS. */
   readonly clusterKeyFile?: string | undefined;
-  /** Accepts callers and servers that have no identity, even though this process has an identity. */
+  /**
+   * Accepts callers and servers that can't prove their name and role in the cluster, even though this process can prove
+   * its own.
+   */
   readonly allowUnidentified?: boolean | undefined;
   /** The bearer token that a user or program sends with each call. */
   readonly token?: string | undefined;
 }
 
-/** Credentials of a server at this address. Throws `insecureAddress`, `tls…`. */
+/**
+ * Returns the credentials for a server at this address. Throws `insecureAddress` if the address needs TLS and none is
+ * configured, or a TLS error if the TLS files are incomplete or unusable.
+ */
 export function serverCredentials(address: string, security: RpcSecurity): ServerCredentials {
   if (!usesTls(security)) {
     refuseInsecure(address, security, 'serve');
@@ -45,7 +54,7 @@ function serverFiles(security: RpcSecurity): TlsFiles {
   const files = tlsFilesOf(security);
   const { ca, own } = files.material;
   if (own === undefined) throw incomplete('tlsCertFile');
-  // Without a CA, the server couldn't verify the client certificates that it requires.
+  // A server whose certificate names a role requires certificates from its callers too, and needs a CA to verify them.
   if (own.identity !== undefined && ca === undefined) throw incomplete('tlsCaFile');
   return files;
 }
@@ -91,7 +100,7 @@ export function onHttpsRenewed(security: RpcSecurity, renewed: (credentials: Htt
 
 const channels = new WeakMap<TlsFiles, { readonly strict: ChannelCredentials; readonly lenient: ChannelCredentials }>();
 
-/** Credentials of a channel to this address. Throws as {@link serverCredentials}. */
+/** Returns the credentials for connecting to this address. Throws the same errors as {@link serverCredentials}. */
 export function channelCredentials(address: string, security: RpcSecurity): ChannelCredentials {
   if (!usesTls(security)) {
     refuseInsecure(address, security, 'call');
@@ -103,8 +112,9 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
     const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
-    // A process with the `client` role also accepts servers without a role, because during an upgrade clients may get
-    // certificates with roles before the servers do.
+    // A strict check refuses a server whose certificate names no role (such as coordinator). It applies only if this
+    // process's own certificate names a role other than `client`. Clients are exempt because, during an upgrade, they
+    // may get certificates with roles before the servers do.
     const strict = credentials(own !== undefined && own.role !== 'client');
     channels.set(files, (cached = { strict, lenient: credentials(false) }));
   }
@@ -112,8 +122,9 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
 }
 
 /**
- * Checks a server's host name and its role, so that an agent's or client's certificate can't pose as a coordinator.
- * With `strict`, used by cluster processes that have a role themselves, a certificate without a role is refused too.
+ * Checks that a server's certificate matches the host name and names a server role (coordinator or registry). This
+ * stops an agent or client from posing as a server with its own certificate. A certificate that names no role is
+ * refused only if `strict` is set.
  */
 function checkServer(host: string, cert: PeerCertificate, strict: boolean): Error | undefined {
   const wrongHost = checkServerIdentity(host, cert);

@@ -33,12 +33,14 @@ export interface PlannerOptions {
 const ASSIGNMENTS_PER_CHECK = 16;
 
 /**
- * Proposes which ready job runs on which worker: state in, plan out. The state machine may refuse any assignment.
+ * Proposes which ready job should run on which worker. The state machine may still refuse any proposed assignment.
  *
- * The planner runs on the leader and holds no durable state, only reservations for unanswered proposals and caches that
- * can be rebuilt. Ready jobs are grouped by their requirements. The planner reads each group from the front, and leaves
- * it at the first job for which the queue or the workers have no room. The cost of a plan therefore depends on the
- * number of assignments, outstanding proposals, workers and groups, but not on the size of the backlog.
+ * The planner runs on the leader and has no durable state. It keeps only caches, and reserves capacity for the
+ * assignments that it has proposed but that aren't committed yet.
+ *
+ * Ready jobs are grouped by their requirements. The planner takes each group's jobs in order, and stops at the first
+ * job for which the queue or the workers have no room. So the time for a plan doesn't depend on how many jobs are
+ * waiting, only on the numbers of workers, groups, and new or uncommitted assignments.
  */
 export class Planner {
   private readonly options: PlannerOptions;
@@ -50,10 +52,11 @@ export class Planner {
   private workersRevision = -1;
   private roundNumber = 0;
   /**
-   * The index of the worker after the last one chosen. It wins ties, so equally loaded workers take turns across plans.
+   * The index of the worker that is preferred when several are equally loaded. It is the worker after the one chosen
+   * last, so equally loaded workers take turns, even from one plan to the next.
    */
   private tieBreakIndex = 0;
-  /** The per-queue loads of the current plan. */
+  /** The workers' loads for each queue, as used by the plan that is being made. */
   private queueLoads: QueueLoads | undefined = undefined;
 
   constructor(options: Partial<PlannerOptions> = {}) {
@@ -67,11 +70,12 @@ export class Planner {
   }
 
   /**
-   * Proposes at most `limit` assignments, in job order and within each queue's limits. A chosen worker is online, fits
-   * the job, has unreserved room, and is `eligible` (the caller tracks heartbeats). Each assignment reserves its room
-   * until the caller passes it to {@link settled}.
+   * Proposes at most `limit` assignments of jobs to workers, in job order and within each queue's limits. A worker is
+   * chosen only if it is online, meets the job's requirements, has free capacity, and passes `eligible` (with which the
+   * caller excludes workers that miss heartbeats). Each assignment reserves capacity until the caller passes it to
+   * {@link settled}.
    *
-   * `shouldContinue` is called every few assignments. If it returns false the plan ends early, and the next plan picks
+   * `shouldContinue` is called every few assignments. If it returns false, planning ends early, and the next call picks
    * up the remaining jobs.
    */
   plan(
@@ -110,14 +114,16 @@ export class Planner {
   }
 
   /**
-   * Releases the reservations of these assignments. Call it once their log entry is applied, whether they were accepted
-   * or refused.
+   * Releases the capacity that was reserved for these proposed assignments. Call it once their log entry is applied,
+   * whether the state machine accepted or refused them.
    */
   settled(assignments: readonly ProposedAssignment[]): void {
     for (const assignment of assignments) this.reservations.free(assignment);
   }
 
-  /** Forgets all reservations. Call it when leadership changes. */
+  /**
+   * Releases all capacity that is reserved for assignments that aren't committed yet. Call it when leadership changes.
+   */
   reset(): void {
     this.reservations.clear();
     this.forgetWorkers();
@@ -164,7 +170,8 @@ export class Planner {
     const placement = placementOf(job, this.lastView?.queuePlacement(readyClass.queue));
     const { jobId, revision, placementKey } = job;
     const placed = { jobId, revision, queue: readyClass.queue, placementKey };
-    // A worker that lost this job may lose it again, so prefer any other worker that fits and has room.
+    // Avoid the workers on which an earlier attempt of this job was lost, because that may happen again. Use them only
+    // if no other suitable worker has room.
     const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId)) ?? [];
     const elsewhere =
       avoided.length === 0 ? undefined : this.pools.of(round, readyClass, avoided).choose(round, placement, placed);
@@ -195,8 +202,9 @@ export class Planner {
 }
 
 /**
- * Whether the worker could be chosen at all. There is no need to avoid a dead worker explicitly, and doing so is
- * expensive: each set of avoided workers needs its own pool of all the other workers.
+ * Whether the worker currently accepts jobs at all. The caller uses this to leave dead workers out of a job's list of
+ * workers to avoid. They would never be chosen anyway, and each distinct list is expensive, because it needs its own
+ * cached pool of workers.
  */
 function isOpen({ workers, indexById, accepts }: PlanRound, workerId: string): boolean {
   const workerIndex = indexById.get(workerId);

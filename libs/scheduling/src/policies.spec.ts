@@ -137,7 +137,8 @@ describe('random', () => {
     cluster.submit(1_000, specOf('random', false));
     const plan = new Planner().plan(cluster.machine, everyone, 1_000);
     for (const { workerId } of plan) counts.set(workerId, (counts.get(workerId) ?? 0) + 1);
-    // With 9 degrees of freedom, chi-square exceeds 27.9 with a probability of 0.001.
+    // Test that the jobs are spread evenly over the ten workers. If they are, this chi-square statistic (9 degrees of
+    // freedom) exceeds 27.9 only once in 1,000 runs.
     const chiSquare = [...counts.values()].reduce((sum, count) => sum + (count - 100) ** 2 / 100, 0);
     expect(counts.size).toBe(10);
     expect(chiSquare).toBeLessThan(27.9);
@@ -229,8 +230,8 @@ describe('powerOfChoices', () => {
       cluster.submit(1_000, specOf(policy, false));
       return Math.max(...Object.values(tally(new Planner().plan(cluster.machine, everyone, 1_000))));
     };
-    // The mean is ten jobs per worker. Two choices add about log2(log2(100)) = 2.7 plus a constant; purely random
-    // placement peaks at about 20.
+    // `most` is the job count of the busiest worker, and the mean is 10. In theory, picking the better of two workers
+    // exceeds the mean by about log2(log2(100)) = 2.7, whereas purely random placement reaches about 20.
     expect(most('powerOfChoices')).toBeLessThanOrEqual(13);
     expect(most('random')).toBeGreaterThanOrEqual(17);
   });
@@ -257,7 +258,8 @@ describe('boundedHash', () => {
   it('keeps a key at its owner while that is below its bound', () => {
     const cluster = clusterOf(Array.from({ length: 10 }, () => 100));
     const planner = new Planner();
-    // Add a base load that leaves every worker below its bound.
+    // First spread 100 jobs evenly. `boundedHash` limits each worker's load relative to the mean, so on an empty
+    // cluster it would allow almost no jobs per worker.
     oneByOne(cluster, planner, 100, specOf('leastLoaded', false));
     const home = oneByOne(cluster, planner, 2, specOf('boundedHash', false, { placementKey: 'customer-1' }));
     const sticky = oneByOne(cluster, planner, 1, specOf('consistentHash', false, { placementKey: 'customer-1' }));

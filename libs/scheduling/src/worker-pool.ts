@@ -11,26 +11,32 @@ interface KeptStrategy {
   roundNumber: number;
 }
 
-/** The most strategies cached per pool. At this size, those that the current plan has not used are dropped. */
+/**
+ * The most placement strategies that one worker pool caches. When the cache is full, the strategies that the current
+ * planning pass has not used are dropped.
+ */
 const MAX_STRATEGIES = 64;
 /** How many runner-up workers have their scores recorded, besides the chosen worker. */
 const OTHERS_SCORED = 3;
 
 /**
- * The workers that can run jobs with the same requirements, and the strategies that choose among them. The worker list
- * is cached until a worker joins, leaves, or changes its description or scheduling mode. Each strategy prepares for a
- * plan only when a job first uses it.
+ * The workers that meet one set of job requirements, together with the placement strategies that choose among those
+ * workers. The list of workers is cached until a worker joins, leaves, changes its description, or is cordoned, drained
+ * or reactivated. In each planning pass, a strategy is set up only when the first job needs it.
  */
 export class WorkerPool {
   private workersRevision = -1;
-  /** The ascending indexes of the online workers that fit and are neither cordoned nor draining. */
+  /**
+   * The indexes, in ascending order, of the online workers that meet the pool's job requirements and are neither
+   * cordoned nor draining.
+   */
   private fitting: readonly number[] = [];
   private readonly strategies = new Map<string, KeptStrategy>();
   private roundNumber = -1;
 
   constructor(
     private readonly needs: WorkerNeeds,
-    /** The ids of workers to exclude even though they fit. */
+    /** The ids of workers to exclude even though they meet the job requirements. */
     private readonly without: ReadonlySet<string> = new Set(),
   ) {}
 

@@ -3,12 +3,16 @@ import type { ReadyClass, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
 import { WorkerPool } from './worker-pool.js';
 
-/** The most pools cached across plans. Above this size, those that the last plan did not use are dropped. */
+/**
+ * The most worker pools to keep cached from one planning pass to the next. Above this number, the pools that the last
+ * pass did not use are dropped.
+ */
 const MAX_KEPT = 1_024;
 
 /**
- * Caches, for each set of job requirements, the pool of workers that meet them. Jobs in different queues share a pool,
- * except that a queue gets its own pools if some worker's access token lists it by name.
+ * Caches, for each set of job requirements, the pool of workers that meet them. Jobs with the same requirements
+ * normally share a pool, even across queues. The exception is a queue that some worker's access token names: the
+ * allowed workers may differ for that queue, so it gets its own pools.
  */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
@@ -47,8 +51,8 @@ export class WorkerPools {
   }
 
   /**
-   * Finds or creates the pool for these requirements. They are copied, because the `ReadyClass` object is only valid
-   * until the next log entry is applied.
+   * Finds or creates the pool of workers for these job requirements. The requirements are copied, because the
+   * `ReadyClass` object that holds them is only valid until the next log entry is applied.
    */
   private withNeeds(
     { task, workerLabels, queue, resources, constraints }: ReadyClass,

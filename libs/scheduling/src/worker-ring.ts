@@ -5,25 +5,26 @@ import type { WorkerRecord } from '@synod/jobs';
 /** If more workers than this joined, left or changed, the ring is rebuilt instead of updated one worker at a time. */
 const MAX_CHANGES = 16;
 /**
- * The capacity that corresponds to weight 1. It is fixed, because deriving it from the workers would move everyone's
- * keys whenever one joins.
+ * The worker capacity that gets weight 1 on the hash ring. It is a constant rather than an average over the workers,
+ * because an average would change all weights, and so move keys, whenever a worker joins.
  */
 const CAPACITY_OF_WEIGHT_1 = 16;
 const MIN_WEIGHT = 0.5;
 const MAX_WEIGHT = 4;
 
 /**
- * A worker's weight on the ring, proportional to its capacity between 8 and 64. A smaller weight would give too few
- * ring points for even shares. A larger one would waste memory, and a big worker fills its spare capacity with overflow
- * from others anyway. Measured speed is ignored, so that keys don't move.
+ * Returns a worker's weight on the hash ring, which determines its share of the keys. The weight is proportional to the
+ * worker's capacity, with the capacity clamped to between 8 and 64. Below 8, a worker would have too few ring points to
+ * get an even share. Above 64, more points would only waste memory, because a big worker also receives the jobs that
+ * full workers can't take. The weight ignores measured speed, because every change of weight moves keys.
  */
 export function ringWeight(capacity: number): number {
   return Math.min(MAX_WEIGHT, Math.max(MIN_WEIGHT, capacity / CAPACITY_OF_WEIGHT_1));
 }
 
 /**
- * The hash ring of all online workers. One ring serves every kind of job, because skipping the points of unsuitable
- * workers is equivalent to a ring without them.
+ * The consistent-hash ring of all online workers. All jobs share this ring, whatever their requirements. A lookup skips
+ * the workers that can't run the job, which gives the same result as a separate ring without those workers.
  */
 export class WorkerRing {
   private ring: Ring;

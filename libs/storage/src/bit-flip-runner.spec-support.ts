@@ -19,8 +19,9 @@ export function chooseBits(fileBytes: number, count: number): number[] {
 }
 
 /**
- * Runs the child program in `mode`, and collects its outcome for each bit. A damaged file may crash LMDB. A crash isn't
- * silent corruption, so it counts as `refused crash`, and a new child continues with the next bit.
+ * Runs a child process that flips each of the given bits in a database file and then reads the file. Returns the
+ * outcome for each bit. If LMDB crashes on the damaged file, the outcome is `refused crash`, which is acceptable
+ * because no corrupt data was returned. A new child process then continues with the next bit.
  */
 export async function outcomesOf(
   program: string,

@@ -51,12 +51,14 @@ test('a checkpoint that crashes its reader does so only once: the next start set
   const subject = join(directory, 'subject');
   await writeCheckpointSubject(subject);
   let crashes = 0;
-  // These bits are in page headers and pointers. Which of them cause a crash depends on LMDB's page layout.
+  // The positions of the bits to flip. They lie in LMDB's page headers and pointers, where damage can crash the reader.
+  // Which of them really cause a crash depends on LMDB's page layout.
   for (const bit of [2_621_742, 2_654_969, 1_114_589, 2_654_757, 1_638_543, 2_883_848, 33_971, 321]) {
     const outcome = (await outcomesOf(program, 'flipImage', subject, [bit])).get(bit);
     if (outcome?.startsWith('refused crash') !== true) continue;
     const image = await openCheckpoint(`${subject}.flipped`);
-    // The memory behind a damaged pointer differs between processes, so this process may have read it without crashing.
+    // Skip this bit if the checkpoint opened here although it crashed the child process. That can happen because a
+    // damaged pointer leads to different memory in each process.
     if (image.state !== undefined) {
       await image.close();
       continue;

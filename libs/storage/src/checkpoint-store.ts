@@ -1,8 +1,8 @@
 import type { Slot } from '@synod/consensus';
 
 /**
- * One record of the applied state. A key has 1 to 511 bytes. Keys should be short and, where possible, sort in order of
- * creation, because appending to a tree is cheap.
+ * One record of a checkpoint. A key has 1 to 511 bytes. Keys should be short. Where possible, newer keys should sort
+ * after older ones, because LMDB appends faster than it inserts.
  */
 export interface CheckpointRecord {
   readonly key: string;
@@ -27,7 +27,7 @@ export interface CheckpointState {
 export type CheckpointAbsence =
   /** No checkpoint was ever written. */
   | 'new'
-  /** The manifest or the whole file is damaged. */
+  /** The checkpoint's file, or the manifest record that describes its content, is damaged. */
   | 'damaged'
   /** The checkpoint was dropped by `discard`. */
   | 'discarded'
@@ -35,8 +35,8 @@ export type CheckpointAbsence =
   | 'foreign';
 
 /**
- * All changes from one applied slot to a later one. They are written in one transaction, so a checkpoint always matches
- * a slot.
+ * The record changes that bring the checkpoint up to date with the state after log slot `slot`. A batch is written in
+ * one transaction, so the checkpoint never holds only part of a slot's changes.
  */
 export interface CheckpointBatch {
   readonly slot: Slot;
@@ -68,14 +68,14 @@ export interface CheckpointReading {
    * at a record with a wrong checksum, or at the end if the records don't match the manifest.
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
-  /** Ends the reading. Safe to call more than once. */
+  /** Releases this view of the checkpoint. Safe to call more than once. */
   close(): void;
 }
 
 /**
- * The durable, write-behind checkpoint of the applied state. It has its own LMDB environment, so that a large batch
- * doesn't delay a log flush. It may lag behind the applied slot but is never ahead of it; the rest is replayed from the
- * log.
+ * Stores the checkpoint: a copy of the replicated state on disk, which is updated in the background. The checkpoint may
+ * lag behind the state in memory, but is never ahead of it. After a restart, the missing changes are replayed from the
+ * log. The checkpoint has its own LMDB environment, so that a large write to it doesn't delay a log flush.
  */
 export interface CheckpointStore {
   /** The durable checkpoint; undefined if there is none. */
@@ -90,16 +90,20 @@ export interface CheckpointStore {
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   /**
-   * Writes a batch and resolves after the flush. Slots must increase, and batches become durable in that order. A
-   * failed flush is fatal, as in the log. The caller may reuse its buffers once the call returns. If there is no
-   * checkpoint, the batch is taken as the complete content of a new one.
+   * Writes a batch of changes to the checkpoint, and resolves once it is on disk. Each batch must have a higher slot
+   * than the previous batch, and batches reach the disk in that order. A failed flush ends the process. The caller may
+   * reuse its buffers once the call returns. If there is no checkpoint yet, the batch becomes the complete content of a
+   * new one.
    */
   write(batch: CheckpointBatch): Promise<void>;
   /**
-   * Replaces the whole checkpoint. The old one stays until the new one is durable, because a member with a trimmed log
-   * and no checkpoint has lost its state. Both take disk space in the meantime. No `write` may run concurrently.
-   * Rejects with the error that `records` throws, or with `imageDamaged` if their count differs from `state.records`;
-   * the old checkpoint is then kept.
+   * Replaces the whole checkpoint with `records`. No `write` may run at the same time.
+   *
+   * The old checkpoint is kept until the new one is on disk, so both take disk space for a while. Deleting it first
+   * would be unsafe: the log may be trimmed, so a crash would then lose this member's state.
+   *
+   * Rejects with any error that `records` throws, or with `imageDamaged` if the number of records differs from
+   * `state.records`. The old checkpoint then stays in place.
    */
   replace(state: CheckpointState, records: AsyncIterable<readonly CheckpointRecord[]>): Promise<void>;
   /** Drops the checkpoint, after its content turned out to be damaged. */

@@ -1,8 +1,8 @@
 import type { JobPlace } from './history-index.js';
 
 /**
- * Identifies a block: the log slot in which its jobs left the state, and a part number if they fill several blocks.
- * Keys sort by slot, then by part.
+ * Identifies a block of finished jobs. `slot` is the log slot at which the jobs moved from the replicated state to the
+ * history. If those jobs fill several blocks, `part` numbers the blocks. Keys sort by slot, then by part.
  */
 export interface BlockKey {
   readonly slot: number;
@@ -13,11 +13,15 @@ export interface BlockKey {
 export interface HistoryBlock extends BlockKey {
   /** When the last of the jobs finished, in Unix milliseconds. */
   readonly finishedAtMs: number;
-  /** The block's jobs as a flat list of pairs: submission slot, then index within that slot. */
+  /**
+   * Identifies the block's jobs, with two consecutive numbers for each job: the log slot in which it was submitted, and
+   * its index within that slot.
+   */
   readonly jobs: readonly number[];
   /**
-   * The search index: for each term, the positions in `jobs` (counted in pairs) of the jobs that have it. A term is a
-   * hash below 65,536 of a value that the caller defines, so different values may collide.
+   * The block's search index. It maps each search term to the jobs that have the term, where 0 means the block's first
+   * job, 1 its second, and so on. A term is a 16-bit hash of a value that the caller chooses, so different values may
+   * share a term.
    */
   readonly terms: ReadonlyMap<number, readonly number[]>;
   /** The jobs' records, in the caller's encoding. */
@@ -44,20 +48,26 @@ export interface ListedJob extends JobPlace {
 /** A range of blocks that other members have and this member lacks. */
 export interface MissingBlocks {
   readonly from: BlockKey;
-  /** Inclusive. */
+  /** The last slot of the missing range, inclusive. */
   readonly throughSlot: number;
-  /** The member to ask first: the one whose snapshot caused the gap. */
+  /**
+   * The id of the member to ask first for the missing blocks. It is the member whose snapshot this node installed; the
+   * blocks are missing because that snapshot skipped their slots.
+   */
   readonly preferredId: string;
 }
 
-/** The blocks that a history holds: all through `throughSlot`, except the `missing` range. */
+/**
+ * Describes which blocks of finished jobs a history store holds: all blocks up to `throughSlot`, except those in the
+ * `missing` range.
+ */
 export interface HistoryExtent {
   readonly throughSlot: number;
   readonly missing: MissingBlocks | undefined;
 }
 
 export interface HistoryBounds {
-  /** Pruning by count keeps at least this many jobs. */
+  /** When old jobs are deleted because there are too many, at least this many are kept. */
   readonly maxJobs: number;
   /** Jobs that finished before this time (Unix milliseconds) are pruned. */
   readonly finishedBeforeMs: number;
@@ -69,17 +79,19 @@ export interface HistoryBounds {
 }
 
 /**
- * Stores finished jobs on disk in blocks, indexed by the slot in which each job was submitted. The replicated log is
- * the source of truth, never this store. Completed writes survive a crash, and a failed write may be retried.
+ * Stores finished jobs on disk, in blocks, indexed by the log slot in which each job was submitted. Its content is
+ * derived from the replicated log, which remains the source of truth. Completed writes survive a crash, and a failed
+ * write may be retried.
  */
 export interface HistoryStore {
-  /** The extent after the last write. */
+  /** Which blocks of finished jobs the store holds, as of the last write. */
   readonly extent: HistoryExtent;
   /** The number of jobs in all blocks. */
   readonly jobCount: number;
   /**
-   * Writes blocks in one durable transaction. They must be new and in key order, with no stored block between them.
-   * `change` receives the extent after the previous write and returns the new one.
+   * Writes blocks in one durable transaction. The blocks must be new and sorted by key, and no stored block may sort
+   * between them. `change` updates the record of which blocks the store holds: it receives the old extent and returns
+   * the new one.
    */
   write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void>;
   /** Returns the blocks that contain this job, newest first. */
@@ -92,19 +104,24 @@ export interface HistoryStore {
    */
   readonly isIndexed: boolean;
   /**
-   * Returns one page of the jobs that match `terms`. A job that was retried also matches by the terms that it had when
-   * it finished before. A page covers a range of submission slots and may be empty. `from` is the previous page's
-   * `next`; if undefined, the search starts with the newest job older than `below`.
+   * Returns one page of the jobs that match `terms`, newest first.
+   *
+   * For the first page, pass undefined as `from`; the search then starts with the newest job that is older than
+   * `below`. For later pages, pass the previous page's `next`. A page may be empty even if more follow. A job that
+   * finished more than once (after a retry) also matches by the terms of its earlier records.
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
   /**
-   * Adds search terms for blocks that were written without them. It may take minutes, yields to other work, and stops
-   * when the store is closed.
+   * Adds the blocks that an earlier version wrote without search terms to the search index. This may take minutes. It
+   * yields to other work meanwhile, and stops when the store is closed.
    */
   index(describe: (block: BlockRecords) => HistoryBlock): Promise<void>;
   /** Returns a block's records, or undefined if the block is missing or damaged. */
   records(key: BlockKey): Uint8Array | undefined;
-  /** Returns blocks in key order up to `maxBytes`, but at least one if any exists. Damaged blocks are skipped. */
+  /**
+   * Returns the blocks from `from` up to `throughSlot`, in key order. Stops at a total size of `maxBytes`, but returns
+   * at least one block if any exists. Damaged blocks are skipped.
+   */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[];
   /**
    * Deletes the oldest blocks, in transactions of bounded size. Blocks that were written together are deleted together.

@@ -8,14 +8,17 @@ import type { Tree } from './lmdb-environment.js';
 // therefore needs few rows per term, and a search for several terms reads only the spans that contain all of them.
 
 const SLOTS_PER_SPAN = 256;
-/** A job id contains the job's index within its log slot. That index is always below this value. */
+/**
+ * An upper bound on the number of jobs submitted in one log slot. A job's index within its slot is always below this
+ * value.
+ */
 const INDEXES_PER_SLOT = 2 ** 20;
 const PLACE_BYTES = 4;
 const TERM_BYTES = 2;
 
 /**
- * The search terms of the jobs that were written together and submitted in one range of slots (a span). Each term maps
- * to the encoded positions of its jobs.
+ * The search index for the jobs of one write that were submitted within one span (a range of adjacent log slots). It
+ * maps each search term to the encoded positions of the jobs that have the term.
  */
 export interface SpanTerms {
   readonly span: number;
@@ -52,8 +55,9 @@ function encode(places: readonly number[]): Buffer {
 }
 
 /**
- * The key of an index row. Keys sort by term, then by range of slots (`span`), then by the write that added the row.
- * `first` identifies that write: it is the key of its first block.
+ * Builds the key of a row in the search index. Keys sort by search term, then by `span` (the number of a range of
+ * adjacent log slots), then by `first`. `first` is the key of the first block in the write that added the row; it keeps
+ * the rows of different writes apart.
  */
 export function termKey(term: number, span: number, first: Buffer): Buffer {
   const key = Buffer.allocUnsafe(TERM_BYTES);
@@ -69,9 +73,9 @@ export function spanOf(below: JobPlace | undefined): number {
 }
 
 /**
- * Finds the newest range of slots, at or below `span`, that contains a term from each list in `terms`. Returns the jobs
- * in that range that match all lists, or undefined if there is no such range. `unsealed` verifies an index row's
- * checksum and returns its content.
+ * Searches one span (range of adjacent log slots): the newest span, at or below `span`, in which each list in `terms`
+ * has a matching term. Returns the jobs in that span that match every list, or undefined if there is no such span.
+ * `unsealed` verifies an index row's checksum and returns its content.
  */
 export function jobsOfSpan(
   tree: Tree,
@@ -104,7 +108,10 @@ export function jobsOfSpan(
   return { span: common, jobs };
 }
 
-/** Returns the newest range of slots (span), at or below `from`, that contains a term from every list. */
+/**
+ * Returns the number of the newest span (range of adjacent log slots), at or below `from`, in which each list in
+ * `terms` has at least one matching term.
+ */
 function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefined {
   let span = from;
   for (let agreed = 0; agreed < terms.length;) {

@@ -39,8 +39,8 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Resumes or starts the download in `partPath`, a path that the caller reserves for this snapshot. `complete` renames
-   * it to `finalPath`. Rejects with `snapshotFailed`.
+   * Starts or resumes downloading a snapshot into the file `partPath`, which the caller must not use for anything else.
+   * When the download is done, `complete` renames the file to `finalPath`. Rejects with `snapshotFailed`.
    */
   static async open(partPath: string, finalPath: string, offer: SnapshotOffer): Promise<IncomingSnapshot> {
     let file: FileHandle | undefined;
@@ -65,8 +65,9 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Appends the next chunk. Returns false for a chunk that is already stored. Rejects with `chunkRefused`, in which
-   * case the expected chunk stays the same, or with `snapshotFailed`. Calls must not overlap.
+   * Appends the next chunk to the file. Returns false if that chunk is already stored. Rejects with `chunkRefused` if
+   * the chunk is not acceptable; the caller can then fetch the expected chunk again. Rejects with `snapshotFailed` if
+   * writing fails. Calls must not overlap.
    */
   async add(index: number, data: Uint8Array, expectedChecksum: number): Promise<boolean> {
     if (index < this.#nextChunk) return false;
@@ -107,7 +108,8 @@ export class IncomingSnapshot {
       await renameDurably(this.partPath, this.finalPath);
       return await SnapshotReader.open(this.finalPath);
     } catch (error) {
-      // Discard after a failed flush too: a retry could succeed although the first flush lost pages (P16).
+      // Delete the download even if only the flush failed. A failed flush may have lost data, and a second flush could
+      // still report success (pitfall P16).
       await this.discard();
       throw snapshotFailed(this.partPath, error);
     }

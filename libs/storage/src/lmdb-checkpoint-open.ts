@@ -7,7 +7,10 @@ import { getBytes, openEnvironment } from './lmdb-environment.js';
 import type { Environment, Tree } from './lmdb-environment.js';
 import { hasMetaPages } from './snapshot-check.js';
 
-/** `head` holds the manifest. The records are in `records0` or `records1`, whichever the manifest names. */
+/**
+ * The names of the checkpoint's LMDB trees. `head` holds the manifest, a record that describes the checkpoint. The
+ * manifest says whether the checkpoint's records are in `records0` or in `records1`.
+ */
 export type CheckpointTreeName = 'head' | 'records0' | 'records1';
 export type CheckpointEnvironment = Environment<CheckpointTreeName>;
 
@@ -17,19 +20,20 @@ export const CHECKPOINT_MANIFEST_KEY = Buffer.from('manifest');
 
 export interface OpenedCheckpoint {
   readonly environment: CheckpointEnvironment;
-  /** Undefined if there is no complete checkpoint. */
+  /** The record that describes the stored checkpoint. Undefined if there is no complete checkpoint. */
   readonly manifest: CheckpointManifest | undefined;
   readonly absence: CheckpointAbsence | undefined;
 }
 
 /**
- * Opens the checkpoint's LMDB environment in `path`, which the caller has locked. Damage never prevents a start,
- * because a checkpoint can be rebuilt from peers or from an untrimmed log. A damaged file is renamed and kept, in case
- * that rebuild is impossible. An incomplete checkpoint is treated as no checkpoint.
+ * Opens the checkpoint's LMDB environment in `path`, which the caller has locked.
  *
- * After a bit flip in a meta page, LMDB may silently open the older of its two snapshots (see snapshot-check.ts). That
- * is harmless here: the result is an older checkpoint, and the rest is replayed from the log. If the log is already
- * trimmed beyond it, the checkpoint counts as lost.
+ * A damaged or incomplete checkpoint doesn't prevent the start. It is treated as absent, because it can be rebuilt from
+ * peers or from a complete log. A damaged file is renamed and kept, in case rebuilding turns out to be impossible.
+ *
+ * If a bit flips in one of LMDB's meta pages, LMDB may silently open the previous transaction's data (see
+ * snapshot-check.ts). That is harmless here: the result is an older checkpoint, and the later changes are replayed from
+ * the log. If the log no longer has them, the checkpoint counts as lost.
  */
 export async function openCheckpointEnvironment(
   path: string,
@@ -77,8 +81,8 @@ function isEmpty(tree: Tree): boolean {
 }
 
 /**
- * LMDB's own error codes are below -30,000. Operating system errors, such as EIO and ENOSPC, don't mean that the
- * checkpoint is damaged.
+ * Whether this error from LMDB means that the checkpoint is damaged. LMDB's own errors do; their codes are below
+ * -30,000. Operating system errors, such as EIO and ENOSPC, don't.
  */
 function isDamage(error: unknown): boolean {
   const { code } = error as { code?: unknown };

@@ -32,8 +32,9 @@ export interface OpenCheckpointStoreOptions {
   /** The node's data directory. The checkpoint is stored in its subdirectory `image`. */
   readonly directory: string;
   /**
-   * Identifies the checkpoint's owner (cluster, group and storage id) in at most 512 bytes. A checkpoint written for
-   * another owner counts as absent, so a moved or reformatted directory never serves foreign state.
+   * A text of at most 512 bytes that identifies the node that owns the checkpoint (its cluster, group and storage id).
+   * A checkpoint written under another owner is treated as absent. So a node never loads another node's state from a
+   * directory that was moved or reformatted.
    */
   readonly owner: string;
   /** The initial size of LMDB's memory map, which grows automatically. Default 1 GiB. */
@@ -43,7 +44,10 @@ export interface OpenCheckpointStoreOptions {
   readonly monotonicMs?: () => number;
 }
 
-/** Limits for one transaction of `replace`. Larger transactions would block the process. */
+/**
+ * The maximum number of records that `replace` writes in one transaction. A larger transaction would block the process
+ * for too long.
+ */
 const RECORDS_PER_COMMIT = 2_000;
 const BYTES_PER_COMMIT = 4 * 2 ** 20;
 
@@ -58,22 +62,28 @@ const MAX_QUEUED_BATCHES = 64;
 interface EncodedChange {
   readonly key: string;
   readonly keyBytes: Buffer;
-  /** Undefined deletes the record. */
+  /** The record's new content, or undefined to delete the record. */
   readonly record: Buffer | undefined;
-  /** True if the key is higher than all keys in the tree, including keys added by the preceding changes. */
+  /** True if this key sorts after every key in the tree, including the keys that the preceding changes add. */
   readonly isHighest: boolean;
 }
 
-/** The manifest fields that describe the checkpoint once a change to it is durable. */
+/** The values that the checkpoint's manifest (its summary record) will have once a change is on disk. */
 type Outcome = Pick<CheckpointManifest, 'phase' | 'slot' | 'stateHash'>;
 
-/** One atomic change to one of the checkpoint's two record trees. Changes to the same tree may share a transaction. */
+/**
+ * One atomic change to the records in one LMDB tree. (There are two trees: one holds the current checkpoint, and the
+ * other is for building a replacement.) Several changes to the same tree may share a transaction.
+ */
 interface Step {
   readonly side: CheckpointSide;
-  /** Delete all existing records first. */
+  /** Whether to delete all existing records before applying `changes`. */
   readonly clear: boolean;
   readonly changes: readonly EncodedChange[];
-  /** Undefined leaves the manifest, and thus the current checkpoint, unchanged. */
+  /**
+   * The new values for the manifest, the record that describes the current checkpoint. If undefined, the manifest stays
+   * unchanged.
+   */
   readonly outcome: Outcome | undefined;
 }
 
@@ -128,11 +138,11 @@ class LmdbCheckpointStore implements CheckpointStore {
   #manifest: CheckpointManifest | undefined;
   #absence: CheckpointAbsence | undefined;
   /**
-   * The record count and checksum sum of each of the two record trees. The values for the tree that doesn't hold the
-   * current checkpoint are meaningless until that tree is cleared.
+   * The number of records and the sum of their checksums, for each of the two LMDB trees. Only one tree holds the
+   * current checkpoint. The other tree's totals are meaningless until it is cleared to receive a new checkpoint.
    */
   readonly #totals: [Totals, Totals];
-  /** Slot of the last batch, queued or durable. */
+  /** The log slot of the most recent batch of changes, whether that batch is still queued or already on disk. */
   #lastSlot: Slot;
   #isReplacing = false;
   #isClosed = false;
@@ -196,7 +206,8 @@ class LmdbCheckpointStore implements CheckpointStore {
     if (this.#isClosed) return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
     assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
-    // Assert instead of rejecting: if one batch were refused and the next written, the checkpoint would miss changes.
+    // A full queue is a bug in the caller, so assert. Merely rejecting this batch would be unsafe: a later batch could
+    // still be written, and the checkpoint would then lack this batch's changes.
     assert(this.#commits.queued < MAX_QUEUED_BATCHES, 'the host waits for batches before it writes more');
     const changes = batch.changes.map(({ key, bytes }) => encodeChange(key, bytes, false));
     const clear = this.#manifest === undefined && this.#commits.queued === 0;
@@ -242,7 +253,8 @@ class LmdbCheckpointStore implements CheckpointStore {
       lastFlushDurationMs: this.#commits.lastFlushDurationMs,
       oldestOutstandingFlushMs: this.#commits.oldestOutstandingMs,
       queuedBatches: this.#commits.queued,
-      // A lazy getter, as in the log store, so that a hung disk doesn't block callers that want the other fields.
+      // Read the file size only on demand. `statSync` blocks if the disk hangs, which shouldn't affect callers that
+      // want only the other fields.
       get bytesOnDisk() {
         return statSync(join(path, 'data.mdb')).size;
       },
@@ -290,7 +302,10 @@ class LmdbCheckpointStore implements CheckpointStore {
   }
 }
 
-/** Updates the record count and checksum sum from the changed records alone, without scanning the tree. */
+/**
+ * Returns the tree's record count and sum of checksums after `changes`. It reads only the changed records, not the
+ * whole tree.
+ */
 function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readonly EncodedChange[]): Totals {
   let { records, recordSum } = before;
   for (const { keyBytes, record, isHighest } of changes) {
@@ -309,8 +324,8 @@ function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readon
 }
 
 /**
- * Combines several lists of changes into one. Keeps only the last change of each key, and drops all changes that
- * precede a clearing of the tree.
+ * Combines the changes of several steps into one list with the same effect. Only the last change to each key is kept.
+ * If a step deletes all records, the changes before that step are dropped.
  */
 function merge(steps: readonly Step[]): readonly EncodedChange[] {
   const latest = new Map<string, EncodedChange>();

@@ -30,8 +30,8 @@ export interface SnapshotInfo extends SnapshotOffer {
 
 export const SNAPSHOT_FORMAT_VERSION = 1;
 /**
- * The target chunk size. A chunk is closed once it reaches this size, so its last record may exceed it. The default
- * leaves room for a large last record within gRPC's 4 MiB message limit.
+ * The default target size of a snapshot chunk. A chunk ends after the record that takes it to this size, so it can be
+ * larger by up to one record. Even with a large last record, 1 MiB keeps a chunk within gRPC's 4 MiB message limit.
  */
 export const DEFAULT_CHUNK_BYTES = 2 ** 20;
 /** A chunk whose stored length exceeds this is treated as damaged. */
@@ -39,22 +39,31 @@ export const MAX_CHUNK_BYTES = 2 ** 30;
 
 const HEADER_MAGIC = Buffer.from('synodSH1');
 const TRAILER_MAGIC = Buffer.from('synodST1');
-/** Field sizes in bytes: magic 8, length 4. */
+/** The size of the fixed start of a snapshot file: 8 magic bytes, and 4 bytes for the header's length. */
 export const HEADER_PREFIX_BYTES = 12;
 const MAX_HEADER_BYTES = 4096;
-/** Field sizes in bytes: chunk index 4, length 4, checksum 4. */
+/**
+ * The size of the prefix before each chunk in a snapshot file: 4 bytes each for the chunk's index, length and checksum.
+ */
 export const FRAME_HEAD_BYTES = 12;
-/** Field sizes in bytes: checksum 4, version 1, chunk count 4, total size 8, digest 32. */
+/**
+ * The size of the snapshot file's trailer, without its magic bytes: checksum 4, version 1, chunk count 4, total size 8
+ * and digest 32.
+ */
 const TRAILER_BODY_BYTES = 49;
 export const TRAILER_BYTES = TRAILER_BODY_BYTES + TRAILER_MAGIC.length;
 
-/** `digest` is the SHA-256 over header and framed chunks, in hexadecimal. */
+/**
+ * Builds a snapshot's id. `digest` is the hexadecimal SHA-256 of the file's header and of all chunks with their
+ * prefixes.
+ */
 export function snapshotIdOf(slot: Slot, digest: string): string {
   return `${String(slot)}-${digest}`;
 }
 
 /**
- * Validates a peer's offer. The id becomes a file name, so it must have exactly the expected form and match the slot.
+ * Validates the description of a snapshot that a peer offers. The snapshot's id will be used as a file name, so it must
+ * have exactly the expected form, and must start with the snapshot's slot.
  */
 export function isSoundOffer({ snapshotId, slot, chunks, records }: SnapshotOffer): boolean {
   const isForm = /^[0-9]{1,16}-[0-9a-f]{64}$/.test(snapshotId) && snapshotId.startsWith(`${String(slot)}-`);
@@ -140,8 +149,9 @@ export function decodeTrailer(trailer: Buffer): Trailer | undefined {
 }
 
 /**
- * Starts a snapshot's SHA-256 digest with its header. The caller then adds each chunk together with its prefix (index,
- * length and CRC), so the chunk sizes affect the digest.
+ * Starts computing a snapshot's SHA-256 digest, beginning with its header. The caller then adds each chunk's prefix
+ * (index, length and CRC) and data. Because the prefixes are included, the same records give a different digest if they
+ * are split into different chunks.
  */
 export function startDigest(header: Buffer): Hash {
   return createHash('sha256').update(header);

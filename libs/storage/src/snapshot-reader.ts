@@ -132,7 +132,10 @@ async function readHeader(file: FileHandle, path: string): Promise<Buffer> {
   return readAt(file, 0, length);
 }
 
-/** Undefined when the chunks don't fill the space between header and trailer. */
+/**
+ * Reads the position and length of each chunk in a snapshot file. Returns undefined if the chunks don't exactly fill
+ * the space between the header and the trailer.
+ */
 async function readFrames(file: FileHandle, from: number, end: number): Promise<readonly Frame[] | undefined> {
   const frames: Frame[] = [];
   let position = from;

@@ -24,21 +24,23 @@ export interface WriteSnapshotOptions {
    */
   readonly chunkBytes?: number;
   /**
-   * The time limit, after which the call rejects with `readingTooLong` and leaves no file. While the snapshot is
-   * written, LMDB can't reuse the checkpoint's pages, so its file grows with every batch. Default 180 s, enough for
-   * about four million records.
+   * The time limit for writing the snapshot. When it expires, the call rejects with `readingTooLong` and leaves no
+   * file. There is a limit because LMDB can't reuse pages while the checkpoint is being read, so the checkpoint's file
+   * keeps growing. Default 180 s, enough for about four million records.
    */
   readonly maxDurationMs?: number;
 }
 
 /**
- * The share of one CPU core that writing a snapshot may use. The node may be the leader and must keep serving, whereas
- * the receiver is already far behind and can wait.
+ * The fraction of one CPU core that writing a snapshot may use. It is small because this node may be the leader and
+ * must keep serving requests. The node that needs the snapshot is already far behind, so a further delay matters
+ * little.
  */
 const SHARE_OF_TIME = 0.25;
 /**
- * The writer pauses in proportion to the time it has just worked. That time is capped at this value, because the
- * measurement also includes other tasks on the event loop.
+ * The longest stretch of work that counts when the snapshot writer computes its next pause. To limit its CPU use, the
+ * writer pauses in proportion to the time since its last pause. That time also includes unrelated tasks on the event
+ * loop, so without this cap the pauses could be far too long.
  */
 const LONGEST_TURN_MS = 5;
 

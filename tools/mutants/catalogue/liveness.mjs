@@ -1,4 +1,4 @@
-// P17, P18, P19, P20: liveness bugs, where the cluster stops making progress.
+// Deliberate bugs that stop the cluster from making progress (pitfalls P17 to P20).
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 export const LIVENESS_MUTANTS = [

@@ -1,4 +1,4 @@
-// P23: bugs that lose or duplicate a scheduled run, or let a schedule's jobs overlap.
+// Deliberate bugs that lose or duplicate a scheduled run, or let a schedule's jobs overlap (pitfall P23).
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 

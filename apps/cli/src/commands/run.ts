@@ -17,8 +17,8 @@ import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 import { goneText } from './job-logs.js';
 
 /**
- * After the job has finished, stop waiting for its remaining output if none arrives for this long. This exceeds the
- * time needed to detect a dead host.
+ * After the job has finished, the CLI stops waiting for the remaining output if none arrives for this long. The value
+ * is longer than the cluster takes to detect a dead worker.
  */
 const OUTPUT_IDLE_TIMEOUT_MS = 15_000;
 /** After Ctrl-C or SIGTERM, how long to wait for the cluster to accept the cancellation. */

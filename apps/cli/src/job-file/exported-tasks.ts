@@ -6,8 +6,8 @@ import type { Fields } from './fields.js';
 // The inverse of `tasks.ts`: serializes a job's task in the shortest job-file form that loses nothing.
 
 /**
- * Whether this CLI understands the job's task. A task type from a newer version is decoded as an exec task with an
- * empty command.
+ * Whether this version of the CLI understands the job's type of task. An unknown type, from a newer server, is decoded
+ * as an `exec` task with an empty command, so that is what this function looks for.
  */
 export function isKnown({ exec, onFailure }: JobSpec): boolean {
   return exec?.command !== '' && (onFailure === undefined || isKnown(onFailure));

@@ -2,7 +2,10 @@ import type { StepStatus } from '@synod/client';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
 
-/** The most parallel lines to draw. A wider graph is unreadable, so its dependencies are only listed by name. */
+/**
+ * The most vertical connecting lines to draw side by side. A graph that needs more would be unreadable, so each step's
+ * dependencies are then listed by name instead.
+ */
 const MAX_LANES = 16;
 const MAX_NAMED = 6;
 

@@ -27,8 +27,8 @@ interface Layout<Row> {
 
 const GAP = 2;
 /**
- * Minimum column widths, in characters. To fit a table, columns first shrink to READABLE. They shrink further, to
- * NARROWEST, only if dropping the optional columns wasn't enough.
+ * The width, in characters, to which columns shrink first when a table is too wide. If the table still doesn't fit
+ * after its optional columns are dropped, columns shrink further, to `NARROWEST`.
  */
 const READABLE = 14;
 const NARROWEST = 8;

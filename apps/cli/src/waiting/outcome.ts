@@ -13,8 +13,8 @@ interface JobOutcome {
 }
 
 /**
- * Maps a finished job to the command's own exit status, to 128 + N if signal N killed it, or else to 0 or 1 by the
- * job's state.
+ * Determines the CLI's exit status for a finished job. It is the exit status of the job's command, or 128 + N if signal
+ * N killed the command. If there is neither, it is 0 for a job that succeeded or was skipped, and 1 otherwise.
  */
 function outcomeOf(job: Job): JobOutcome {
   const last = job.attempts.at(-1);

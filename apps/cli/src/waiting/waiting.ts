@@ -5,7 +5,10 @@ import { pause } from './watch.js';
 
 /** The longest interval between status polls. The interval starts shorter and doubles up to this value. */
 const LONGEST_PAUSE_MS = 10_000;
-/** Stop looking for progress reports in a job's output after this many bytes without one. */
+/**
+ * The CLI scans a job's output for progress reports. It stops scanning after this many bytes of output without a
+ * report.
+ */
 const QUIET_BYTES = 4 * 1_024 * 1_024;
 
 /**

@@ -18,8 +18,8 @@ export function closeDialog(): void {
 }
 
 /**
- * A button that opens a dialog. The dialog keeps the props from the moment of the click, even if the page refreshes its
- * data. An edit is therefore sent with the revision that the user saw.
+ * A button that opens a dialog. The dialog keeps the props that it had at the click, even if the page reloads its data
+ * afterwards. So an edit is sent with the revision that the user saw, and the server can detect a conflicting change.
  */
 export function DialogButton({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
   return <button {...others} type="button" aria-haspopup="dialog" onClick={() => (open.value = dialog)} />;

@@ -79,8 +79,9 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
 }
 
 function PositionSlider({ share, sizes, go }: { share: number; sizes: OutputPosition; go: (at: View['at']) => void }) {
-  // While the slider has the focus, it shows the value that the user chose instead of the actual position. In short
-  // output, several slider steps lead to the same line, so the slider would otherwise snap back.
+  // The slider value that the user chose. It is shown instead of the real scroll position while the slider has the
+  // focus. Otherwise the slider would snap back when the output is short, because several slider values then lead to
+  // the same line.
   const [chosen, setChosen] = useState<number | undefined>(undefined);
   const value = chosen ?? Math.round(share * STEPS);
   const jump = (step: number) => {

@@ -29,7 +29,8 @@ export function App() {
 
 function Console() {
   const { pathname } = address.value;
-  // The cluster status takes a call to each member, so poll a busy cluster less often than a quiet one.
+  // Loading the cluster status costs a call to every coordinator. To avoid adding load, reload it less often while the
+  // cluster is busy than while it is idle.
   const cluster = useLive('cluster', ['jobs', 'workers'], { idleMs: 6_000, busyMs: 15_000, load: loadCluster });
   useLive('me', [], { idleMs: 60_000, load: async (stop) => (caller.value = await read<Caller>('/v1/me', stop)) });
   useEffect(() => closeDialog, [pathname]);

@@ -19,7 +19,7 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 /** Fields for which 0 means something different from being omitted. */
 const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
-/** Job files can't express dates from the year 10000 on as text, so such times stay numeric. */
+/** The start of the year 10000. Job files can't express later times as dates, so those are written as numbers. */
 const LAST_TIME_MS = Date.UTC(10_000, 0);
 
 export function scheduleFile({ scheduleId, spec, paused }: Schedule): string {

@@ -5,8 +5,8 @@ import type { AtLeaderModules, LeaderRequest } from './at-leader.js';
 const CALL = { relayed: false, remainingMs: 1_000 };
 
 /**
- * A fake coordinator c1 that sees each of `leaders` as the leader in turn. Waiting for a leadership change moves on to
- * the next leader and advances the clock by 200 ms.
+ * Creates a fake coordinator, c1, whose view of the leader goes through the ids in `leaders`. Each time the code under
+ * test waits for a leadership change, the next id becomes the leader and the clock advances by 200 ms.
  */
 function follower(...leaders: readonly (string | undefined)[]): AtLeaderModules {
   let place = 0;

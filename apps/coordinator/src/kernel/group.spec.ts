@@ -92,7 +92,8 @@ describe('group (N=3)', () => {
       await group.until('another leader', () => group.leader() !== undefined);
       await group.startNode(id);
     }
-    // A follower that later became leader and crashed has lost its callers. All other commands are answered.
+    // Not every command gets an answer: the node at which it was proposed may since have become leader and been
+    // crashed. Give all the other commands time to be answered.
     await group.pass(3_000, 5);
     await converged();
     const [log = [], ...others] = group.all.map((node) => [...new Set(submittedAt(node))]);
@@ -247,7 +248,7 @@ describe('group (N=3)', () => {
       const quick: Command = { type: 'submitJobs', specs: [aSpec({ lostAfterMs: 3_000 })], idempotencyKey: '' };
       const [jobId = ''] = jobIdsOf(await group.outcome('a reply', near.propose(quick)));
       await group.until('an assignment', () => worker.assigned.includes(jobId));
-      // From now on the old leader receives nothing, while the worker's heartbeats reach its successor.
+      // From now on the old leader receives no messages. The worker's heartbeats go to the new leader.
       group.cutOff(old.id);
       for (let sequence = 1; sequence <= 60; sequence += 1) {
         worker.beat(sequence);

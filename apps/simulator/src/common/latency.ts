@@ -1,4 +1,7 @@
-/** Eight buckets for each doubling of latency keep the error below 9 %. Fixed buckets let runs be added together. */
+/**
+ * The number of histogram buckets for each doubling of latency. Eight keeps the rounding error below 9 %. All runs use
+ * the same buckets, so their histograms can be added together.
+ */
 const BUCKETS_PER_OCTAVE = 8;
 const LOWEST_MS = 0.1;
 

@@ -1,6 +1,7 @@
 /**
- * The interface between campaigns and simulations. A world is one kind of run: it turns a seed into a plan, which is
- * plain data, and simulates that plan. Campaigns, the shrinker and `main.ts` use worlds only through this interface.
+ * The interface that every kind of simulation (called a world) implements. A world turns a seed into a plan, which is
+ * plain data, and then simulates that plan. The code that runs many seeds, the code that minimizes a failing plan, and
+ * `main.ts` all use worlds only through this interface.
  */
 
 /** A fault or an operator request that starts at a given time and lasts for a given duration. */
@@ -9,8 +10,8 @@ export interface Injection {
   readonly kind: string;
   readonly durationMs: number;
   /**
-   * Seeds this injection's own random choices, such as its target, so that removing other injections doesn't change
-   * them.
+   * The seed for this injection's own random choices, such as its target node. Each injection has its own seed, so that
+   * removing one injection from a plan doesn't change what the others do.
    */
   readonly salt: number;
   /** The target node, in hand-written plans. When undefined, the target is chosen at random from `salt`. */
@@ -18,12 +19,16 @@ export interface Injection {
 }
 
 /**
- * The fields that every plan has and that the shrinker can reduce. Plans are stored as JSON, so they must not hold
- * functions or depend on `undefined` values.
+ * The fields common to all plans. A plan describes one simulated run; when a run fails, these fields are reduced to
+ * find a smaller run that still fails. Plans are stored as JSON, so they must not hold functions or depend on
+ * `undefined` values.
  */
 export interface BasePlan {
   readonly world: string;
-  /** Incremented whenever the same seed starts to produce a different plan. */
+  /**
+   * The version of the code that generates plans. Increment it whenever the same seed starts to produce a different
+   * plan.
+   */
   readonly version: number;
   readonly seed: number;
   readonly clients: number;
@@ -65,7 +70,7 @@ export interface RunReport {
   readonly retries: number;
   readonly readsAnswered: number;
   readonly chosenSlots: number;
-  /** Latencies of acknowledged commands, as a count for each `latencyBucket`. */
+  /** A histogram of the latencies of acknowledged commands. Each element counts the commands in one `latencyBucket`. */
   readonly latencyHistogram: readonly number[];
   readonly healedAfterMs: number;
   /** How often each kind of fault was actually injected. */
@@ -76,17 +81,23 @@ export interface RunReport {
 
 export interface World<P extends BasePlan = BasePlan> {
   readonly name: string;
-  /** Every fault kind that a plan can contain. A large campaign fails if it never injects one of them. */
+  /** Every fault kind that a plan can contain. A long series of runs fails if one of these kinds was never injected. */
   readonly faultKinds: readonly string[];
   /** A description of each fault kind, for reports. */
   readonly faultDescriptions: Readonly<Record<string, string>>;
-  /** The events that a campaign must reach to count as covering them. Maps each event name to its description. */
+  /**
+   * The events that must each happen at least once in a campaign (a series of runs) for its coverage to be complete.
+   * Maps each event's name to its description.
+   */
   readonly mustReach: Readonly<Record<string, string>>;
   /** Creates the plan for a seed. The same seed always gives the same plan. */
   plan(seed: number): P;
   /** Returns the plan with only the given fault kinds. All other faults are removed, including background faults. */
   keepFaults(plan: P, kinds: readonly string[]): P;
-  /** Returns simpler plans for the shrinker to try, in addition to fewer injections, fewer clients and less time. */
+  /**
+   * Returns simplified variants of a failing plan, which are tried in the search for the smallest plan that still
+   * fails. That search already tries fewer injections, fewer clients and shorter runs by itself.
+   */
   simpler(plan: P): readonly P[];
   /** Runs the plan. Never throws: any error is returned as the report's `failure`. */
   simulate(plan: P): RunReport | Promise<RunReport>;

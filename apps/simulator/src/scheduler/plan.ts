@@ -35,10 +35,13 @@ export interface SchedulerPlan extends BasePlan {
   readonly link: LinkFaults;
   readonly stream: StreamDelays;
   readonly maxFlushMs: number;
-  /** How many slots below the checkpoint stay in the log. */
+  /** How many log slots are kept when the log is trimmed, counted back from the slot of the checkpoint. */
   readonly keptSlots: number;
   readonly orphanGraceMs: number;
-  /** The fraction of crashes that peers notice immediately as a broken connection. */
+  /**
+   * The fraction of crashes that the other nodes notice immediately, because their connections to the crashed node
+   * break.
+   */
   readonly noticedRate: number;
   readonly jobs: number;
   readonly meanThinkMs: number;
@@ -47,10 +50,10 @@ export interface SchedulerPlan extends BasePlan {
   readonly cancelRate: number;
   /** The settings of each configured queue. The `default` queue also exists, and has no settings. */
   readonly queues: Readonly<Record<string, PlannedQueue>>;
-  /** The operations that operators perform. `meanOperationMs` is the average time between two of them. */
+  /** The kinds of operation that the simulated human operators perform during the run. */
   readonly operations: readonly Operation[];
   readonly meanOperationMs: number;
-  /** How many events a coordinator keeps for watchers. */
+  /** How many recent events a coordinator keeps for the clients that watch events. */
   readonly keptEvents: number;
   /** With more workers than this, coordinators ask each worker to send heartbeats less often. */
   readonly manyWorkers: number;
@@ -75,8 +78,9 @@ export const SCHEDULER_WORLD = 'scheduler';
 const PLAN_VERSION = 2;
 
 /**
- * The largest relative error of a simulated clock's rate. A lease's safety margin must cover this drift plus the time
- * to kill a job. The margin is 700 ms, and leases here last at most 6 s.
+ * The largest error in the speed of a simulated clock, as a fraction: 0.02 is 2 % fast or slow. Don't raise it freely.
+ * A worker's lease has a safety margin of 700 ms, which must cover both the time to kill a job and the clock drift over
+ * one lease (at most 6 s here).
  */
 const MAX_DRIFT = 0.02;
 
@@ -145,8 +149,9 @@ export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
 }
 
 /**
- * A period in which no fault targets coordinators. Its start and end are fractions of the time during which faults are
- * injected. A new leader restarts every worker's timeout, so without this period no worker would ever be declared lost.
+ * The start and end of a period in which no fault hits a coordinator, as fractions of the run's fault phase. Each new
+ * leader restarts the timeout of every worker. Without this period, leaders would change too often for any worker to be
+ * declared lost.
  */
 const CALM = [0.38, 0.78] as const;
 
@@ -155,8 +160,9 @@ function affectsWorkers(kind: SchedulerFault): boolean {
 }
 
 /**
- * Worker faults and their durations. Some outlast a lease. The agent crashes last either less or more than the time
- * that a guard waits for its agent to return.
+ * The worker faults to pick from, each with its shortest and longest duration in milliseconds. Some faults last longer
+ * than a worker's lease. After `agentCrash` the agent is back before its guard process stops waiting for it; after
+ * `agentLostForGood` the agent comes back too late.
  */
 const WORKER_FAULTS: readonly (readonly [SchedulerFault, minMs: number, maxMs: number])[] = [
   ['agentIsolated', 4_000, 9_000],
@@ -176,7 +182,8 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
     const kind = random.pick(['leaderCrash', 'leaderStopped', 'leaderIsolated'] as const);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(700, 2_000));
   }
-  // Every run also gets two worker faults that exercise leases, guards and the guard's grace period.
+  // Add two worker faults to every run. They test what happens when a worker's lease expires, or when its agent crashes
+  // while jobs are running.
   for (const fraction of [0.2, 0.42]) {
     const [kind, minMs, maxMs] = random.pick(WORKER_FAULTS);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(minMs, maxMs));
@@ -194,7 +201,11 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
   return all.sort((left, right) => left.atMs - right.atMs);
 }
 
-/** Returns a mean duration long enough to matter: leases last 2 to 5 s, and a guard waits up to 2 s for its agent. */
+/**
+ * Returns the mean duration of a fault of this kind, in milliseconds. A fault should often outlast the timeouts that it
+ * tests: a worker's lease lasts 2 to 5 s, and the guard (the process that runs the jobs) waits up to 2 s for a crashed
+ * agent to return.
+ */
 function meanDurationMs(kind: SchedulerFault): number {
   switch (kind) {
     case 'agentIsolated':

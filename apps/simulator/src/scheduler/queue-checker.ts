@@ -9,7 +9,10 @@ import type {
 } from '@synod/jobs';
 import { NO_QUEUE_SETTINGS } from '@synod/jobs';
 
-/** A job start in a rate-limited queue, with the earliest and latest timestamp that its command can have had. */
+/**
+ * A job start in a rate-limited queue. Its exact timestamp is unknown to the checker, so the earliest and latest
+ * possible values are recorded.
+ */
 interface Start {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -29,8 +32,9 @@ export interface QueueCheckerModules {
 }
 
 /**
- * Checks queue limits, rates, delays and retries by recounting them from the log, independently of the state machine.
- * It must see each entry once, in order. Leaks show up at the end of the run, when every running count must be zero.
+ * Checks queue limits, rate limits, delays and retries. It keeps its own counts from the log, independently of the
+ * state machine, so it must see each entry once and in order. At the end of the run every count of running jobs must be
+ * zero, which reveals jobs that were never counted as finished.
  */
 export class QueueChecker {
   private readonly settings = new Map<string, QueueSettings>();
@@ -114,8 +118,7 @@ export class QueueChecker {
     if (after === undefined) return;
     this.settings.set(queue, after);
     if (after.maxRunning > 0 && (this.running.get(queue) ?? 0) > after.maxRunning) event('limitFellBelowWhatRuns');
-    // When the rate limit changes, forget earlier job starts. They don't count against the new limit: at most one burst
-    // carries over.
+    // When a queue's rate limit changes, forget its earlier job starts, because they don't count against the new limit.
     if (JSON.stringify(before.rate) !== JSON.stringify(after.rate)) this.starts.delete(queue);
   }
 
@@ -159,7 +162,8 @@ export class QueueChecker {
   }
 
   /**
-   * Checks the token-bucket limit: no time window has more job starts than the burst size plus the tokens added in it.
+   * Checks a queue's rate limit, which is a token bucket. In any time window, the number of job starts must not exceed
+   * the burst size plus the tokens that were added during the window.
    */
   private checkRate(queue: string, rate: NonNullable<QueueSettings['rate']>, start: Start): void {
     const starts = this.starts.get(queue) ?? [];
@@ -172,7 +176,8 @@ export class QueueChecker {
       const most = rate.burst + Math.floor((stretchMs * rate.tokens) / rate.perMs);
       this.modules.expect(count <= most, 'no rate is exceeded', () => `${queue}: ${count} starts in ${stretchMs} ms`);
       if (count === rate.burst) this.modules.event('burstWasUsed');
-      // Stop at windows several times the bucket's refill time, because longer windows only allow more starts.
+      // Don't check time windows that are several times longer than the token bucket takes to refill. They allow so
+      // many starts that they are unlikely to reveal a violation.
       if (stretchMs > 4 * fullAfterMs) return;
     }
   }

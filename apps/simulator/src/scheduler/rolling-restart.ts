@@ -14,17 +14,20 @@ const STYLES: readonly RestartStyle[] = ['drained', 'kept', 'hurried'];
 
 const WORKERS = 200;
 const FROM_MS = 1_500;
-/** The time between restarts. With jobs that take two seconds, 50 of the 200 agents are restarting at once. */
+/**
+ * The time from one agent's restart to the next agent's. An agent waits about two seconds for its jobs to finish, so
+ * about 50 of the 200 agents are restarting at any moment.
+ */
 const EVERY_MS = 40;
-/** A stop timeout that lets every job finish: the longest takes 5.5 s. */
+/** A stop timeout for agents that is long enough for every job to finish. The longest job takes 5.5 s. */
 const PATIENT_MS = 6_500;
 const HURRIED_MS = 300;
 const DOWN_MS = 150;
 const JOBS_PER_WORKER = 10;
 const CAPACITY = 2;
 /**
- * The number of workers that the normal simulation's queue limits are sized for. The limits are scaled up from this, or
- * most of the 200 workers would be idle.
+ * The number of workers for which the ordinary scheduler simulation sizes its queue limits. This simulation has 200
+ * workers, so it scales those limits up in proportion. Otherwise most workers would be idle.
  */
 const WORKERS_OF_USUAL_PLAN = 6;
 
@@ -78,7 +81,8 @@ function planRollingRestart(seed: number): SchedulerPlan {
     })),
     coordinators: calm.coordinators.slice(0, 3),
     jobs,
-    // A submission has three jobs on average, and submissions must continue until the last agent is back.
+    // Spread the submissions over the whole run, so that they continue until the last agent has restarted. The factor 3
+    // is the average number of jobs in a submission.
     meanThinkMs: (faultPhaseMs * 3) / jobs,
     queues: widened(calm.queues, WORKERS / WORKERS_OF_USUAL_PLAN),
     // No simulated operators: their manual retries would start a job twice, which this simulation reports as a
@@ -110,7 +114,7 @@ function widened(queues: SchedulerPlan['queues'], factor: number): SchedulerPlan
   );
 }
 
-/** A run with fewer jobs per worker than this had too little load to prove anything. */
+/** The minimum number of jobs per worker. A run with fewer jobs had too little load to test the restarts. */
 const LEAST_JOBS_PER_WORKER = 5;
 
 function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }: RunReport): RunReport['failure'] {
@@ -152,8 +156,8 @@ function mayRunOnce({ spec }: KnownJob): boolean {
 }
 
 /**
- * True if the job was started again without cause. The only valid cause is that its previous process exited with an
- * error code.
+ * True if the job was started more than once without a valid reason. The only valid reason for another start is that
+ * the job's previous process exited with a non-zero code.
  */
 function wasStartedUnasked({ processes }: KnownJob): boolean {
   return processes.slice(0, -1).some(({ end }) => end === undefined || end.code === 0 || end.code === null);

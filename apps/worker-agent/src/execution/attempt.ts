@@ -18,7 +18,9 @@ export interface AttemptModules {
   readonly host: AttemptHost;
 }
 
-/** How long a service manager may take to signal every process of a unit that it stops. */
+/**
+ * The time that a service manager such as systemd may need to signal all processes of a service that it is stopping.
+ */
 const UNIT_STOP_MS = 2_000;
 
 /** The signals that service managers stop a service with, and the matching shell exit statuses (128 + signal). */
@@ -31,16 +33,18 @@ interface Exit {
 }
 
 /**
- * Whether a service manager such as systemd may have caused this exit by stopping the whole service. If it did, the
- * guard will shortly get a signal or a stop order. `unitStops` is true if the guard has already received a stop signal.
+ * Whether the command may have exited only because a service manager such as systemd is stopping the whole service. In
+ * that case this process will shortly get a stop signal or stop request too. `unitStops` is true if this process has
+ * already received a stop signal.
  */
 function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
   return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
 }
 
 /**
- * Adds the command's result to the ending. An unreadable result turns a success into a failure or loss, because later
- * steps would otherwise run without it.
+ * Adds the result that the command left to the attempt's final report. If that result can't be read, a successful
+ * attempt becomes failed (or lost, if the host is at fault). Otherwise later workflow steps would run without the
+ * result.
  */
 function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
@@ -49,7 +53,10 @@ function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
     : ending;
 }
 
-/** Notes lost output in the ending. The outcome stays the same: lost output is no reason to run a command again. */
+/**
+ * Adds a note about lost output to the attempt's final report. The outcome stays the same, because lost output is no
+ * reason to run a command again.
+ */
 function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
   if (losses.length === 0) return ending;
   const notes = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
@@ -61,9 +68,9 @@ function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): Attem
 }
 
 /**
- * Runs one command attempt. It counts as ended only when all its processes are gone (except daemons, if the command
- * exited by itself), its output is on disk and `ended.json` is written. The listener is notified only then, because
- * from that moment the job may run elsewhere.
+ * Runs one attempt of a command job. The listener is told that the attempt has ended only when all its processes are
+ * gone, its output is on disk, and `ended.json` is written. Telling it earlier would be unsafe, because the job may
+ * then start on another worker. As an exception, a command that exits by itself may leave daemons running.
  */
 export class GuardedAttempt implements GuardedWork {
   #process: AttemptProcess | null = null;
@@ -75,7 +82,8 @@ export class GuardedAttempt implements GuardedWork {
   #unitStops = false;
   #hungUpUntilMs = -Infinity;
   /**
-   * Set while the command has exited and the guard waits to see whether a stop order or signal follows. Ends that wait.
+   * Ends the short wait, after the command's exit, for a stop signal or stop request that would explain the exit.
+   * Undefined outside that wait.
    */
   #onStopSignal: (() => void) | undefined;
   #timeout: CancelTimer | undefined;
@@ -109,7 +117,8 @@ export class GuardedAttempt implements GuardedWork {
       else if (launched.kind === 'refused') ending = this.#endingWithoutExit(launched);
       else ending = await this.#watch(launched);
     } catch (error) {
-      // For example, the disk was full when `started.json` was written. Kill the processes before reporting.
+      // Running the attempt failed unexpectedly, for example because the disk was full. Kill its processes before
+      // reporting it as lost.
       this.#processes?.kill();
       await this.#processes?.gone;
       await this.#contained?.end();
@@ -123,9 +132,9 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Stops the attempt. The first order determines the outcome; a later order can only speed up the stop. If the command
-   * has already exited, its own outcome stands (unless a service manager may have caused the exit), and only its
-   * leftover processes are stopped.
+   * Stops the attempt. If this is called several times, the first call determines the attempt's outcome, and later
+   * calls can only make the stop faster. If the command has already exited, only its leftover processes are stopped.
+   * The command's own outcome then stands, unless a service manager such as systemd may have caused the exit.
    */
   stop(order: StopOrder): void {
     if (this.ended) return;
@@ -140,9 +149,10 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Called when the guard receives a stop signal. The command probably received it too, so if the command now fails,
-   * the attempt counts as lost instead of failed. After SIGHUP this applies only for `UNIT_STOP_MS`, because agent and
-   * guard keep running.
+   * Called when this process (the guard) receives a stop signal. A service manager such as systemd signals every
+   * process of a service, so the command probably got the signal too. If the command now fails, the attempt therefore
+   * counts as lost instead of failed. SIGHUP doesn't stop the service, so after SIGHUP this rule applies only for
+   * `UNIT_STOP_MS`.
    */
   unitStops(signal: NodeJS.Signals): void {
     if (signal === 'SIGHUP' && this.#exit === undefined) {
@@ -190,9 +200,10 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Waits briefly to learn whether a service manager caused the exit. When it stops the service, it signals the agent,
-   * the guard and the commands one by one, and the command may be first. If the guard then gets a signal or a stop
-   * order, the command was stopped and didn't fail.
+   * After the command has exited, waits briefly to learn whether a service manager such as systemd caused the exit. A
+   * service manager signals the processes of a service one by one, so the command may get its signal before this
+   * process does. If a stop signal or stop request arrives during the wait, the command counts as stopped instead of
+   * failed.
    */
   async #awaitStopSignal(exit: Exit): Promise<void> {
     if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;

@@ -26,7 +26,7 @@ describe('an agent whose host can’t run jobs', () => {
       session.assign('first', 1, 'exit 3');
       expect((await only.ended('first')).end?.exitCode).toBe(3);
       limitFiles(pid, 5);
-      // The agent reuses its last disk check for 50 ms. Waiting longer than that does no harm.
+      // The agent caches the result of its disk check for 50 ms. Wait until that result has expired.
       await delay(100);
       session.assign('second', 2, 'exit 4');
       await reported(session, /^second is lost/);

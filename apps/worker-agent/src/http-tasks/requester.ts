@@ -13,7 +13,10 @@ import { encodeResult } from './result.js';
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Headers that are dropped on a redirect to another origin: the host name, credentials and job data. */
 const ORIGIN_HEADERS = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
-/** Headers that describe the body, and are dropped along with it. */
+/**
+ * Matches the headers that describe the request body. They are removed when a redirect turns the request into a GET
+ * without a body.
+ */
 const BODY_HEADERS = /^content-/;
 
 /** Sends the requests of `http` attempts from within the guard's process. */
@@ -68,7 +71,9 @@ async function follow(
     const target = redirects < request.maxRedirects ? targetOf(answer, url) : undefined;
     if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
     const isOwn = target.origin === url.origin;
-    // A service may redirect to itself. Compare the address too, since its name may resolve differently next time.
+    // Decide whether the redirect may lead to a private IP address. By default it may only if the server redirects to
+    // itself. That requires the same IP address as well as the same origin, because the host name could resolve to
+    // another address this time.
     mayReachPrivate = (address) =>
       !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
     if (!isOwn) headers = withoutValues(without(headers, ORIGIN_HEADERS), hidden);
@@ -107,7 +112,10 @@ function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: stri
   return { outcome: 'failed', message: `HTTP status ${answer.status}; expected: ${expected}`, result };
 }
 
-/** Masks secrets that the server echoed. A truncated body may end in the middle of a secret; that end is dropped. */
+/**
+ * Masks the secrets that the server echoed in its response. If the body was truncated, it may end with the first part
+ * of a secret, which masking wouldn't recognize. Such an ending is removed.
+ */
 function maskedAnswer(answer: Answer, hidden: readonly Buffer[]): Answer {
   const headers = Object.entries(answer.headers).map(([name, value]) => [name, maskedText(value, hidden)] as const);
   const body = answer.truncated ? new Masker(hidden).push(answer.body) : masked(answer.body, hidden);

@@ -1,20 +1,24 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { encodeTime, TIME_RECORD_BYTES, timesGapMs, timesPath } from './log-times.js';
 
-/** Bytes of a stream that arrived together. */
+/** Bytes of stdout or stderr that arrived from the job in one piece. */
 export interface Arrived {
   readonly data: Buffer;
   readonly atMs: number;
-  /** How many bytes of the other stream had arrived before this chunk. */
+  /** How many bytes of the other stream (stderr for a stdout chunk, and vice versa) had arrived before this chunk. */
   readonly otherPosition: number;
 }
 
-/** The size limit of an index is an eighth of its segment's size, but at least this many bytes. */
+/**
+ * The lowest size limit of an index file. The limit is normally an eighth of the size of the output file that it
+ * indexes.
+ */
 const MIN_BYTES = 16 * 1024;
 
 /**
- * Records when the bytes of a segment arrived, and the other stream's position at that moment. Records become sparser
- * as the index fills up.
+ * The index of one output file (a segment of stdout or stderr), which lets readers interleave stdout and stderr in
+ * their original order. Each record says when some bytes arrived, and how many bytes of the other stream had arrived by
+ * then. To limit its size, the index writes records less often as it fills up.
  */
 export class ArrivalIndex {
   #bytes = 0;
@@ -26,12 +30,17 @@ export class ArrivalIndex {
     readonly maxBytes: number,
   ) {}
 
-  /** Creates the index for the segment that starts at `position`. `base` is a path such as `…/stdout`. */
+  /**
+   * Creates the index for the output file that starts at byte `position` of its stream. `base` is the stream's path
+   * prefix, such as `…/stdout`.
+   */
   static async create(base: string, position: number, segmentBytes: number): Promise<ArrivalIndex> {
     return new ArrivalIndex(await open(timesPath(base, position), 'w', 0o600), Math.max(MIN_BYTES, segmentBytes / 8));
   }
 
-  /** Records consecutive chunks, the first of which starts at `position`. */
+  /**
+   * Records the arrival times of consecutive chunks of output. The first chunk starts at byte `position` of the stream.
+   */
   async add(position: number, parts: readonly Arrived[]): Promise<void> {
     const records: Buffer[] = [];
     let partPosition = position;

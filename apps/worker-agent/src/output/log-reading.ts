@@ -19,14 +19,14 @@ export interface LogReadingModules {
 /** Polling interval, the fallback for file systems that send no change notifications. */
 const POLL_MS = 250;
 /**
- * How long a chunk waits for earlier bytes of the other stream to reach their file. They normally arrive at once,
- * unless the write failed.
+ * How long a chunk of stdout is held back until earlier bytes of stderr reach their file, and vice versa. The earlier
+ * bytes normally appear at once, but if their write failed they never will.
  */
 const TURN_MS = 1_000;
 
 /**
- * Reads one attempt's output from the guard's files, merging stdout and stderr in order of arrival. A slow reader
- * doesn't slow down the job, unless it asked for lossless output.
+ * Reads one attempt's output from the files on disk, and merges stdout and stderr in the order in which they arrived. A
+ * slow reader doesn't slow down the job, unless the reader asked for the job to wait for it (lossless output).
  */
 export class FileLogReading implements LogReading {
   readonly #key: string;
@@ -37,7 +37,10 @@ export class FileLogReading implements LogReading {
   readonly #hold: OutputHold | undefined;
   #watcher: FSWatcher | undefined;
   #wake: () => void = () => undefined;
-  /** Set while a chunk waits for earlier bytes of the other stream. */
+  /**
+   * Set while a chunk of one stream (stdout or stderr) is held back until earlier bytes of the other stream reach their
+   * file.
+   */
   #turn: { isOver: boolean; readonly cancel: () => void } | undefined;
 
   constructor(
@@ -77,7 +80,8 @@ export class FileLogReading implements LogReading {
     const [next, other] = isStdout ? [this.#stdout, this.#stderr] : [this.#stderr, this.#stdout];
     const mayGrow = this.#follow && isActive;
     if (other.isEmpty && mayGrow && !next.isNextAfter(other)) {
-      // Earlier bytes of the other stream are about to be written, or were written just now.
+      // The other stream has bytes that came before this chunk, but they haven't been read yet. Try to read them now,
+      // and otherwise wait briefly for them to reach the file.
       if (other.fill(false)) return this.next(maxBytes);
       if (!this.#isTurnOver()) return undefined;
     }
@@ -93,7 +97,8 @@ export class FileLogReading implements LogReading {
   #isStdoutFirst(): boolean {
     const stdout = this.#stdout.isNextAfter(this.#stderr);
     const stderr = this.#stderr.isNextAfter(this.#stdout);
-    // The arrival index normally says which stream is next. If it is too coarse or has a gap here, compare timestamps.
+    // Normally exactly one of the two streams is known to come next. If the recorded order is too coarse to tell, take
+    // the stream with the earlier timestamp.
     return stdout === stderr ? this.#stdout.timeMs <= this.#stderr.timeMs : stdout;
   }
 
@@ -128,7 +133,8 @@ export class FileLogReading implements LogReading {
       this.#watcher = watch(this.#root, () => this.#wake());
       this.#watcher.on('error', () => undefined);
     } catch {
-      // The directory doesn't exist yet, or the host is out of watches. Polling covers both cases.
+      // Watching failed: the directory doesn't exist yet, or the host's limit on file watches is reached. Ignore that,
+      // because the files are also polled.
     }
   }
 }

@@ -22,7 +22,10 @@ import { guardArguments } from '../guard/options.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from '../guard/guard.spec-support.js';
 
 const isRoot = process.getuid?.() === 0;
-/** A control group hierarchy in which the test may create groups, like an agent with a delegated group. */
+/**
+ * The root of a cgroup hierarchy in which this test may create cgroups. Undefined if there is none, or if the test
+ * doesn't run as root.
+ */
 const cgroupRoot = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].find(
   (path) => isRoot && existsSync(join(path, 'cgroup.procs')) && existsSync(join(path, 'cgroup.controllers')),
 );
@@ -93,8 +96,9 @@ describe('limits of a command', () => {
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     };
     const open = (): Cgroups => Cgroups.open(base, '/data', { timers: hostTimers, log: jsonLogger(() => undefined) });
-    // These are plain directories, so the test creates the files that the kernel would. The first `open` fails, but
-    // creates the `synod-*` directory, which is then filled too.
+    // The test uses plain directories instead of real cgroups, so it must create the files that the kernel would. The
+    // first `open` creates a `synod-*` directory and then fails, because that directory lacks those files. The test
+    // adds them and opens again.
     fill(base, { 'cgroup.procs': '', 'cgroup.controllers': 'memory' });
     expect(open).toThrow();
     const root = join(base, readdirSync(base).find((it) => it.startsWith('synod-')) ?? '');
@@ -115,7 +119,8 @@ describe('limits of a command', () => {
     const data = temporaryFolder();
     createDataDirectory(dataDirectory(data));
     const args = guardArguments({ data, streamBytes: 2 ** 20, orphanGraceMs: HANG_LIMIT_MS });
-    // Simulate a shell that runs npx: a second Node process in between has raised its limit as well.
+    // Start the process as `npx` would: a shell sets the limit to 256 and starts Node, which starts a second Node. Each
+    // Node process raises its own limit.
     const npx = 'child_process.spawn(process.execPath, process.argv.slice(1), { stdio: "inherit" })';
     const by = ['sh', '-c', `ulimit -Sn 256; node=$1; shift; "$node" -e '${npx}' "$@"; exit`, 'sh'];
     const shell = startEntry(file, args, { by });

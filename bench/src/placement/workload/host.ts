@@ -2,14 +2,17 @@ import type { SimulatedWorker } from './shapes.js';
 
 interface Running {
   readonly id: number;
-  /** The host's virtual time at which this attempt finishes. */
+  /**
+   * When this attempt finishes, on the host's virtual clock. That clock slows down when attempts have to share
+   * processors.
+   */
   readonly doneAt: number;
 }
 
 /**
  * A simulated host that shares its processors equally among its attempts, like an operating system's scheduler.
- * Attempts run at full speed until they outnumber the processors. The host's virtual time advances by the work that
- * each running attempt receives.
+ * Attempts run at full speed until they outnumber the processors. The host keeps a virtual clock that runs at the same
+ * speed as the attempts, so an attempt's virtual finish time never changes.
  */
 export class SharedHost {
   busyProcessorMs = 0;

@@ -1,6 +1,6 @@
 /**
- * Whether `await` would wait for the value. `instanceof Promise` would miss Prisma and Knex queries, and Node's own
- * promises under jest.
+ * Whether the value is a promise or another object with a `then` method. `instanceof Promise` isn't enough: it is false
+ * for Prisma and Knex queries, and under jest even for promises from Node's built-in modules.
  */
 export function isPromiseLike<Value>(value: Value | PromiseLike<Value>): value is PromiseLike<Value> {
   return typeof (value as PromiseLike<Value> | null | undefined)?.then === 'function';

@@ -9,7 +9,10 @@ import { createJobsStateMachine, restoreJobsStateMachine } from '../state-machin
 import { checkpointKey } from './checkpoint-keys.js';
 import { stateCounters } from '../state-machine/jobs-state.js';
 
-/** Takes the machine's changes, by key. Deleted records have the value undefined. */
+/**
+ * Takes the checkpoint records that changed since the last call, and returns their values by key. A deleted record has
+ * the value undefined.
+ */
 function taken(machine: CheckedJobsStateMachine): Map<string, unknown> {
   return new Map(machine.takeChanges().map(({ key, value }) => [key, value]));
 }
@@ -82,7 +85,8 @@ describe('changes of the state', () => {
     const changes = taken(driver.machine);
     expect(changes.get(checkpointKey('w', 1))).toEqual([1, expect.anything()]);
     expect(changes.get(checkpointKey('n', 1))).toEqual([1, expect.anything()]);
-    // Take changes twice more, to check that a deleted page is reported exactly once.
+    // Closing the session removes the worker, so its checkpoint page must be reported as deleted. If a worker then
+    // comes and goes between two checkpoints, the deletion must not be reported again.
     driver.command(close);
     const gone = taken(driver.machine);
     expect([gone.has(checkpointKey('w', 1)), gone.get(checkpointKey('w', 1))]).toEqual([true, undefined]);
@@ -108,7 +112,8 @@ describe('changes of the state', () => {
     const driver = new Driver({ maxFinishedJobs: 2 });
     driver.open(aWorker('w1'));
     for (let round = 0; round < 30; round += 1) driver.complete('w1');
-    // The count covers four rows (one session, one worker and two jobs), the pages that hold them, and the counters.
+    // The limit of 8 allows for four changed rows (one session, one worker and two jobs), the checkpoint pages that
+    // hold those rows, and the record with the counters.
     expect(driver.machine.changedCount).toBeLessThanOrEqual(8);
   });
 

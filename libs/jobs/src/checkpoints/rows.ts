@@ -5,7 +5,10 @@ import type { Shape } from '../record-declarations/shape.js';
 import type { HashSum } from '../state-machine/hash-sum.js';
 import { checkpointKey } from './checkpoint-keys.js';
 
-/** Rows of one kind are grouped into pages. A row's position in its page is stored in eight bits. */
+/**
+ * The most rows that one page (one checkpoint record) can hold. The limit exists because a row's position in its page
+ * is stored in eight bits.
+ */
 const MAX_ROWS_PER_PAGE = 256;
 const PLACE_BITS = MAX_ROWS_PER_PAGE - 1;
 const CHANGED = 1 << 8;
@@ -15,12 +18,15 @@ export const FIRST_FREE_FLAG = 1 << 9;
 export abstract class Row {
   /** The page that holds the row. Undefined before the row is added and after it is removed. */
   page: Page | undefined = undefined;
-  /** The row's current contribution to the state hash, as two 32-bit integers so that V8 needs no heap numbers. */
+  /**
+   * The first half of the row's current contribution to the state hash; `summedB` is the second. Each half is a 32-bit
+   * integer, which V8 stores without allocating.
+   */
   summedA = 0;
   summedB = 0;
   /**
-   * The position in the page and all flags, packed into one integer. Separate fields would cost 16 MB for a million
-   * waiting jobs.
+   * The row's position in its page and its boolean flags, packed into one integer to save memory. Every job is a row,
+   * and separate fields would cost 16 MB more per million jobs.
    */
   private bits = 0;
 
@@ -53,25 +59,34 @@ export abstract class Row {
 
 /** Describes how the rows of one kind are stored and hashed. */
 export interface RowKind<Entry extends Row, Value> {
-  /** The letter that prefixes this kind's checkpoint keys and seeds its hashes. Never reuse it for another kind. */
+  /**
+   * A letter that identifies this kind of row. It is the prefix of the rows' checkpoint keys, and the seed of their
+   * hashes. Never reuse it for another kind.
+   */
   readonly letter: string;
   /** The shape of the row's replicated data. */
   readonly shape: Shape<Value>;
   readonly valueOf: (entry: Entry) => Value;
-  /** 1 to 256. Larger pages make checkpoints smaller and faster, but more is rewritten when one row changes. */
+  /**
+   * How many rows one checkpoint record (a page) holds, from 1 to 256. Larger pages make checkpoints smaller and
+   * faster, but a change to one row rewrites its whole page.
+   */
   readonly rowsPerPage: number;
 }
 
-/** Rows that were added consecutively. A page is one record of a checkpoint. */
+/** A group of rows that were added one after another. Each page is stored as one record in a checkpoint. */
 export class Page {
   readonly rows: Row[] = [];
-  /** The number of rows ever added. The space of removed rows is not reused. */
+  /** The number of rows ever added to this page. Removing a row doesn't lower it, so the freed space is not reused. */
   filled = 0;
   /** True if the page has changed since the last checkpoint. */
   isChanged = false;
   /** True if a row of the page has changed since the state hash was last updated. */
   isUnsettled = false;
-  /** True if the checkpoint contains this page, so that its deletion must be reported as a change. */
+  /**
+   * True if the stored checkpoint contains this page. If such a page becomes empty, the next checkpoint must delete its
+   * record.
+   */
   isCheckpointed = false;
   /** The page's encoded value for the next checkpoint, set once all its rows are hashed. Cleared when a row changes. */
   prepared: readonly unknown[] | undefined = undefined;
@@ -79,7 +94,10 @@ export class Page {
   constructor(readonly number: number) {}
 }
 
-/** All rows of one kind. Rows that come and go between two checkpoints, as most jobs do, are never written. */
+/**
+ * Holds all rows of one kind, such as all jobs, and tracks which of them the next checkpoint must write. A row that is
+ * added and removed between two checkpoints is never written; that is true of most jobs.
+ */
 export class RowTable<Entry extends Row = Row, Value = unknown> {
   private readonly pages = new Map<number, Page>();
   private open: Page | undefined = undefined;
@@ -88,8 +106,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private changedRows = 0;
   private unsettled: Page[] = [];
   /**
-   * How many pages at the start of `changed` were already encoded for the next checkpoint. Each page is encoded in
-   * advance only once, or a page that keeps changing could stop `prepare` from ever finishing.
+   * How many pages at the start of `changed` `prepare` has already encoded for the next checkpoint. It doesn't return
+   * to those pages even if they change again, because a page that keeps changing could otherwise keep it busy forever.
    */
   private preparedPages = 0;
 
@@ -97,8 +115,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
     /**
-     * Called with the rows of each page that is prepared for a checkpoint or restored from one. Such rows are likely to
-     * be long-lived.
+     * Called with the rows of each page that is about to be written to a checkpoint, or was restored from one. It tells
+     * the table's owner that these rows will probably stay for a long time.
      */
     private readonly onCheckpointed: (rows: readonly Entry[]) => void = () => undefined,
   ) {
@@ -106,8 +124,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * The number of rows that the next checkpoint would rewrite, plus the number of changed pages. The checkpoint gets at
-   * most this many records from this table.
+   * An upper bound on the work that this table adds to the next checkpoint: the number of changed pages plus the number
+   * of rows on those pages.
    */
   get changedCount(): number {
     return this.changedRows + this.changed.length;
@@ -121,7 +139,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.change(row);
   }
 
-  /** Adds a row on a page of its own. Use this for large rows that change often. */
+  /**
+   * Adds a row on a page of its own. A checkpoint rewrites a whole page when one of its rows changes, so use this for
+   * large rows that change often.
+   */
   addAlone(row: Entry): void {
     this.closePage();
     this.add(row);
@@ -202,8 +223,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
         if (row.isChanged) this.hash(row, value);
         return value;
       });
-      // Encode as columns now. Ten thousand row objects would survive several garbage collections and slow each one
-      // down.
+      // Encode the rows into column arrays right away. Keeping thousands of row objects until the checkpoint would slow
+      // down every garbage collection in between.
       if (values.length > 0) page.prepared = this.columnsOf(values);
       this.onCheckpointed(page.rows as Entry[]);
       done += page.rows.length;
@@ -246,8 +267,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * Captures the page's current rows. They are encoded only when the record is read, because encoding ten thousand at
-   * once would block the event loop.
+   * Returns the checkpoint record for a page, with the rows that the page has now. The rows are encoded later, when the
+   * record's value is read, because encoding all pages at once would block the event loop.
    */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
     const key = checkpointKey(this.kind.letter, number);

@@ -1,10 +1,12 @@
 /**
  * One record of a checkpoint. The value is plain data (numbers, strings, booleans, null, arrays and objects), which a
- * codec turns into bytes. The value may be built on each read, but always reflects the state when the record was taken.
+ * codec turns into bytes. `value` may be computed lazily, but it always shows the state as it was when the record was
+ * created.
  *
- * The key `c` holds the counters. Every other key is a letter for the kind of row and a page number. The letters
- * include `j/` jobs, `k/` idempotency keys, `h/` the pause after restoring a backup, `m/` members, `n/` nodes, `q/`
- * queue settings, `s/` client sessions with their replies, `t/` schedules and `w/` workers.
+ * The record with the key `c` holds the state machine's counters. Every other key consists of a letter for the kind of
+ * data, and a page number. The letters include `j/` for jobs, `k/` for idempotency keys, `h/` for the pause after
+ * restoring a backup, `m/` for members, `n/` for nodes, `q/` for queue settings, `s/` for client sessions with their
+ * replies, `t/` for schedules and `w/` for workers.
  */
 export interface StateRecord {
   readonly key: string;

@@ -5,8 +5,8 @@ import type { FiringDecision } from '../features/schedules/schedule.js';
 import type { WorkerScheduling, WorkerState } from '../features/workers/worker.js';
 
 /**
- * What a command changed. Every replica produces the same events, so log slot and index within the slot identify an
- * event.
+ * An event that describes a change made by a command. Every replica produces the same events in the same order. So an
+ * event is identified by its log slot and its index among that slot's events.
  */
 export type JobEvent = Change & {
   /** Set if the event is about a child job of a workflow or an array. */
@@ -51,7 +51,7 @@ type Change =
   | { readonly type: 'jobProgressed'; readonly jobId: JobId }
   /** A finished job runs again at a user's request. */
   | { readonly type: 'jobReopened'; readonly jobId: JobId }
-  /** A queue's settings changed. `revision` is 0 if the queue was reset. */
+  /** A queue's settings changed. `revision` is 0 if the queue was reset to the default settings. */
   | { readonly type: 'queueChanged'; readonly queue: string; readonly revision: number; readonly paused: boolean }
   /** The job's wait is over. Not emitted for a job that was ready when it was submitted. */
   | { readonly type: 'jobReady'; readonly jobId: JobId }
@@ -102,7 +102,8 @@ type Change =
       readonly change: Exclude<ScheduleChange, 'unchanged'>;
     }
   /**
-   * The outcome of one scheduled run, or of several consecutive runs. Each run appears in exactly one such event.
+   * Says what a schedule did when it was due, such as submitting a job or skipping the run. One event may cover several
+   * consecutive due times, and each due time appears in exactly one event.
    */
   | { readonly type: 'scheduleDecided'; readonly scheduleId: string; readonly decision: FiringDecision }
   /** The job waits for the other jobs of its schedule to finish. */

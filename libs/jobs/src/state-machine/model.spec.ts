@@ -101,7 +101,8 @@ class Comparison {
   private nodeSequence = 0;
 
   /**
-   * Runs the steps. At step `leaveFrom` the feature level is raised, so that finished jobs start to leave the state.
+   * Runs the steps. Before the step with index `leaveFrom`, raises the feature level to the newest. From then on,
+   * finished jobs move out of the replicated state into the history.
    */
   run(steps: readonly Step[], leaveFrom: number): void {
     for (const [at, it] of steps.entries()) {
@@ -136,8 +137,8 @@ class Comparison {
   }
 
   /**
-   * Compares both states as one string per step, because thousands of separate expectations would dominate the run
-   * time.
+   * Checks that the state machine and the reference model have the same state. Each state is compared as a single
+   * string, because thousands of separate `expect` calls would dominate the run time.
    */
   private compareStates(): void {
     expect(this.stateOfMachine()).toBe(this.stateOfModel());
@@ -242,8 +243,9 @@ class Comparison {
   }
 
   /**
-   * Builds a reference to one of a job's attempts; `back` is 0 for the latest. A `strange` of 1, 2 or 3 makes the
-   * reference invalid, with a wrong attempt number, token generation or token counter.
+   * Builds a reference to one of a job's attempts. `back` counts back from the latest attempt, which is 0. `strange`
+   * makes the reference invalid on purpose: 1 gives a wrong attempt number, 2 a wrong generation in the fencing token,
+   * and 3 a wrong counter in the fencing token.
    */
   private ref({ job, back, strange: odd }: { job: number; back: number; strange: number }): AttemptRef {
     const jobId = this.jobId(job);
@@ -284,7 +286,10 @@ class Comparison {
   }
 }
 
-/** The inverse of `jobId()`: returns the number that selects this job. It only works for the newest jobs. */
+/**
+ * Returns the number that makes `jobId()` pick this job. `jobId()` picks only among the newest jobs, so the job must be
+ * one of those.
+ */
 function pickOf(submitted: readonly string[], jobId: string): number {
   return submitted.length - 1 - submitted.indexOf(jobId);
 }
@@ -309,7 +314,10 @@ const openAll: readonly Exclude<Step, { kind: 'repeat' }>[] = [0, 1, 2, 3].map((
   newer: 0,
   held: 0,
 }));
-/** The step at which the newest feature level starts: at once, partway through the run, or never. */
+/**
+ * The index of the step at which the test raises the feature level to the newest: at once, partway through the run, or
+ * never.
+ */
 const leaveFrom = fc.constantFrom(0, 40, Infinity);
 const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
 /** A fixed example that random runs rarely reach: a busy worker is drained and its deadline passes. */
@@ -327,7 +335,10 @@ const losses: Step[] = [
     { kind: 'lose', picks: [{ job: 0, back: 0, strange: 0 }] },
   ]),
 ];
-/** A fixed example that random runs rarely reach: the worker that holds an attempt reports this outcome. */
+/**
+ * Builds a fixed test case in which a worker reports this outcome for its attempt. Random runs rarely produce that
+ * sequence.
+ */
 const endsAs = (outcome: AttemptOutcome): Step[] => [
   { kind: 'submit', count: 1, shape: 0 },
   { kind: 'assign', picks: [{ job: 0, worker: 0, strange: 0 }] },
@@ -397,7 +408,7 @@ describe('state machine against the plain model', () => {
   });
 });
 
-/** Checks that the events form a possible history, and that they agree with the final state. */
+/** Checks that the emitted events are in a possible order for each job, and that they agree with the final state. */
 function expectTrueStory(driver: Driver, submitted: readonly string[]): void {
   const active = new Map<string, string>();
   const states = new Map<string, string>();

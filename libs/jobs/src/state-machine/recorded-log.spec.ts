@@ -11,7 +11,7 @@ import { createJobsStateMachine, restoreJobsStateMachine } from './state-machine
 interface RecordedLog {
   readonly options: Partial<JobsOptions>;
   readonly entries: readonly {
-    /** `envelope` is the text of the record as it lies in the log. */
+    /** The entry's commands. Each `envelope` is the encoded command exactly as the log stores it. */
     readonly commands: readonly { readonly stampMs: number; readonly envelope: string }[];
     /** State hash after the entry. */
     readonly stateHash: string;
@@ -19,8 +19,8 @@ interface RecordedLog {
 }
 
 /**
- * A log with state hashes, recorded once. If the hashes change, replicated behaviour has changed, which needs a feature
- * level.
+ * A recorded log, with the state hash after each entry. If replaying it gives other hashes, the state machine's
+ * behaviour has changed. Such a change must be put behind a new feature level, or old and new replicas would diverge.
  */
 const recorded = JSON.parse(
   readFileSync(join(__dirname, '..', '..', 'testdata', 'recorded-log.json'), 'utf8'),

@@ -91,7 +91,10 @@ export class CheckpointedReplica {
   }
 }
 
-/** Serializes everything that readers can see of a state, distinguishing `undefined` from a missing field. */
+/**
+ * Serializes everything that queries can see of a state machine, for comparing replicas. An `undefined` field is
+ * distinguished from a missing one.
+ */
 export function viewOf(machine: CheckedJobsStateMachine): string {
   const classes = Array.from(machine.readyClasses(), ({ classKey, queue, task, workerLabels, jobs }) => ({
     classKey,

@@ -16,7 +16,7 @@ import type { JobsOptions } from '../state-machine/options.js';
 import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
 import type { JobsView } from '../state-machine/state-machine-port.js';
 
-/** Small limits, so that even a short run drops, expires and retires many records. */
+/** State machine options with small limits, so that even a short test run removes many old records. */
 export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   groupId: 7,
   generation: 3,
@@ -48,7 +48,10 @@ export const COMMAND_KINDS = [
   'queue',
 ] as const;
 
-/** Random numbers that select one command. They are resolved against the state when the command is generated. */
+/**
+ * Random numbers that select one command. When the command is generated, they pick among the jobs and workers that
+ * exist at that moment.
+ */
 export interface Choice {
   readonly kind: (typeof COMMAND_KINDS)[number];
   readonly a: number;
@@ -57,7 +60,10 @@ export interface Choice {
   readonly d: number;
 }
 
-/** Ids with slashes, which would collide if checkpoint keys were built by appending to an id. */
+/**
+ * Coordinator ids for tests. Some are another id plus a slash and a suffix, to catch checkpoint keys that collide
+ * because they are built by appending to an id.
+ */
 const COORDINATORS = ['c1', 'c1/2', 'c1/00000000002', 'c2'] as const;
 export const WORKERS = ['w1', 'w1/x', 'w2', 'w3', 'w4'] as const;
 export const SCHEDULES = ['backup', 'backup/x', 'mail'] as const;
@@ -82,7 +88,7 @@ export class CommandGenerator {
   constructor(
     private readonly view: JobsView,
     private readonly coordinators: readonly string[] = COORDINATORS,
-    /** Jobs that have left the state, for retries from history. */
+    /** Finished jobs that have moved from the replicated state to the history. Retry commands may pick them. */
     private readonly retired: readonly JobRecord[] = [],
   ) {}
 
@@ -108,8 +114,9 @@ export class CommandGenerator {
     this.sessions.set(nodeId, session);
     if (b % 29 === 0)
       Object.assign(session, { incarnation: session.incarnation + 1, sequence: 0, acknowledgedBelow: 1 });
-    // Usually take the next sequence number. Sometimes repeat one, send as a process that has since restarted, or jump
-    // so far ahead that stored replies are forgotten.
+    // Choose the command's sequence number within its client session. Usually it is the next number. Sometimes it
+    // repeats an earlier number, comes from a process that has since restarted, or jumps so far ahead that the session
+    // drops its stored replies.
     if (c % 31 === 0) session.sequence += CLIENT_SESSION_WINDOW - 2;
     const repeats = d % 9 === 0 && session.sequence > 0;
     if (!repeats) session.sequence += 1 + (c % 3 === 0 ? 1 : 0);
@@ -340,7 +347,7 @@ function placementFor(shape: number): PlacementRequest {
   }
 }
 
-/** Returns labels that include a name with a special meaning for plain objects. */
+/** Returns test labels. Some have names that plain JavaScript objects treat specially, such as `__proto__` and `10`. */
 function labelsOf(choice: number): Readonly<Record<string, string>> {
   if (choice % 4 === 0) return {};
   return Object.fromEntries([

@@ -1,19 +1,24 @@
 /** The time allowed for killing an attempt once its lease has lapsed. */
 const KILL_BUDGET_MS = 500;
 /**
- * Two clocks are assumed to drift apart by at most 1/500 of the elapsed time. NTP slews each monotonic clock by up to
- * 500 ppm; the remainder allows for inaccurate oscillators.
+ * Dividing a duration by this number gives the most that two hosts' clocks are assumed to drift apart in that time (0.2
+ * %). NTP can speed up or slow down each clock by 0.05 %, which explains half of that. The other half allows for
+ * inaccurate oscillators.
  */
 const DRIFT_DIVISOR = 500;
 const MIN_MARGIN_MS = 700;
 
-/** The time of the last heartbeat before any was acknowledged: long ago, but finite, so that it survives JSON. */
+/**
+ * A timestamp far in the past, used until the first heartbeat is acknowledged. It isn't `-Infinity`, because JSON can't
+ * represent that.
+ */
 const NEVER_MS = -1e12;
 
 /**
- * How long a worker may keep running an attempt after SENDING its last acknowledged heartbeat: `lostAfterMs` minus a
- * margin of at least 0.7 s for clock drift and killing. The coordinators wait the full `lostAfterMs` from the later
- * receipt, so the old attempt has ended before a new attempt starts.
+ * Returns the length of a worker's lease: how long it may keep running an attempt, counted from when it sent its last
+ * acknowledged heartbeat. The lease is `lostAfterMs` minus a margin of at least 0.7 s for clock drift and for killing
+ * the attempt. The coordinators wait the full `lostAfterMs`, counted from when they received that heartbeat. So the old
+ * attempt has ended before they start a new one.
  */
 export function workerLeaseMs(lostAfterMs: number): number {
   const marginMs = Math.max(MIN_MARGIN_MS, KILL_BUDGET_MS + Math.ceil(lostAfterMs / DRIFT_DIVISOR));
@@ -21,18 +26,23 @@ export function workerLeaseMs(lostAfterMs: number): number {
 }
 
 /**
- * Tracks the worker's last acknowledged heartbeat, and whether the session's assignments are still valid. Times are by
- * CLOCK_MONOTONIC.
+ * Tracks the worker's last acknowledged heartbeat, and whether the jobs assigned in its current session may still be
+ * started. All times come from CLOCK_MONOTONIC.
  *
- * An assignment can sit in a stalled connection until long after its attempt was declared lost. Meanwhile heartbeats,
- * which have their own connection, may be acknowledged again. A lease counted from those heartbeats would let the
- * attempt run alongside its retry. However, an attempt is declared lost only after the leader has received nothing from
- * its worker for `lostAfter`, not even the Hello that opens a session. So a session's assignments are valid if, since
- * its Hello, every gap between heartbeats was shorter than the lease.
+ * A recent heartbeat alone doesn't prove that an assignment is valid. The assignment may have been stuck in a stalled
+ * connection while the leader declared the attempt lost and retried it elsewhere. Heartbeats use a separate connection,
+ * so they may be acknowledged again by the time the assignment arrives.
+ *
+ * The leader declares an attempt lost only after hearing nothing from the worker for `lostAfter`. So a session's
+ * assignments are valid if every gap between heartbeats was shorter than the lease, counting from the Hello message
+ * that opened the session.
  */
 export class WorkerLease {
   #heardAtMs = NEVER_MS;
-  /** Heartbeat gaps are tracked for the most recent open session, and for the session being opened. */
+  /**
+   * Measures the gaps between heartbeats for the session that was opened last. `#nextSession` does the same for a
+   * session that is still being opened.
+   */
   #session = new Silence(NEVER_MS);
   #nextSession = this.#session;
 
@@ -41,12 +51,12 @@ export class WorkerLease {
     return this.#heardAtMs;
   }
 
-  /** Call when a Hello is sent. */
+  /** Call this when the worker sends Hello, the message that asks a coordinator to open a session. */
   helloSent(nowMs: number): void {
     this.#nextSession = new Silence(nowMs);
   }
 
-  /** Call when the session's Welcome arrives. */
+  /** Call this when the coordinator's Welcome message arrives, which confirms that the new session is open. */
   welcomed(): void {
     this.#session = this.#nextSession;
   }
@@ -66,16 +76,16 @@ export class WorkerLease {
   }
 
   /**
-   * Whether this session's assignments are certainly still valid. False if a lease of this length could have lapsed,
-   * even briefly, since the session opened. The assignments may then have been declared lost, and the worker must open
-   * a new session to find out.
+   * Whether the jobs assigned in the current session are certainly still this worker's. Returns false if, at any time
+   * since the session opened, no heartbeat was acknowledged for `leaseMs`. The coordinators may then have given the
+   * jobs to another worker, and this worker must open a new session to find out.
    */
   isSure(leaseMs: number, nowMs: number): boolean {
     return this.#session.longestMs(nowMs) < leaseMs;
   }
 }
 
-/** The longest time without an acknowledged heartbeat since a Hello. */
+/** Measures the longest time that a worker went without an acknowledged heartbeat, since it asked to open a session. */
 class Silence {
   #longestMs = 0;
 

@@ -13,9 +13,9 @@ export interface Explanation {
   /** A one-sentence explanation. */
   readonly summary: string;
   /**
-   * Every reason that blocks the job, in the order in which to apply the remedies: first those that move the job ahead
-   * of others, then those that make room. Once all remedies are applied, the job starts with the next plan, unless
-   * other jobs have taken the room. Empty if nothing blocks the job.
+   * Every reason why the job can't start, each with a remedy. Empty if nothing blocks the job. The list is in the order
+   * in which to apply the remedies: first those that move the job ahead of other jobs, then those that add capacity.
+   * After all remedies, the job starts at once, unless other jobs have taken the capacity.
    */
   readonly hindrances: readonly PendingReason[];
 }
@@ -86,7 +86,7 @@ function overlapping(view: JobsView, jobId: string, scheduleId: string): Pending
   };
 }
 
-/** Picks the most informative pending reason, for use in the summary. */
+/** Picks the most informative of the reasons why a job is waiting, for the one-sentence summary. */
 function headline(hindrances: readonly PendingReason[]): PendingReason | undefined {
   const [first] = hindrances;
   if (first !== undefined && WAITS.has(first.code)) return first;

@@ -13,9 +13,9 @@ interface Ahead {
 }
 
 /**
- * Reports the jobs that are ahead of this job and would use up the capacity of its queue, its limit key or its workers.
- * `isAlone` means that no other pending reason was found; the jobs ahead in its queue are then reported even if
- * capacity is not scarce.
+ * Explains that this job is waiting because other jobs are ahead of it, and will use up the capacity of its queue, its
+ * per-key limit or its workers. `isAlone` means that no other reason for the wait was found. The jobs ahead of it in
+ * its queue are then reported even if there is capacity for all of them.
  */
 export function orderReasons(
   view: JobsView,
@@ -43,8 +43,8 @@ export function orderReasons(
 }
 
 /**
- * Counts the jobs with other limit keys that would also start if the per-key limit were raised, since all keys share
- * that limit.
+ * If this job is held back by its queue's per-key limit, the suggested remedy is to raise that limit. That also
+ * releases jobs with other keys, which then compete with this job. Returns how many such jobs are ahead of it.
  */
 function openedByRemedy({ key }: ReadyPlace): number {
   return key !== undefined && key.active >= key.limit ? key.otherKeys : 0;
@@ -63,8 +63,9 @@ function aheadInKey({ key }: ReadyPlace): Ahead[] {
 }
 
 /**
- * Finds the jobs that are ahead of this job and compete for the same workers. Returns nothing if they are all in this
- * job's queue and were already reported as ahead in that queue.
+ * Finds the jobs that are ahead of this job and compete for the same workers. `isQueueNamed` means that the jobs ahead
+ * in this job's own queue were already reported. If those are the only competitors, returns nothing, so that they
+ * aren't reported twice.
  */
 function aheadAtWorkers(
   view: JobsView,

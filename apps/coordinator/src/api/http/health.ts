@@ -7,7 +7,7 @@ import type { OwnStatus } from '../../kernel/member-status.js';
 export interface HealthCheck {
   readonly name: 'process' | 'leader' | 'state' | 'disk' | 'history';
   readonly ok: boolean;
-  /** The current condition. For a failed check, the cause and what to do. */
+  /** Describes what the check found. For a failed check, it gives the cause and what to do. */
   readonly message: string;
 }
 
@@ -63,7 +63,8 @@ function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStat
       ? { name: 'leader', ok: true, message: 'it leads' }
       : { name: 'leader', ok: false, message: `it leads, and no majority can follow (${whyNoLeader()})` };
   }
-  // `leader` may be stale, because a partitioned follower never learns of a new leader. So check for recent messages.
+  // Knowing a leader is not enough, because a follower that is cut off keeps its last known leader forever. So also
+  // check that the leader was heard from recently.
   return isInContact(own, leader)
     ? { name: 'leader', ok: true, message: `it follows ${leader}` }
     : {

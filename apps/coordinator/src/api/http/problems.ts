@@ -47,7 +47,10 @@ export class HttpError extends Error {
   }
 }
 
-/** Creates a problem. `code` is in UPPER_SNAKE_CASE, and the problem's `type` is derived from it. */
+/**
+ * Creates an HTTP error body (an RFC 9457 problem). `code` is in UPPER_SNAKE_CASE, and the body's `type` is derived
+ * from it.
+ */
 export function problemOf(
   status: number,
   code: string,
@@ -89,8 +92,8 @@ export interface ProblemModules {
 }
 
 /**
- * Converts an error to the problem that the caller receives. An unexpected error is logged, and the caller gets only an
- * id to find it in the log.
+ * Converts an error to the HTTP error body (an RFC 9457 problem) that the caller receives. An unexpected error is
+ * logged, and the caller receives only an id with which to find it in the log.
  */
 export function toProblem(error: unknown, modules: ProblemModules, fieldNames: FieldNames = (field) => field): Problem {
   if (error instanceof HttpError) return error.problem;
@@ -159,7 +162,7 @@ function fromFramework(error: unknown): Problem | undefined {
   }
 }
 
-/** The problem for input that can't be parsed as an HTTP request. `code` is Node's error code. */
+/** Returns the HTTP error body for input that can't be parsed as an HTTP request. `code` is Node's error code. */
 export function unreadable(code: string): Problem {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':

@@ -44,8 +44,8 @@ export interface RouteBody {
   readonly required: boolean;
   readonly maxBytes?: number;
   /**
-   * For an `anyOf` schema, returns the index of the alternative that a body is meant to match. Validation errors refer
-   * to that alternative.
+   * For a body that may have one of several forms (an `anyOf` schema), returns the index of the form that the caller
+   * meant. Validation errors are then reported for that form only.
    */
   readonly formOf?: (body: unknown) => number;
 }

@@ -23,7 +23,8 @@ export function ownReport({
   peerIds,
 }: AccessReportModules): Report {
   const tolerated = gate.tolerated();
-  // Refresh the time of each open stream, so that a stream opened long ago shows as a current caller.
+  // `tolerated` lists the open streams that would be refused if tokens were required. Update their last-seen time
+  // without adding to their counts, so that a stream opened long ago still shows as a current caller.
   for (const { caller, reason } of tolerated) refusals.count(caller, reason, 0);
   const obstacles = [];
   if (peerIds().length > 0 && !canAuthenticateProcesses()) {

@@ -5,8 +5,9 @@ import { decodeSnapshotChunk } from '@synod/storage';
 import type { BackupChunk } from './backup-file.js';
 
 /**
- * Prepares a chunk for an unencrypted backup by removing secret values from finished jobs. Throws `BACKUP_KEY_NEEDED`
- * if the live state holds secrets, because its jobs and schedules could not run without them.
+ * Prepares a chunk of data for an unencrypted backup, which must not contain secrets. Secret values are removed from
+ * finished jobs. If unfinished jobs or schedules have secrets, this throws `BACKUP_KEY_NEEDED` instead, because they
+ * couldn't run after a restore without them.
  */
 export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (chunk.kind === 'header') return chunk;
@@ -14,8 +15,8 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (!hasMarks(data)) return chunk;
   if (chunk.kind === 'history')
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
-  // Audit log records can be ignored: the old schedule versions in them may be marked as having secrets, but the secret
-  // values are already masked.
+  // Accept the chunk if only audit log records are marked as having secrets. Those records hold old versions of
+  // schedules, whose secret values are already masked.
   if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
     return chunk;
   throw failedPrecondition(

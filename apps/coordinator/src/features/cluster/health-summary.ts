@@ -7,7 +7,7 @@ export interface ClusterCondition {
   /** Empty if there is no leader. */
   readonly leaderId: string;
   readonly workers: readonly SummaryWorker[];
-  /** Whether the cluster was restored from a backup and hasn't been released yet. */
+  /** Whether the cluster is paused after a restore from a backup, and waits for an operator to resume it. */
   readonly isHeld: boolean;
   readonly backupFailed: boolean;
   readonly nowMs: number;
@@ -38,8 +38,9 @@ export function healthSummary(condition: ClusterCondition): string {
 }
 
 /**
- * Messages for when a worker has seen a newer state of the cluster than the coordinators have. Such a message replaces
- * the whole health summary, even if all members are healthy.
+ * The messages for coordinators whose data is outdated. This is detected when a worker has seen a newer state of the
+ * cluster than the coordinators have. Such a message replaces the whole health summary, even if all members are
+ * healthy.
  */
 const OUTDATED: Readonly<Record<string, string>> = {
   oldCopies:

@@ -11,8 +11,9 @@ interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
 const CHILD_POLL_MS = 250;
 
 /**
- * Waits up to `waitMs` for a job to end. Some child jobs emit no events to wait for: those not created yet, and tasks
- * of very large arrays (marked `quiet`). These are polled instead, and checked again when their parent ends.
+ * Waits up to `waitMs` for a job to finish, normally by listening for its events. Two kinds of child job emit no
+ * events: children that their parent hasn't created yet, and the tasks of very large arrays (marked `quiet`). Those are
+ * polled instead, and are also checked when their parent finishes.
  */
 export async function untilEnded(
   { jobChanges, view, findJob }: WaitModules,

@@ -4,9 +4,9 @@ import type { CallGuard, RpcSecurity } from '@synod/rpc';
 import { MEMBERS, WORK } from '../../api/access/permissions.js';
 
 /**
- * Guards the internal RPCs while a group is being founded. Normally each feature declares the permissions of its RPCs,
- * but the features don't exist yet, so the guard is chosen by service name. A test checks that the result matches the
- * permissions of a running coordinator.
+ * Returns the access checks for the RPCs between coordinators, for use while a new cluster is still being formed. A
+ * running coordinator takes these checks from its features, but the features aren't created until the cluster exists.
+ * So this function picks the check by service name. A test verifies that both ways give the same checks.
  */
 export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guardRegistry = registryGuard(security);

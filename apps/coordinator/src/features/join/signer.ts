@@ -51,8 +51,9 @@ export class Signer {
   }
 
   /**
-   * Issues a join token. `invitation` is the leader's token that admits a coordinator to the group, or empty for other
-   * roles.
+   * Issues a join token, with which a new host can obtain its certificate. If the new host is a coordinator,
+   * `invitation` is the leader's permission for it to join the group, and is embedded in the token. For other hosts it
+   * is empty.
    */
   async invite(grant: Grant, invitation: string): Promise<string> {
     const { id, logger } = this.modules;
@@ -66,8 +67,9 @@ export class Signer {
   }
 
   /**
-   * Issues a server certificate for the join port from the signing CA, and returns that CA's fingerprint. The
-   * coordinator's own certificate can't be used, because during a CA rotation it is still signed by the old CA.
+   * Gives the server that new hosts contact a fresh TLS certificate, signed by the CA that also signs their
+   * certificates. Returns that CA's fingerprint. The coordinator's usual certificate can't be used here, because while
+   * the CA is being replaced, that certificate is still signed by the old CA.
    */
   private async presentAuthority(): Promise<string> {
     const { id: name, address } = this.modules;

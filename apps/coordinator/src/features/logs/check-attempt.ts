@@ -5,11 +5,11 @@ import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Returns the job after checking that the requested attempt exists. Call this only after `reads.pass()`, which waits
- * until this replica is up to date.
+ * Returns the job, after checking that the attempt whose output is requested exists. Call this only after
+ * `reads.pass()`, which waits until this replica is up to date.
  *
- * Throws `jobUnknown` for an unknown job. Throws `invalidRequest` for an unknown attempt, whose output would otherwise
- * just look empty. That error isn't NOT_FOUND, because clients would assume a lagging replica and retry.
+ * Throws `jobUnknown` for an unknown job. Throws `invalidRequest` for an unknown attempt, because its output would
+ * otherwise just look empty. (NOT_FOUND would be wrong here: clients take that to mean a lagging replica, and retry.)
  *
  * With `follow`, the request may also name a future attempt, or an old one that the job record no longer lists.
  */

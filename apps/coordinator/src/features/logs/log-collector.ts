@@ -21,20 +21,20 @@ interface Copy {
 /** The most logs that are copied live while their attempts run. Other logs are copied after their attempts end. */
 const MAX_FOLLOWED = 96;
 /**
- * Limits for copying the logs of finished attempts: how many copies run at once, and how many may wait in the queue.
- * When the queue is full, a log is not archived and stays only on its worker.
+ * The most logs of finished attempts that are copied to the archive at once. Further logs wait in a queue of at most
+ * `MAX_WAITING`. If that queue is full, a log is not archived and stays only on its worker.
  */
 const MAX_COPYING = 8;
 const MAX_WAITING = 10_000;
-/** How often a live copy is flushed to the archive. */
+/** How often the log of a still running attempt is flushed to the archive while it is being copied. */
 const FLUSH_INTERVAL_MS = 10_000;
 
 /**
- * Copies logs into the archive from the workers that are connected to this coordinator. It uses the same streams as
- * readers do, and pulls only as fast as the archive writes.
+ * Copies job logs into the archive, from the workers that are connected to this coordinator. It reads a log in the same
+ * way as a user's request does, and only as fast as the archive can write.
  *
- * Copying is best effort. An interrupted copy keeps what it received. When the attempt ends, the log is copied again
- * from the start, provided that the worker is connected to some coordinator.
+ * Copying is best effort. If the copy of a running attempt's log is interrupted, the part received so far is kept. When
+ * the attempt ends, its log is copied again from the start, provided that the worker is connected to some coordinator.
  */
 export class LogCollector {
   private readonly inProgress = new Set<string>();

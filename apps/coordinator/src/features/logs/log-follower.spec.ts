@@ -26,9 +26,12 @@ class TestLog {
   readonly requests: JobLogsRequest[] = [];
   state: JobState = 'running';
   attempts: AttemptRecord[] = [];
-  /** The chunks that each successive read returns. The last entry repeats. */
+  /**
+   * What the fake log returns: one list of chunks for each successive read. The last list is repeated for all later
+   * reads.
+   */
   readings: Chunk[][] = [[]];
-  /** Whether a read fails at its end because the worker is unreachable. */
+  /** Whether a read should fail after its last chunk, as it does when the worker is unreachable. */
   isIncomplete = (): boolean => false;
   private readonly abort = new AbortController();
 

@@ -10,7 +10,10 @@ export interface ListJobsModules {
 
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const SCANNED_AT_ONCE = 10_000;
-/** The size limit of a page. Messages between client and coordinator may have 8 MiB. */
+/**
+ * The maximum size of the jobs in one page of results. It leaves a wide margin below the 8 MiB limit on a message to
+ * the client.
+ */
 const MAX_PAGE_BYTES = 4 * 1024 * 1024;
 const ATTEMPT_FRAME_BYTES = 300;
 
@@ -19,7 +22,10 @@ export interface JobsPage {
   readonly nextPageToken: string;
 }
 
-/** Returns a page of active and finished jobs as one list, newest first. A short page need not be the last. */
+/**
+ * Returns one page of a list that combines active and finished jobs, newest first. More pages may follow even if this
+ * page isn't full.
+ */
 export async function listJobs(
   modules: ListJobsModules,
   query: ListJobsQuery,
@@ -35,14 +41,15 @@ export async function listJobs(
   const all = summary ? found.map(summaryOf) : found;
   const jobs = all.slice(0, fitting(all, limit));
   const isCut = jobs.length === limit || jobs.length < all.length;
-  // Check visibility on the full record, because a summary omits the steps and their queues.
+  // Check the caller's access against each job's full record. The summary of a workflow omits its steps, whose queues
+  // also decide who may see it.
   const visible = jobs.filter((_, at) => isVisible(found[at] as JobRecord));
   return { jobs: visible, nextPageToken: pageTokenToWire(isCut ? jobs.at(-1)?.jobId : seenThrough) };
 }
 
 /**
- * Scans the active jobs in batches, yielding to the event loop between them. Labels and waiting jobs are not indexed,
- * so a filter may have to scan a million jobs.
+ * Returns the active jobs that match the query. Some filters, such as labels, have no index, so this may have to scan a
+ * million jobs. It therefore scans in batches, and yields to the event loop between them.
  */
 async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];
@@ -56,7 +63,8 @@ async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): 
 }
 
 /**
- * Merges both lists, newest first. Removes duplicates: a job that moved to the history between the reads is in both.
+ * Merges the active jobs and the jobs from the history into one list, newest first. A job that finished between the two
+ * reads is in both lists, so duplicates are removed.
  */
 function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): readonly JobRecord[] {
   const byId = new Map([...retired, ...active].map((job) => [job.jobId, job]));

@@ -13,11 +13,14 @@ export interface FeatureLevelsModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes a command at most once, and never to a later leader. */
+  /** Proposes a command once. If leadership changes, the command is not sent again to the new leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Checking is cheap, and should be frequent: a new group refuses newer commands until its level has been raised. */
+/**
+ * How often the leader checks whether it can raise the group's feature level. The interval is short because a new group
+ * refuses commands of newer features until the level is raised, and the check is cheap.
+ */
 const CHECK_INTERVAL_MS = 200;
 
 /**
@@ -34,7 +37,8 @@ export class FeatureLevels implements LeaderTask {
 
   private check(): number | Promise<number> {
     const { view, ownLevel, peers, clock } = this.modules;
-    // The level never falls, so there is nothing left to check.
+    // The group already runs at the highest feature level that this node supports. The level never falls, so stop
+    // checking.
     if (view.featureLevel >= ownLevel) return Infinity;
     const nowMs = clock.monotonicMs();
     const level = Math.min(ownLevel, ...peers().map((peer) => (isReachable(peer, nowMs) ? peer.featureLevel : 0)));

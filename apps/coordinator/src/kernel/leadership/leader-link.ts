@@ -9,7 +9,9 @@ import type {
   WireHeldPromiseInput,
 } from '@synod/wire';
 
-/** The part of a Forward call that the link needs. */
+/**
+ * The methods that this class uses of the gRPC `Forward` stream, over which a follower sends requests to the leader.
+ */
 export interface ForwardCall {
   write(request: WireForwardRequestInput): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -18,7 +20,10 @@ export interface ForwardCall {
   cancel(): void;
 }
 
-/** The link broke, or the peer is not the leader. The outcome of the request is unknown. */
+/**
+ * Thrown when the connection to the leader broke, or the other node turned out not to be the leader. The outcome of the
+ * request is unknown.
+ */
 export class LinkBroken extends Error {
   override readonly name = 'LinkBroken';
 }
@@ -29,9 +34,12 @@ interface Request {
 }
 
 export interface LeaderLinkModules {
-  /** Opens a stream to the leader. Returns undefined if this node doesn't know the leader as a member. */
+  /** Opens a stream to the leader. Returns undefined if the leader is not in this node's list of members. */
   readonly open: (leader: NodeId) => ForwardCall | undefined;
-  /** This node's current Paxos promise. It is attached to each request for which a quorum must confirm the leader. */
+  /**
+   * Returns this node's current Paxos promise. It is sent with requests for which the leader must confirm that it still
+   * leads, such as reads, and counts as this node's confirmation.
+   */
   readonly promise: () => HeldPromise | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -43,7 +51,10 @@ export interface LeaderLinkModules {
 const RECONNECT_MIN_MS = 50;
 const RECONNECT_MAX_MS = 1_000;
 
-/** A follower's stream to the leader, for its commands, read-index requests and relayed heartbeats. */
+/**
+ * A follower's connection to the leader. Over it, the follower forwards commands and worker heartbeats, and asks which
+ * slot it must apply before serving a read.
+ */
 export class LeaderLink {
   private leader: NodeId | undefined;
   private call: ForwardCall | undefined;
@@ -87,7 +98,9 @@ export class LeaderLink {
     return this.request({ commands: { commands } });
   }
 
-  /** Resolves with the slot to wait for before a linearizable read. */
+  /**
+   * Asks the leader for its applied slot. Once this node has applied that slot too, it can serve a linearizable read.
+   */
   async readIndex(): Promise<number> {
     const response = await this.request({ readIndex: {}, promise: this.promise() });
     if (!response.readIndexed) throw new LinkBroken('the leader refused the read');

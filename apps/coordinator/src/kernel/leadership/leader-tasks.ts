@@ -1,12 +1,21 @@
 import type { LeaderLoop } from './leader-loop.js';
 
-/** Work that only the leader does. The kernel starts and stops it: a task never watches the leadership itself. */
+/**
+ * Work that only the leader does. `LeaderTasks` starts and stops each task when leadership changes, so a task doesn't
+ * have to watch for that.
+ */
 export interface LeaderTask {
-  /** These loops run while the task does. */
+  /** The task's background loops. They are started and stopped together with the task. */
   readonly loops?: readonly LeaderLoop[];
-  /** A cluster restored from a backup is held until an operator releases it. Only tasks that set this run meanwhile. */
+  /**
+   * Whether the task also runs while the cluster is paused after a restore from a backup. Other tasks wait until an
+   * operator ends that pause.
+   */
   readonly runsWhileHeld?: boolean;
-  /** Called before the loops start. The state holds everything that earlier leaders decided. */
+  /**
+   * Called when this node has become leader, before the task's loops start. By then the state includes everything that
+   * earlier leaders decided.
+   */
   onLeadershipGained?(): void;
   /** Called after the loops have stopped, also on shutdown. */
   onLeadershipLost?(): void;

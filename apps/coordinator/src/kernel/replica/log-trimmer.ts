@@ -6,7 +6,7 @@ import { trimTarget } from './trim-policy.js';
 import type { TrimOptions } from './trim-policy.js';
 
 export interface LogTrimmerModules {
-  /** Undefined before the replica has started. */
+  /** Returns the replica's status, or undefined before the replica has started. */
   readonly status: () => ReplicaStatus | undefined;
   readonly nowMs: () => number;
   readonly diskLevel: () => DiskLevel;
@@ -16,7 +16,10 @@ export interface LogTrimmerModules {
   readonly trim: (throughSlot: Slot) => void;
 }
 
-/** The weight of one entry in the moving average of entry sizes, which thus covers the last few thousand entries. */
+/**
+ * The weight of the newest entry in the moving average of log entry sizes. With this weight, the average reflects the
+ * last few thousand entries.
+ */
 const WEIGHT = 1 / 4_096;
 
 /** Trims the log as the checkpoint advances. */
@@ -26,7 +29,10 @@ export class LogTrimmer {
 
   constructor(private readonly modules: LogTrimmerModules) {}
 
-  /** Called for each applied entry. Tracks the average entry size, which limits how many slots are kept. */
+  /**
+   * Called for each applied log entry. Updates the average entry size, which is used to work out how many slots the log
+   * may keep.
+   */
   applied(entry: Entry): void {
     this.entries += 1;
     const weight = Math.max(WEIGHT, 1 / this.entries);

@@ -24,12 +24,13 @@ import { logLeadership } from './leadership-log.js';
 /** Receives the replica's events. All methods are called synchronously, in order. */
 export interface ReplicaListener {
   /**
-   * Called once per slot, in order. `proposalIds` is set if this node proposed the entry during its current leadership.
+   * Called for each applied log entry, in slot order. `proposalIds` is set if this node is the leader and proposed the
+   * entry since it was last elected.
    */
   applied(slot: Slot, entry: Entry, proposalIds: readonly number[] | undefined): void;
   refused(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void;
   leadershipChanged(leadership: Leadership): void;
-  /** A peer reported a newer member set than the local log has reached. */
+  /** Called when a peer reports a member set that is newer than any in this node's log. */
   membersReported(set: MemberSet): void;
 }
 
@@ -45,8 +46,8 @@ export interface Leadership {
 }
 
 /**
- * Executes the consensus core's snapshot effects. Results are reported through the host's `snapshot…` methods, never
- * synchronously from within these calls.
+ * Fetches and installs snapshots when the consensus core asks for that. An implementation reports results later,
+ * through the `snapshot…` methods of `ReplicaHost`, and never synchronously from within these calls.
  */
 export interface SnapshotPort {
   fetch(peer: NodeId, aboveSlot: Slot): void;
@@ -60,15 +61,18 @@ export type DeathCause =
   /** The log contains an entry that only a newer version can apply. */
   | 'programOutdated'
   | 'persistFailed'
-  /** A peer knows this node id with another data directory (I10). */
+  /** A peer has seen this node id with a different data directory, so this node may have lost data (invariant I10). */
   | 'storageIdRefused'
-  /** The data directory is an older copy: it lacks flushes that this node once reported to another member. */
+  /**
+   * This node's data directory was replaced by an older copy: its count of log flushes is lower than a count that the
+   * node once reported to another member.
+   */
   | 'oldCopy'
   /** This member was removed, and the group no longer needs its data. */
   | 'removed'
-  /** The group was restored or recovered without this member. */
+  /** The cluster was replaced by a restored or recovered cluster that doesn't include this member. */
   | 'superseded'
-  /** A majority has a different state at the same slot (I11). */
+  /** A majority of the members has a different state than this node at the same slot, which breaks invariant I11. */
   | 'stateDiffers';
 
 export interface ReplicaHostModules {
@@ -85,12 +89,16 @@ export interface ReplicaHostModules {
   readonly die: (reason: string, cause: DeathCause) => void;
 }
 
-/** If the core's last tick is at least this old, it gets a new tick before the next input. */
+/**
+ * How outdated the consensus core's notion of the time may be. If its last tick is at least this old, it gets a new
+ * tick before the next input.
+ */
 const MAX_TIME_LAG_MS = 10;
 
 /**
- * Drives the pure consensus core: feeds it inputs and executes its effects in order. The host never delays an effect,
- * because the core itself withholds whatever must wait for a flush (I6).
+ * Runs the consensus core, which does no I/O itself. This class feeds the core its inputs, and executes the resulting
+ * effects (such as sends and writes) immediately and in order. That is safe because the core emits a message only after
+ * the writes that it depends on are flushed (invariant I6).
  */
 export class ReplicaHost {
   private readonly inputs: Input[] = [];
@@ -99,7 +107,10 @@ export class ReplicaHost {
   private stopped = false;
   private readonly transfers = new Map<number, (outcome: TransferOutcome) => void>();
   private readonly memberChanges = new Map<MemberSet, (outcome: MembersOutcome) => void>();
-  /** The storage id that each peer had at first contact, in this run or an earlier one (I10). */
+  /**
+   * The storage id (the id of the data directory) that each peer had when it first contacted this node, even before a
+   * restart. A peer must never appear with another one (invariant I10).
+   */
   private readonly storageIds = new Map<NodeId, string>();
   private replica: Replica | undefined;
   private nextReadId = 1;
@@ -111,7 +122,8 @@ export class ReplicaHost {
   constructor(private readonly modules: ReplicaHostModules) {}
 
   /**
-   * Starts the core with a tick; earlier inputs are dropped. The state must already be at the replica's applied slot.
+   * Starts the consensus core and gives it its first tick. Inputs that arrived before this call were dropped. The state
+   * machine must already have applied the entries up to the replica's applied slot.
    */
   start(replica: Replica, peers: ReadonlyMap<NodeId, string>): void {
     if (this.replica !== undefined || this.stopped) return;
@@ -131,12 +143,17 @@ export class ReplicaHost {
     this.endMemberChanges('lost');
   }
 
-  /** The leadership that the replica last reported; undefined before its first report. */
+  /**
+   * This node's role and the current leader, as the consensus core last reported them. Undefined before the first
+   * report.
+   */
   get leadership(): Leadership | undefined {
     return this.current;
   }
 
-  /** True when this node leads and serves. */
+  /**
+   * True if this node is the leader and has applied all entries from earlier leaders, so that it can serve requests.
+   */
   get serving(): boolean {
     return this.current?.serving ?? false;
   }
@@ -169,9 +186,10 @@ export class ReplicaHost {
   }
 
   /**
-   * Returns a linearizable read point: the applied slot, once a quorum has confirmed this leader after the call. For a
-   * forwarded read, pass the `promise` that the peer sent with its request, which counts as that peer's confirmation.
-   * Rejects with {@link NotLeading}.
+   * Resolves with a slot at which a read is linearizable: this leader's applied slot, once a quorum has confirmed that
+   * it still leads. Only confirmations given after this call count. For a read that a follower forwarded, pass the
+   * Paxos `promise` that came with the request; it counts as that follower's confirmation. Rejects with {@link
+   * NotLeading}.
    */
   read(promise?: HeldPromise): Promise<Slot> {
     if (this.replica === undefined || this.stopped) return Promise.reject(new NotLeading(undefined));
@@ -208,7 +226,10 @@ export class ReplicaHost {
     this.dispatch({ type: 'checkpointFlushed', slot });
   }
 
-  /** Asks the core to trim the log. The core keeps every slot that the checkpoint doesn't cover (I7). */
+  /**
+   * Asks the consensus core to trim the log. The core never trims a slot that the checkpoint doesn't cover yet
+   * (invariant I7).
+   */
   trim(throughSlot: Slot): void {
     this.dispatch({ type: 'trim', throughSlot });
   }
@@ -222,16 +243,17 @@ export class ReplicaHost {
   }
 
   /**
-   * Reports to the core that the snapshot has replaced both the state and the durable checkpoint, so `slot + 1` is
-   * applied next. `members` is the member set at `slot`, if it has changed since the group was founded.
+   * Tells the consensus core that a snapshot at `slot` has replaced both the state in memory and the checkpoint on
+   * disk. The next entry to apply is `slot + 1`. `members` is the member set at `slot`, or undefined if the members
+   * have never changed.
    */
   snapshotInstalled(slot: Slot, members?: MemberSet): void {
     this.dispatch({ type: 'snapshotInstalled', slot, members });
   }
 
   /**
-   * Ticks the core, and schedules the next tick for when the core needs it, so that an idle coordinator rarely wakes
-   * up.
+   * Tells the consensus core the current time. Then sets a timer for the next moment at which the core has work to do,
+   * so that an idle coordinator rarely wakes up.
    */
   private tickOnTime(): void {
     const { clock, timers } = this.modules;
@@ -255,7 +277,10 @@ export class ReplicaHost {
     this.step(input);
   }
 
-  /** Steps the core with an input. Inputs that effects produce are queued, so that the core is never re-entered. */
+  /**
+   * Feeds one input to the consensus core and executes the resulting effects. If an effect produces another input, that
+   * input is queued, so that the core is never called recursively.
+   */
   private step(input: Input): void {
     const { replica } = this;
     if (replica === undefined || this.stopped) return;
@@ -329,8 +354,8 @@ export class ReplicaHost {
   private roleChanged({ role, ballot, leader, serving }: Extract<Effect, { type: 'roleChanged' }>): void {
     const before = this.current;
     this.current = { role, ballot, leader, serving };
-    // Pending membership changes end with an unknown outcome (`lost`). This doesn't affect a leader that stepped down
-    // because it removed itself: it has already applied that change and reported success.
+    // A node that no longer leads can't tell how its pending membership changes will end, so report them as `lost`. A
+    // leader that steps down because it removed itself has already reported that change as successful.
     if (role !== 'leader') this.endMemberChanges('lost');
     logLeadership(this.modules.logger, before, this.current, this.replica?.status().unfitReason ?? '');
     this.modules.listener.leadershipChanged(this.current);
@@ -397,7 +422,7 @@ export class ReplicaHost {
   }
 }
 
-/** This node does not lead, or stopped leading before a quorum confirmed it. */
+/** Thrown when this node is not the leader, or lost leadership before a quorum had confirmed that it still leads. */
 export class NotLeading extends Error {
   override readonly name = 'NotLeading';
 

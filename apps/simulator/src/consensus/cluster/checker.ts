@@ -15,7 +15,7 @@ import { Violation } from '../../common/violation.js';
 import type { DurableLog } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
 
-/** The value that one ballot proposed for one slot. There can be only one (I3). */
+/** The value that one ballot proposed for one slot. A ballot never proposes two values for a slot (invariant I3). */
 interface Proposed {
   readonly ballot: Ballot;
   readonly entry: Entry;
@@ -31,12 +31,14 @@ interface SlotHistory {
 }
 
 /**
- * Observes every node, and so knows what no single node can: which values are chosen. It counts the flushed accepts of
- * members that never lost their disk. It throws a `Violation` at the first event that breaks agreement, I1 to I6, I9,
- * I11, or the rule that a read sees everything acknowledged before it. `durability.ts` checks that enough copies
- * remain.
+ * Checks the safety of Paxos in a simulated run. It observes every node, so it knows exactly which values are chosen:
+ * those that a quorum has accepted and flushed, counting only members that never lost their disk.
  *
- * Slots are evaluated in order, because the members that choose a slot are determined by the slots below it.
+ * It throws a `Violation` at the first event that chooses two values for a slot, breaks one of the invariants I1 to I6,
+ * I9 and I11, or lets a read miss an acknowledged write. (`durability.ts` checks that enough copies of each value
+ * remain.)
+ *
+ * Slots are evaluated in order, because earlier slots determine which members vote on a later slot.
  */
 export class Checker {
   readonly members: GoverningSets;
@@ -105,7 +107,10 @@ export class Checker {
     if (compareBallots(ballot, this.highestLeader) > 0) this.highestLeader = ballot;
   }
 
-  /** Called when a node starts from its disk. Its checkpoint and the entries that it replays must all be chosen. */
+  /**
+   * Called when a node starts from its disk. Checks that its checkpoint and the log entries that it replays contain
+   * only chosen values.
+   */
   onStart(node: NodeId, log: DurableLog, checkpointSlot: Slot, replay: readonly SlotEntry[]): void {
     this.promisedInOrder.set(node, log.promised);
     this.expectTrulyChosen(node, Math.max(checkpointSlot, log.trimmedThroughSlot, log.chosenThroughSlot));
@@ -113,7 +118,10 @@ export class Checker {
     this.members.note(node, Math.max(checkpointSlot, replay.at(-1)?.slot ?? 0));
   }
 
-  /** Called when the core requests a write. I1, I2 and I3 must hold in write order, even for writes never flushed. */
+  /**
+   * Called when a node requests a log write. Checks the Paxos rules on promises and accepted values (invariants I1 to
+   * I3) in the order of the requests, including writes that never reach the disk.
+   */
   onWrite(node: NodeId, write: LogWrite): void {
     const promised = this.promisedInOrder.get(node) ?? ZERO_BALLOT;
     if (write.kind === 'promised') {
@@ -142,8 +150,9 @@ export class Checker {
   }
 
   /**
-   * Called when a node sends a message. Everything that the message reveals must already be on the sender's disk (I6,
-   * P1), and only one process may ever use a ballot (P2).
+   * Called when a node sends a message. Checks that any promise or accepted entry that the message reports is already
+   * on the sender's disk (invariant I6, pitfall P1). Also checks that no ballot is used again after a restart (pitfall
+   * P2).
    */
   onSend(node: NodeId, incarnation: number, log: DurableLog, { body }: Message): void {
     switch (body.type) {
@@ -180,7 +189,8 @@ export class Checker {
   }
 
   /**
-   * Called when a node applies a slot. It must be the next slot (I5), chosen with this value, and flushed on the node.
+   * Called when a node applies an entry. Checks that the slot is the node's next one (invariant I5), that this entry
+   * was chosen for the slot, and that the node has flushed the entry.
    */
   onApply(node: NodeId, log: DurableLog, applied: Slot, slot: Slot, entry: Entry): void {
     this.expect(slot === applied + 1, 'I5', `${node} applies ${slot} after ${applied}`);
@@ -201,7 +211,7 @@ export class Checker {
     this.onMachineDigest(node, slot, digest);
   }
 
-  /** Checks I11: nodes that have applied the same slot have the same state. */
+  /** Checks that nodes that have applied the same slot have the same state (invariant I11). */
   onMachineDigest(node: NodeId, slot: Slot, digest: string): void {
     const known = this.machineDigests.get(slot);
     if (known === undefined) this.machineDigests.set(slot, digest);
@@ -212,12 +222,18 @@ export class Checker {
     this.acknowledgedThrough = Math.max(this.acknowledgedThrough, slot);
   }
 
-  /** Reads use the node's current state, so that state must have reached the slot that the core named for the read. */
+  /**
+   * Called when the consensus core allows a read at `appliedSlot`. The read will use the node's current state, so check
+   * that the node has applied at least that slot.
+   */
   onReadable(node: NodeId, applied: Slot, appliedSlot: Slot): void {
     this.expect(applied >= appliedSlot, 'linearizable read', `${node} has applied ${applied}, not ${appliedSlot}`);
   }
 
-  /** Checks that a read answered at `appliedSlot` includes everything acknowledged before the read was sent (P7). */
+  /**
+   * Checks that a read is not stale (pitfall P7). The read was answered at `appliedSlot`, which must include every
+   * write that was acknowledged before the read was sent.
+   */
   onRead(node: NodeId, acknowledgedBefore: Slot, appliedSlot: Slot): void {
     const fresh = appliedSlot >= acknowledgedBefore;
     this.expect(
@@ -249,9 +265,11 @@ export class Checker {
   }
 
   /**
-   * True if a majority of the slot's voters has flushed this proposal. There is one exception. If the proposal's leader
-   * proposed a different value in the slot of the last membership change, it missed that change. None of its proposals
-   * for later slots can then be chosen.
+   * True if this proposal is chosen, which normally means that a majority of the slot's voters has flushed it.
+   *
+   * The exception is a leader that missed the latest membership change, and so counts votes among outdated members.
+   * Such a leader is recognized by having proposed another value in the slot of that change. None of its proposals for
+   * later slots count as chosen.
    */
   private hasQuorum(slot: Slot, { ballot, flushedBy }: Proposed): boolean {
     const set = this.members.at(slot);

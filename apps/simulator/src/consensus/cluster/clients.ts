@@ -15,7 +15,8 @@ export interface Gateway {
 }
 
 /**
- * One operation as a client saw it. Times are positions in the global order of calls and returns, so all are distinct.
+ * One read or write as a client saw it. Its start and end are not clock times but sequence numbers in the order of all
+ * starts and ends, so no two are equal.
  */
 export interface SeenOperation {
   /** The command's name in the log, or undefined for a read. */
@@ -34,7 +35,7 @@ interface Pending {
   readonly command: Uint8Array;
   readonly seen: SeenOperation;
   readonly askedAtMs: number;
-  /** The id of the latest attempt. A reply to an earlier attempt also completes the command. */
+  /** The proposal id with which the command was last sent. A reply to an earlier send also completes the command. */
   proposalId: number;
   over: boolean;
 }
@@ -59,7 +60,10 @@ interface ClientState {
 
 const RETRY_AFTER_MS = 400;
 const SURGE_COMMANDS = 60;
-/** The id of a special client that sends nothing by itself. It is used for surges and for the final checks. */
+/**
+ * The id of a special client that generates no load by itself. Sudden bursts of commands and the commands of the final
+ * checks are sent under this id.
+ */
 const SURGE_CLIENT = 0;
 
 /**
@@ -69,7 +73,10 @@ const SURGE_CLIENT = 0;
  */
 export class Clients {
   readonly latencies = new LatencyHistogram();
-  /** The commands that the current group has acknowledged: maps each command's name to the slot in the reply. */
+  /**
+   * Maps the name of each acknowledged command to the log slot given in its reply. It covers only the time since the
+   * group was last restored or recovered.
+   */
   readonly acknowledged = new Map<string, Slot>();
   readonly proposed = new Set<string>();
   private history: SeenOperation[] = [];
@@ -103,15 +110,18 @@ export class Clients {
     this.stopped = true;
   }
 
-  /** The number of commands acknowledged by all groups, including former ones. */
+  /**
+   * The number of acknowledged commands in the whole run, including those from before the group was restored or
+   * recovered.
+   */
   get acknowledgedCount(): number {
     return this.acknowledgedBefore + this.acknowledged.size;
   }
 
   /**
-   * Switches to a recovered or restored group. Any write that is missing from the group's initial state is lost, even
-   * if it was acknowledged. So the operation history for the linearizability check restarts from that state's values,
-   * and pending commands count as new calls.
+   * Points the clients at a group that was recovered or restored after a disaster. The new group may lack writes that
+   * the old group had acknowledged, which would fail the linearizability check. So the recorded operations start afresh
+   * from the new group's initial values, and unanswered commands are recorded as new calls.
    */
   switchToGroup({ checker, startsAfter: appliedSlot, origin }: Group): void {
     const truth = origin.truth ?? new KeyValueMachine();
@@ -201,7 +211,8 @@ export class Clients {
       attempts.push({ pending, proposalId });
       byClient.set(pending.clientId, attempts);
     }
-    // Wait longer when no leader is known, because an immediate retry would be refused too.
+    // Choose the delay before the retry. If no leader is known, a quick retry would be refused too, so use the longer
+    // delay.
     const [minMs, maxMs] = leader === undefined ? [20, 100] : [1, 20];
     for (const [clientId, attempts] of byClient) {
       this.redirect(clientId, leader);
@@ -228,8 +239,8 @@ export class Clients {
   }
 
   /**
-   * Returns the history for the linearizability checker, without unanswered reads, which constrain nothing. `orderOf`
-   * gives the position at which a command took effect, as a hint for the search.
+   * Returns the operations for the linearizability checker. Unanswered reads are left out, because they prove nothing.
+   * `orderOf` tells in which order the commands took effect; the checker uses that only as a hint for its search.
    */
   operations(orderOf: (name: string) => number, orderOfSlot: (slot: Slot) => number): Operation<KvInput, string>[] {
     return this.history

@@ -18,10 +18,13 @@ export interface OperatorModules {
   readonly origin: GroupOrigin;
 }
 
-/** A requested membership change. It stays pending until a leader's member set shows that it has happened. */
+/**
+ * A requested membership change. It stays pending until some leader's list of members shows that the change has
+ * happened.
+ */
 type ChangeRequest =
   | { readonly kind: 'join'; readonly nodeId: NodeId; readonly member: Member }
-  /** With `handsOver`, a leader transfers leadership before it is removed. */
+  /** Removes a node. If `handsOver` is set and the node is the leader, it transfers leadership first. */
   | { readonly kind: 'leave'; readonly nodeId: NodeId; readonly handsOver: boolean };
 
 interface Change {
@@ -35,14 +38,18 @@ const POLL_INTERVAL_MS = 40;
 const HEARD_WITHIN_MS = 500;
 /** A joining node becomes a voter once its log is at most this many slots behind. */
 const CAUGHT_UP_SLOTS = 20;
-/** The longest delay before a removed member is wiped. Until then it may learn of its removal from its peers. */
+/**
+ * The longest delay before the simulation stops a removed member and wipes its disk. The delay gives the member a
+ * chance to learn of its removal from its peers.
+ */
 const MAX_WIPE_DELAY_MS = 400;
 
 /**
- * Changes the membership as coordinators and human operators do. A joining node becomes a voter once it has caught up,
- * and the member that it replaces leaves in the same entry. A change waits until a majority of the new members
- * responds, and is retried with every new leader. Removed hosts are wiped once a leader reports that they are no longer
- * needed.
+ * Simulates the membership changes that coordinators and human operators make.
+ *
+ * A joining node becomes a voter once it has caught up. If it replaces a member, the same log entry removes that
+ * member. A change is proposed only when a majority of the resulting voters responds, and is proposed again to each new
+ * leader. A removed node's disk is wiped once a leader reports that the group no longer needs it.
  */
 export class MemberOperator {
   private requests: ChangeRequest[] = [];
@@ -84,7 +91,10 @@ export class MemberOperator {
     return [...present.map(({ nodeId }) => nodeId), ...joining].filter((id) => !leaving.has(id));
   }
 
-  /** Requests that a node joins. It gets a new name, or sometimes the name of a wiped node. */
+  /**
+   * Requests that a new node joins the group. The node usually gets a new name, but sometimes reuses the name of a
+   * removed node whose disk was wiped.
+   */
   join(replaces?: NodeId): void {
     const [nodeId, storageId] = this.newNode();
     const member = { nodeId, address: '', storageId, votes: false };
@@ -167,8 +177,8 @@ export class MemberOperator {
   }
 
   /**
-   * Returns the members with caught-up learners promoted and the members they replace removed, or undefined for no
-   * change.
+   * Promotes the joining nodes that have caught up to voters, and removes the members that they replace. Returns the
+   * resulting member list, or undefined if nothing would change.
    */
   private promote(status: ReplicaStatus): readonly Member[] | undefined {
     const { members } = status.set;
@@ -180,7 +190,8 @@ export class MemberOperator {
       .filter(({ nodeId }) => !gone.has(nodeId))
       .map((member) => (ready.includes(member) ? { ...member, votes: true } : member));
     const countOf = (all: readonly Member[]): number => all.filter(({ votes }) => votes).length;
-    // Two voters can't tolerate any failure, so a single voter waits until it can grow straight to three.
+    // Don't grow from one voter to two, because two voters can't tolerate any failure either. Wait until two nodes can
+    // be promoted together.
     return countOf(after) === 2 && countOf(members) === 1 ? undefined : after;
   }
 

@@ -7,9 +7,10 @@ const WATCH_EVERY_MS = 1;
 
 export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], InjectFault>> = {
   /**
-   * Destroys the group and recovers it from a few survivors. First the leader loses messages and crashes, so that
-   * members may accept different values for a slot. The group is destroyed as soon as two members disagree, and usually
-   * those two survive. If none disagree, it is destroyed when the fault ends.
+   * Destroys the group and recovers it from a few surviving members. The aim is to test survivors that disagree. So
+   * first the leader loses messages and crashes, which can make members accept different values for one slot. As soon
+   * as two members disagree, the group is destroyed, and usually those two survive. If no members disagree, the group
+   * is destroyed when the fault ends.
    */
   recover: (context) => {
     const { clock, lineage, random } = context;

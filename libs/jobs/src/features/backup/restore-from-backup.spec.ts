@@ -4,7 +4,7 @@ import type { AttemptRecord } from '../jobs/job.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 const HOUR = 3_600_000;
-/** A base above all slots that the group used before the restore. */
+/** The first log slot of the restored group. It is higher than every slot that the group used before the restore. */
 const BASE = 1_000_000;
 
 /** A group with a job in each state, restored from a backup an hour later. */

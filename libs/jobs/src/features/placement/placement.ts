@@ -56,8 +56,14 @@ export const workerChoice = record({
   policy: placementPolicy,
   /** The number of workers that matched the job and had room. */
   candidates: count,
-  /** The chosen worker, then the least loaded other candidates, each with the load that it would have with the job. */
+  /**
+   * The load, in percent, that each worker would have with this job added. The chosen worker comes first, followed by
+   * the least loaded of the other candidates.
+   */
   scores: list(record({ workerId: text, loadPercent: count })),
 });
-/** What the planner saw when it placed a job with resources or constraints. Shown to users; it affects no decision. */
+/**
+ * A record of why the planner chose a worker, kept for jobs that request resources or have constraints. It is only
+ * shown to users, and affects no decision.
+ */
 export type WorkerChoice = ValueOf<typeof workerChoice>;

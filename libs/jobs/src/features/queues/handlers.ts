@@ -98,8 +98,8 @@ function copyOf(settings: QueueSettings): QueueSettings {
 }
 
 /**
- * Copies a placement, dropping `options` if none is set. Empty options would hash the same as none but be checkpointed
- * differently.
+ * Copies a queue's placement settings, and omits `options` if no option is set. An empty `options` object and a missing
+ * one give the same state hash but different checkpoint bytes, so only one of the two forms may be stored.
  */
 function copyOfPlacement({ policy, options = {} }: Placement): Placement {
   const { choices, loadFactorPercent, spreadLabel } = options;
@@ -112,8 +112,8 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
 }
 
 /**
- * Yields the queue's ready and active jobs that have a limit key. Scans all jobs, which is acceptable because per-key
- * limits rarely change.
+ * Yields the queue's ready and active jobs that have a limit key (the key by which `maxRunningPerKey` groups jobs).
+ * This scans all jobs, which is acceptable because it is needed only when a per-key limit changes.
  */
 export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
   for (const job of state.jobs.values()) {

@@ -15,7 +15,10 @@ export interface ReadyJobs {
 class KeyGroup {
   /** The number of active attempts with this key. */
   active = 0;
-  /** The jobs that may be assigned, in assignment order. There are never more than the limit has room for. */
+  /**
+   * This key's ready jobs that the planner may assign, in order. Together with the active attempts, they never exceed
+   * the per-key limit.
+   */
   readonly open: JobEntry[] = [];
   /** The ready jobs that are held back until another job with this key finishes. */
   parked: OrderedSequence<JobEntry, ReadyOrder> | undefined = undefined;
@@ -29,11 +32,11 @@ const SHARDS = 64;
 const MAX_SCANNED_KEYS = 100_000;
 
 /**
- * Enforces one queue's per-key limit. For each key, only as many jobs as may still start are in the ready index, and
- * the rest are parked. The planner therefore never sees a job that its key blocks, and is as fast with a million keys
- * as with one.
+ * Enforces one queue's limit on how many jobs with the same key may run at once. For each key, only as many ready jobs
+ * as may still start are put into the index that the planner reads. The others are held back here. So the planner never
+ * has to skip blocked jobs, and is as fast with a million keys as with one.
  *
- * The groups are derived from the jobs and the limit, and are not stored. Keys are sharded over many maps, because a
+ * This data is derived from the jobs and the limit, and is not stored. The keys are spread over many Maps, because a
  * single Map with a million entries stalls for 100 ms when it grows.
  */
 export class KeyGroups {
@@ -63,8 +66,8 @@ export class KeyGroups {
   }
 
   /**
-   * Counts the other keys that have a held-back job ahead of `job`. Scans up to `MAX_SCANNED_KEYS` keys, so it is only
-   * for user queries.
+   * Counts the other limit keys that have a blocked job which is ahead of `job` in the queue. This scans up to
+   * `MAX_SCANNED_KEYS` keys, so use it only to answer a user's query, not while scheduling.
    */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
@@ -115,8 +118,8 @@ export class KeyGroups {
   }
 
   /**
-   * Makes the key's first ready jobs assignable, as many as the limit has room for, and holds back the rest. Call it
-   * after any change to the key's jobs.
+   * Applies the per-key limit to one key: releases its first ready jobs to the planner, as many as may still start, and
+   * holds back the rest. Call it after any change to the jobs with this key.
    */
   settle(key: string): void {
     const group = this.find(key);

@@ -22,8 +22,9 @@ export class WorkerTable {
   ) {}
 
   /**
-   * A counter that increases when a worker joins, leaves, changes its description, or is cordoned, drained or
-   * reactivated. Changes in load don't affect it. It is not replicated.
+   * A counter that tells caches when to rebuild their lists of workers. It increases when a worker joins, leaves,
+   * changes its description, or is cordoned, drained or reactivated, but not when a worker's load changes. It is local
+   * to this replica.
    */
   get revision(): number {
     return this.changes;
@@ -60,9 +61,10 @@ export class WorkerTable {
   }
 
   /**
-   * Lowers each worker's stored restart number (`incarnation`). When a worker next connects, it then counts as
-   * restarted, and its list of held attempts is checked. Otherwise an attempt that finished after this state was saved
-   * would be sent to its worker again. Yields the jobs that this changes.
+   * Prepares the workers' records after the state was restored or recovered. The saved state may list attempts as
+   * active that have since finished, and those must not be sent to their workers again. So this lowers each worker's
+   * stored restart counter (`incarnation`). When the worker next connects, it counts as restarted, and the attempts
+   * that it really has are compared with the state. Yields the jobs whose records changed.
    */
   *beginNewGroup(): Generator<JobEntry> {
     for (const worker of this.byId.values()) {

@@ -9,10 +9,11 @@ const JOBS_AT_ONCE = 5_000;
 const JOBS_PER_LOG_LINE = 100_000;
 
 /**
- * Migrates the finished jobs that version 0.1 kept in `directory` into blocks. Does nothing if there is no old file.
+ * Converts the finished jobs that version 0.1 stored in `directory` to the current history format. Does nothing if
+ * there is no old file. The old file is deleted last, so an interrupted migration starts over.
  *
- * The blocks get slot 0, which precedes the whole log. The old file is deleted last, so an interrupted migration starts
- * over. `throughSlot` is the checkpoint's slot: replaying the log adds the jobs that left the state after it.
+ * The converted jobs are filed under slot 0, so they sort before all later jobs. `throughSlot` is the slot of the
+ * checkpoint. Jobs that moved to the history after that slot are added when the log is replayed.
  */
 export async function migrateHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
   if (!existsSync(join(directory, 'data.mdb'))) return;

@@ -28,8 +28,9 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
 }
 
 /**
- * Retries a finished job that exists only in history, by adding it back to the state. The history record can't be
- * outdated by an earlier retry, because a manually retried job is kept in the state after it finishes.
+ * Retries a finished job that has moved to the history, by adding it back to the replicated state. `ended` is the job's
+ * record from the history. That record is certainly current: if the job had been retried before, it would have stayed
+ * in the replicated state, and this function wouldn't be called.
  */
 function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ended: JobRecord): StoredReply {
   const { jobId, ifRevision } = command;
@@ -91,7 +92,10 @@ function revisionMismatch(revision: number): StoredReply {
   return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
 }
 
-/** Whether a retry is allowed. A finished child job is retried only through its parent, which must have finished too. */
+/**
+ * Whether this job may be retried. A finished child of a workflow or array can't be retried directly. The retry must be
+ * addressed to its parent and name the child in `command.part`, and the parent must have finished.
+ */
 function mayRunAgain({ part, parts, state }: JobRecord, command: RetryJob): boolean {
   if (!FINAL_JOB_STATES.has(state)) return command.part === undefined;
   return part === undefined && (command.part === undefined || command.part < (parts?.size ?? 0));

@@ -11,8 +11,8 @@ import { finishAttempt, loseAttempt, startAttempt } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
 
 /**
- * Applies a worker's reports one by one. Only the fencing token decides whether a report counts. A report from before
- * the worker restarted is therefore valid, unless its attempt was already declared lost.
+ * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an
+ * active attempt. It doesn't matter whether the worker has restarted since it made the report.
  */
 export function reportAttempts(state: JobsState, entry: EntryContext, command: ReportAttempts): StoredReply {
   const { workerId } = command;
@@ -36,8 +36,9 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
 }
 
 /**
- * Whether the report is for a job that has finished and moved to history. Such a report must be a duplicate: a job with
- * a lost attempt, which could still report for the first time, is kept in the state.
+ * Whether the report is for a job that has finished and moved from the replicated state to the history. Such a report
+ * is always a duplicate. Only a lost attempt could send its first report this late, and a job with a lost attempt is
+ * kept in the replicated state.
  */
 function hasLeft({ featureLevel, options, appliedSlot, lastTokenCounter }: JobsState, report: AttemptReport): boolean {
   const id = parseJobId(report.jobId);
@@ -59,12 +60,13 @@ function applyToActive(
   report: AttemptReport,
 ): ReportOutcome {
   const { startedAtMs, finishedAtMs, end } = report;
-  // A report without an end means that the attempt started, even if it carries no start time.
+  // A report that has no `end` announces the start of the attempt, even if it has no start time.
   const starts = job.state === 'assigned' && (end === undefined || startedAtMs !== undefined);
   if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
   if (end === undefined) return starts ? 'applied' : 'duplicate';
   if (end.outcome === 'lost') {
-    // A draining worker stops attempts that it can't wait for, and reports them as lost.
+    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. Tell
+    // `loseAttempt` whether this is such a case.
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     loseAttempt(state, entry, job, end, finishedAtMs, drained);
   } else {
@@ -73,7 +75,10 @@ function applyToActive(
   return 'applied';
 }
 
-/** Whether a report on a finished attempt is a duplicate: it repeats the start, or exactly the end already recorded. */
+/**
+ * Whether a report on an already finished attempt is a duplicate. It is if it only says that the attempt started, or if
+ * it describes exactly the ending that is already recorded.
+ */
 function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
@@ -81,8 +86,8 @@ function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&
     end.signal === known.signal &&
-    // For a lost attempt, the stored message is the reported one plus a note on what happens to the job. So compare
-    // only the prefix.
+    // When an attempt is lost, a note on what happens to the job is appended to the reported message before it is
+    // stored. So for a lost attempt, compare only the start of the stored message.
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
     end.stdoutTail === known.stdoutTail &&

@@ -17,8 +17,8 @@ const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, fir
 const MAX_KNOWN = 4_096;
 
 /**
- * Interns job origins, so that a million jobs submitted one by one share one object. This is only a cache: its contents
- * affect memory use, never a result.
+ * Deduplicates the objects that say where jobs come from, so that a million jobs from one submitter share one object.
+ * This is only a cache: its contents affect memory use, never behaviour.
  */
 export class JobOrigins {
   private readonly known = new Map<string, JobOrigin>();
