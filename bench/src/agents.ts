@@ -14,12 +14,15 @@ const COORDINATORS = 3;
 const DOOMED = 'doomed-';
 /** One in this many agents is killed, all at the same moment. */
 const DOOMED_SHARE = 10;
-/** A capacity of 2 leaves the surviving agents room for the killed agents' jobs. */
+/**
+ * The agents' capacity and the jobs' settings. Each agent has room for a second job, to take over from a killed agent.
+ */
 const JOBS = { capacity: 2, lostAfterMs: 10_000 };
 const WINDOW_MS = 20_000;
 const SETTLE_MS = 3_000;
 /**
- * How long to wait for broken sessions after the leader is killed. An agent abandons an unanswered session after 5 s.
+ * How long to watch for broken agent sessions after killing the leader. It exceeds the 5 s after which an agent gives
+ * up on a silent session.
  */
 const AFTER_LEADER_MS = 8_000;
 const SUBMIT_BATCH = 500;
@@ -108,7 +111,8 @@ async function loseMany(
       },
       OPENED_LIMIT_MS,
     );
-    // Most agents have one job, but not all: an agent with a late heartbeat gets none, and another gets two.
+    // Count the jobs on the agents that will be killed. It isn't always one each, because an agent with a late
+    // heartbeat gets no job.
     const doomed = workers.filter(({ workerId }) => workerId.startsWith(DOOMED));
     const doomedJobs = doomed.reduce((sum, { activeAttempts }) => sum + activeAttempts, 0);
     const idle = workers.filter(({ activeAttempts }) => activeAttempts === 0).length;

@@ -39,7 +39,7 @@ export interface EpisodeReport extends CheckResult {
 
 const COORDINATORS = 3;
 const AGENTS = 2;
-/** The shortest and longest pause between two faults, which lets some load through. */
+/** The shortest and longest pause between two faults. The pause lets the cluster process some jobs. */
 const REST_MS = [300, 1_500] as const;
 /** The probability that the next fault starts while the current one is still active. */
 const OVERLAP_CHANCE = 0.2;
@@ -143,7 +143,10 @@ async function inflict(
   }
 }
 
-/** Returns the time from `atMs` until the first acknowledgement of a probe sent after `atMs`. */
+/**
+ * Measures an outage: returns the time from `atMs` until the cluster first acknowledged a test job submitted after
+ * `atMs`.
+ */
 function windowAfter(atMs: number, { probes }: Workload): number | undefined {
   const answers = probes.acknowledged.filter(({ sentAtMs }) => sentAtMs >= atMs).map(({ ackedAtMs }) => ackedAtMs);
   return answers.length === 0 ? undefined : Math.min(...answers) - atMs;
@@ -157,8 +160,7 @@ async function tearDown(
   network?.healAll();
   for (const process of cluster.processes.values()) process.kill('SIGCONT');
   if (keep) cluster.keepDirectory();
-  // The workload and its worker may never stop if the cluster is broken. Their results no longer matter, so don't wait
-  // long.
+  // Wait at most 5 s for the load generator and its worker to stop. With a broken cluster they may hang forever.
   await Promise.race([Promise.all([workload?.stop(), workload?.stopWorker()]), pause(5_000)]);
   for (const process of cluster.processes.values()) if (process.isRunning) await process.end('SIGKILL');
   for (const disk of disks.values()) disk.unmount();

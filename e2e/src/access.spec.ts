@@ -94,7 +94,8 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(await cluster.client.access.audit({ principal: id }).next()).toMatchObject({
       value: { detail: 'invitation' },
     });
-    // This client has the cluster key but no token, like a coordinator that still believes the cluster is open.
+    // This client has the cluster key but no token. It mimics a lagging coordinator that doesn't know that tokens are
+    // now required.
     const bare = new SynodClient({
       addresses: [cluster.addressOf('c1')],
       token: '',

@@ -142,7 +142,8 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       expect(await cluster.wait(load.jobIds.at(-1) ?? '')).toMatchObject({ state: 'succeeded' });
       expect(followed).toEqual(blocks);
 
-      // Coordinator b doesn't have the certificate authority's key, so it must get the invitation from coordinator a.
+      // Ask coordinator b for an invitation. It lacks the certificate authority's key, so it must forward the request
+      // to coordinator a.
       const joinToken = await hosts.run(
         'a',
         'synod cluster invite --context default --address b:7401 --role coordinator',

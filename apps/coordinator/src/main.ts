@@ -2,13 +2,13 @@ import { setFlagsFromString } from 'node:v8';
 import { runApp } from '@synod/observability';
 import { bootstrap } from './bootstrap.js';
 
-// V8 learns which allocation sites create long-lived objects, and allocates those directly in the old generation. Under
-// steady load it mistakes requests that live a few milliseconds for such objects. They and their buffers are then freed
-// only by full garbage collections, which pause the leader.
+// Turn off V8's pretenuring, which allocates objects that it expects to live long directly in the old generation. Under
+// steady load, V8 wrongly does that for short-lived requests. Their memory can then be freed only by full garbage
+// collections, which pause the leader.
 setFlagsFromString('--no-allocation-site-pretenuring');
 
-// With a million jobs, a full garbage collection slows a coordinator for a second or more. By default, after a
-// collection that shrinks the heap, V8 leaves so little headroom that the next full collection follows within a minute.
+// Let the heap grow more between full garbage collections, to make them rare. With a million jobs, each one slows the
+// coordinator for a second or more, and V8's default can trigger two within a minute.
 setFlagsFromString('--heap-growing-percent=200');
 
 void runApp({ name: 'coordinator', start: (context) => bootstrap(process.argv.slice(2), process.env, context) });

@@ -8,8 +8,8 @@ export interface WorldShare {
 }
 
 /**
- * Combines several kinds of simulation (`World`s) into one. The seed alone selects which kind runs, and the run's plan
- * records it. Together the runs must cover the faults and required events of every kind.
+ * Combines several kinds of simulation (`World`s) into one. Each seed selects one of the kinds to run. The combined
+ * simulation must exercise every fault and event that any of the kinds requires.
  */
 export function mixedWorld(name: string, shares: readonly WorldShare[]): World {
   const worlds = shares.map(({ world }) => world);

@@ -8,8 +8,8 @@ const WATCHED_MS = 15_000;
 const OBSERVE = `window.long = [];
   new PerformanceObserver((list) => long.push(...list.getEntries())).observe({ type: 'longtask' })`;
 /**
- * A page script that counts long tasks. It then runs a long task itself, so that a broken observer gives NaN instead of
- * 0.
+ * A browser script that returns how many main-thread tasks took over 50 ms. As a self-check, it then blocks the thread
+ * for 60 ms. If that isn't detected, the measurement is broken and the script returns NaN.
  */
 const COUNT = `new Promise((resolve) => setTimeout(() => {
   const before = long.length;

@@ -8,8 +8,8 @@ const NUMBER_DIGITS = 9;
 const PLACES = [500, 0, 999, 123, 877, 1, 640, 333, 750, 1_000];
 
 /**
- * Measures the time from moving the log's slider until the line at that position is painted. Lines are numbered for
- * this.
+ * Measures how fast the console jumps within a large job log: the time from moving the slider until the target line is
+ * painted. The log's lines are numbered, so that the target line can be recognized.
  */
 export async function measureLargeLog(browser: Browser, mib: number): Promise<Figure[]> {
   const cluster = await LocalCluster.start({

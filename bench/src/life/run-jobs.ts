@@ -56,8 +56,8 @@ class EndCounter {
   }
 
   /**
-   * Runs marker jobs until one appears in the event stream, then resets the count. The watch is then established, and
-   * no older event will follow.
+   * Waits until the event stream is live, by running dummy jobs until one of them shows up in it. Then resets the count
+   * of finished jobs, so that the dummy jobs are not included.
    */
   async established(): Promise<void> {
     for (;;) {

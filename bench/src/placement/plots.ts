@@ -84,7 +84,7 @@ function render(option: Record<string, unknown>): string {
   const chart = init(null, null, { renderer: 'svg', ssr: true, width: WIDTH, height: HEIGHT });
   chart.setOption(option);
   const svg = chart.renderToSVGString();
-  // Otherwise the chart's timer would keep the process alive.
+  // Dispose of the chart, or its timer would keep the process from exiting.
   chart.dispose();
   return `${svg}\n`;
 }

@@ -80,7 +80,7 @@ function signalLosses(cluster: LocalCluster): Loss[] {
 }
 
 function networkLosses(network: NamespaceNetwork): Loss[] {
-  // Keep the link to the file server that jobs write to, so that an attempt that wrongly keeps running is detected.
+  // Leave the file server reachable. If the isolated worker's job wrongly keeps running, its writes show up there.
   const allButFiles = network.hosts.filter((host) => host !== 'files');
   const cutOffAgent = (): void => isolate(network, VICTIM, allButFiles);
   const repair = (): void => network.healAll();
@@ -148,7 +148,10 @@ async function measureHangingFollowers(cluster: LocalCluster): Promise<Row> {
   return { scenario: 'follower frozen, lostAfter 3 s', metric: 'lost attempts', value: lost, unit: '', atMost: 0 };
 }
 
-/** Runs `measure` on three coordinators, two agents and a fenced file server; on loopback unless a network is given. */
+/**
+ * Runs `measure` on a cluster of three coordinators and two agents, with a file server that checks fencing tokens. They
+ * use loopback unless a network is given.
+ */
 async function withCluster(
   network: NamespaceNetwork | undefined,
   measure: (cluster: LocalCluster, jobs: FencedJobs) => Promise<Row[]>,

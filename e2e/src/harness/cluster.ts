@@ -84,7 +84,7 @@ export class LocalCluster {
     try {
       await cluster.startAll();
     } catch (error) {
-      // The caller gets no cluster to stop, and open handles would keep the test run from exiting.
+      // Stop the processes here, because the caller can't. Left running, they would keep the test run from exiting.
       await cluster.stop();
       throw error;
     }
@@ -156,7 +156,7 @@ export class LocalCluster {
     ]);
   }
 
-  /** Starts a coordinator. `how` holds the flags that make it a member, and may be empty if it already is one. */
+  /** Starts a coordinator. `how` holds the flags for founding or joining the cluster, which a restart doesn't need. */
   async startMember(id: string, how: readonly string[] = []): Promise<AppProcess> {
     const { listen, args } = this.network.place(id);
     return this.launch('coordinator', id, [
@@ -183,7 +183,7 @@ export class LocalCluster {
     });
   }
 
-  /** Starts an agent. Pass `data` to use another data directory than earlier agents with this id did. */
+  /** Starts an agent. `data` is its data directory. By default, agents with the same id use the same directory. */
   async startAgent(id: string, extra: readonly string[] = [], data = this.dataOf(id)): Promise<AppProcess> {
     return this.launch('worker-agent', id, [
       '--id',
@@ -223,8 +223,8 @@ export class LocalCluster {
   }
 
   /**
-   * Returns the leader that most coordinators report. It resolves as soon as a majority agrees, because the rest may
-   * hang.
+   * Asks these coordinators who the leader is, and returns the most common answer. Resolves as soon as a majority
+   * agrees, because the other coordinators may never answer.
    */
   private mostNamed(asked: readonly string[]): Promise<string | undefined> {
     return new Promise((resolve) => {

@@ -46,10 +46,12 @@ type ClientOf<Name extends ServiceName> = InstanceType<(typeof services)[Name]>;
 export class Channels {
   /** The open gRPC clients, keyed by service name and address. */
   private readonly clients = new Map<string, InstanceType<AnyService>>();
-  /** The addresses in random order, so that the clients of a failed coordinator spread over the other coordinators. */
+  /** The coordinators' addresses, shuffled so that clients don't all fail over to the same coordinator. */
   private readonly order: readonly string[];
   private index = 0;
-  /** The current coordinator. Each failover creates a new object, which `moveOnFrom` compares by identity. */
+  /**
+   * The coordinator in use. Each failover creates a new object, so `moveOnFrom` can tell if one has already happened.
+   */
   private turn: Coordinator | undefined;
   private closed = false;
 
@@ -84,7 +86,10 @@ export class Channels {
     return callOnOwnConnection(services.ClusterService, address, security, (cluster) => cluster.makeBackup(request));
   }
 
-  /** Creates the job service client eagerly, so that invalid settings fail here. The other clients are lazy. */
+  /**
+   * Creates the gRPC clients for one coordinator. The job service's client is created at once, so that invalid settings
+   * fail early. The others are created on first use.
+   */
   private coordinatorAt(address: string): Coordinator {
     const clientOf = <Name extends ServiceName>(name: Name) => this.clientOf(name, address);
     return {
@@ -132,8 +137,8 @@ export class Channels {
   }
 
   /**
-   * Fails over to the next coordinator, unless another call has already failed over from `failed`. Such an outdated
-   * failure is ignored even if later failovers have come back to the same address.
+   * Switches to the next coordinator after a call to `failed` has failed. Does nothing if a switch has already happened
+   * since that call began, so that many calls failing together cause only one switch.
    */
   moveOnFrom(failed: Coordinator): void {
     if (this.turn !== failed) return;

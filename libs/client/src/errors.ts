@@ -11,9 +11,12 @@ export type SynodClientErrorCode =
   /** The cluster is overloaded. Retry after `retryAfterMs`. */
   | 'resourceExhausted'
   | 'failedPrecondition'
-  /** A concurrent change came first, or the operation took too long. Nothing was changed. Reread before retrying. */
+  /**
+   * The operation conflicted with another change, or took too long. It changed nothing. Read the current state before
+   * retrying.
+   */
   | 'aborted'
-  /** The cursor is older than the retained events. */
+  /** The events after this cursor are no longer kept, so the watch can't resume from it. */
   | 'outOfRange'
   | 'unauthenticated'
   | 'permissionDenied'

@@ -9,7 +9,7 @@ const NEEDED_FEATURES = {
 };
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
-  // The client didn't cancel the call: a coordinator that shuts down ends its calls with this status.
+  // A coordinator that shuts down ends its open calls with CANCELLED, so treat that status as `unavailable`.
   CANCELLED: 'unavailable',
   INVALID_ARGUMENT: 'invalidArgument',
   DEADLINE_EXCEEDED: 'deadlineExceeded',
@@ -25,7 +25,9 @@ const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   UNAUTHENTICATED: 'unauthenticated',
 };
 
-/** An ABORTED call with one of these reasons would fail the same way again. Any other ABORTED call can be retried. */
+/**
+ * The reasons for which a call with the gRPC status ABORTED is not retried, because it would fail the same way again.
+ */
 const DECIDED: ReadonlySet<string> = new Set(['REVISION_MISMATCH', 'TRANSFER_TIMED_OUT', 'TRANSFER_BUSY']);
 
 /** Matches the grpc-js error messages for a stream whose connection was closed. */

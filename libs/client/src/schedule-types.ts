@@ -46,8 +46,8 @@ export interface ScheduleSpec {
   readonly startAtMs?: number;
   readonly endAtMs?: number;
   /**
-   * The schedule counts as late if this much time has passed since a scheduled time and none of its jobs has succeeded.
-   * By default, a schedule is never late.
+   * How soon after a scheduled time one of the schedule's jobs must succeed. If none does, the schedule is marked as
+   * late. By default, a schedule is never late.
    */
   readonly lateMs?: number;
 }
@@ -89,7 +89,7 @@ export interface CalendarRow {
    * job's record is no longer kept.
    */
   readonly past: readonly (FiringDecision & { readonly jobState: JobState | undefined })[];
-  /** Set if the schedule's history has reached its size limit. Nothing is known about runs before this time. */
+  /** Set if older runs were dropped from the schedule's history. Nothing is known about runs before this time. */
   readonly knownFromMs: number | undefined;
   /** The next scheduled times, at most 200. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];

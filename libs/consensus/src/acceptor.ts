@@ -10,8 +10,9 @@ import { ACCEPT_HORIZON_WINDOWS } from './options.js';
 import type { AcceptedEntry, Ballot, Entry, NodeId, Slot, SlotEntry } from './types.js';
 
 /**
- * The acceptor and learner of "Paxos Made Simple", section 2.2, for all slots at once. Every node has one, including
- * the leader. The handlers assume that the caller has already stepped down for a higher ballot.
+ * The acceptor and learner roles of "Paxos Made Simple", section 2.2, for all log slots. Every node has one, including
+ * the leader. If a message carries a higher ballot, the caller must give up its own leadership or candidacy before
+ * passing the message to this class.
  */
 export class Acceptor {
   readonly log: EntryLog;
@@ -70,7 +71,7 @@ export class Acceptor {
     return this.applied;
   }
 
-  /** The slot of the durable checkpoint. */
+  /** The last log slot that the checkpoint on disk includes. */
   get imageSlot(): Slot {
     return this.checkpoint;
   }
@@ -81,8 +82,9 @@ export class Acceptor {
   }
 
   /**
-   * Every slot up to this one is known to be chosen, even if this node lost the values together with its checkpoint.
-   * Replies to a prepare include this slot, so that no candidate fills any of those slots with a no-op (P4).
+   * Every slot up to this one is known to be chosen. That holds even if this node no longer has their values because it
+   * lost its checkpoint. Replies to a prepare include this number, so that a new leader doesn't mistake those slots for
+   * empty and fill them with no-ops (pitfall P4).
    */
   get knownChosenSlot(): Slot {
     return Math.max(this.chosenThrough, this.trimmed);
@@ -174,9 +176,11 @@ export class Acceptor {
   }
 
   /**
-   * Accepts one entry at the promised ballot. An entry already held at this ballot isn't written again. A trimmed slot
-   * isn't written at all: it is chosen, so the offered value must be the chosen one (I4), and no candidate will recover
-   * it from this node. A leader that doesn't know that the slot is chosen may still need the vote.
+   * Accepts one entry at the promised ballot, and writes it to the log unless it is already stored at that ballot.
+   *
+   * If the slot was already trimmed from the log, the entry is accepted without being written. That is safe because a
+   * trimmed slot is chosen, so the entry must equal the chosen value (invariant I4). It is useful because the leader
+   * may not know that the slot is chosen, and may need this vote.
    */
   accept(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes = entrySizeBytes(entry)): void {
     assert(equalBallots(ballot, this.promisedBallot), 'I2 accepted ballot <= promised', () => {
@@ -193,8 +197,9 @@ export class Acceptor {
   }
 
   /**
-   * Stores an entry that a peer knows to be chosen, which must be for the next slot. The entry is written at the
-   * promised ballot, which is at or above the ballot that chose it (see `FetchedBody.ballot`), so I2 and I3 still hold.
+   * Stores a chosen entry that was fetched from a peer. `slot` must be the first slot not yet known to be chosen. The
+   * entry is recorded as accepted at this node's promised ballot. That keeps invariants I2 and I3, because the promised
+   * ballot is at least the ballot that chose the entry (see `FetchedBody.ballot`).
    */
   takeChosen(slot: Slot, entry: Entry): void {
     assert(slot === this.chosenThrough + 1, 'chosen slots are taken in order', () => String(slot));
@@ -216,9 +221,9 @@ export class Acceptor {
   }
 
   /**
-   * Handles the report of the leader of `ballot` that slots are chosen through `throughSlot`. A slot is marked chosen
-   * only if the local entry was accepted at exactly that ballot (P6), because a value from an older ballot may not be
-   * the chosen one. Returns false if a slot remains that must be fetched.
+   * Handles a leader's announcement that all slots up to `throughSlot` are chosen. Marks a slot as chosen only if its
+   * local entry was accepted at that leader's `ballot`, because an entry from an older ballot may hold a different
+   * value (pitfall P6). Returns false if some slot's value must be fetched from a peer.
    */
   learn(ballot: Ballot, throughSlot: Slot): boolean {
     while (this.chosenThrough < throughSlot) {
@@ -256,8 +261,8 @@ export class Acceptor {
   }
 
   /**
-   * Records that the checkpoint is durable through `slot`. Also makes sure that the log on disk records those slots as
-   * chosen. Otherwise a restart would distrust the log entries below the checkpoint (see `closeGap`).
+   * Records that a checkpoint of all slots up to `slot` is on disk. Also writes to the log that those slots are chosen.
+   * Without that record, the next startup would discard the log entries up to `slot` (see `closeGap`).
    */
   checkpointFlushed(slot: Slot): void {
     assert(
@@ -270,8 +275,9 @@ export class Acceptor {
   }
 
   /**
-   * Trims the log, but never beyond the checkpoint (I7). Does nothing during a snapshot install: the checkpoint is
-   * being replaced, and if a crash loses it, the log is all that remains.
+   * Deletes log entries up to `throughSlot`, but only those that the checkpoint includes (invariant I7). Does nothing
+   * while a snapshot is replacing the checkpoint. A crash at that time could destroy the checkpoint, and the log would
+   * then be the only local copy of the data.
    */
   trim(throughSlot: Slot): void {
     const { counters, mayWrite } = this.env;
@@ -290,9 +296,9 @@ export class Acceptor {
   }
 
   /**
-   * Called once the snapshot has replaced the state machine and the checkpoint. Unless the log caught up in the
-   * meantime, it is trimmed through the snapshot's slot, because the entries there were accepted but may not be the
-   * chosen ones (P6, P10). Entries above the snapshot and the promise are kept.
+   * Called once a peer's snapshot at `slot` has replaced the state machine and the checkpoint. If the local entries up
+   * to `slot` are not all known to be chosen, deletes them, because they may differ from the chosen values (pitfalls P6
+   * and P10). The promised ballot and the entries above `slot` are kept.
    */
   finishInstall(slot: Slot): void {
     assert(slot === this.installing, 'snapshotInstalled answers installSnapshot', () => String(slot));
@@ -305,7 +311,7 @@ export class Acceptor {
       this.log.restartAbove(slot);
       for (const unknown of [...this.unknownSlots]) if (unknown <= slot) this.unknownSlots.delete(unknown);
       this.env.outbox.hintChosenThrough(slot);
-      // A replica that lost its checkpoint may have trimmed its log through exactly this slot already.
+      // The log may already be trimmed up to exactly `slot`, if the snapshot replaces a checkpoint that was lost.
       if (slot > this.trimmed) this.markTrimmed(slot);
       return;
     }
@@ -327,14 +333,16 @@ export class Acceptor {
   }
 
   /**
-   * True if `slot` is too far ahead of the chosen slots, by count or by buffered bytes, and must be fetched later
-   * instead. The next unchosen slot is always allowed, except during a snapshot install.
+   * Whether to skip the entry for `slot` for now, to bound memory use. That is the case if the slot is too far past the
+   * last chosen slot, or if unapplied entries already take too many bytes. A skipped entry is fetched later. The first
+   * unchosen slot is never skipped, except while a snapshot is being installed.
    */
   private isBeyondHorizon(slot: Slot): boolean {
     const { maxOpenSlots, maxOpenBytes } = this.env.options;
     if (slot > this.knownChosenSlot + ACCEPT_HORIZON_WINDOWS * maxOpenSlots) return true;
     if (this.log.unappliedBytes < ACCEPT_HORIZON_WINDOWS * maxOpenBytes) return false;
-    // During a snapshot install no entry is applied and freed, so even the next slot has to wait.
+    // The first unchosen slot is normally exempt from the byte limit, because applying it frees memory. But nothing is
+    // applied while a snapshot is being installed.
     return this.installing !== undefined || slot > this.chosenThrough + 1;
   }
 
@@ -343,8 +351,8 @@ export class Acceptor {
   }
 
   /**
-   * Runs at startup. If the log doesn't record all slots up to the checkpoint as chosen, its entries for those slots
-   * may not be the chosen values, so they are trimmed. See `DurableState.logChosenThroughSlot`.
+   * At startup, deletes the log entries up to the checkpoint unless the log marks all of them as chosen. Entries
+   * without that mark may differ from the chosen values. See `DurableState.logChosenThroughSlot`.
    */
   private closeGap(durable: DurableState): void {
     const unknown = this.chosenThrough > this.checkpoint ? this.chosenThrough : this.trimmed;

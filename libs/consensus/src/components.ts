@@ -41,7 +41,9 @@ export interface Leading {
   serves: boolean;
 }
 
-/** The components of a replica. They hold all its state except the role, and `PaxosReplica` drives them. */
+/**
+ * The parts of a replica, which `PaxosReplica` calls. They hold all of its state except whether it leads or follows.
+ */
 export interface Components {
   readonly env: Environment;
   readonly admission: Admission;

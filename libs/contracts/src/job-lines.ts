@@ -10,7 +10,7 @@ export type StreamName = keyof typeof ENUM_NAMES.LogStream;
 
 export interface LinesQuery {
   readonly jobId: string;
-  /** Undefined selects the last attempt. */
+  /** The number of the attempt whose output to read. Undefined selects the last attempt. */
   readonly attempt: number | undefined;
   /** Undefined selects both stdout and stderr. */
   readonly stream: StreamName | undefined;
@@ -25,7 +25,7 @@ export interface LinesQuery {
 const DEFAULT_LINES = 200;
 const readStream = enumValue(enumCodec(ENUM_NAMES.LogStream), undefined);
 
-/** Throws `invalidRequest`. */
+/** Validates a GetJobLines request and converts it to a query. Throws `invalidRequest` if it is invalid. */
 export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {
   const violations = new Violations();
   const rule = { min: 0, max: LINES_MAX, unit: 'lines' };

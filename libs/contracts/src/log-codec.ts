@@ -6,17 +6,18 @@ import { LOG_ENTRY_MAX_BYTES } from './limits.js';
 import { damagedCommand, parseJsonFrom, unknownCommand } from './log-damage.js';
 import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-codec.js';
 
-// A command in the log is one byte of format version, a timestamp of 16 decimal digits, and the rest of the envelope as
-// UTF-8 JSON by column (see `record/` in `@synod/jobs`). JSON is used because Node encodes and decodes it natively, and
-// because the log stays readable in a pager. The timestamp is separate because the leader writes it into commands that
-// other coordinators have already encoded.
+// A command in the log has three parts: one byte of format version, a timestamp of 16 decimal digits, and JSON for
+// everything else. The JSON holds arrays of field values without field names (see `record-declarations/` in
+// `@synod/jobs`). JSON is used because Node parses it quickly and people can read it. The timestamp is kept outside the
+// JSON so that the leader can set it without decoding the command.
 
 const FORMAT_VERSION = 2;
 /**
- * The format version as a character that takes one byte in UTF-8, so that one native call encodes the whole command.
+ * The format version as a one-byte character. As text, it can be joined to the rest of the command, so that a single
+ * `Buffer.from` call encodes everything.
  */
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
-/** Sixteen digits can hold any safe integer. */
+/** The width of a command's timestamp, in decimal digits. Sixteen digits can hold any safe integer. */
 const STAMP_DIGITS = 16;
 const HEAD_BYTES = 1 + STAMP_DIGITS;
 
@@ -49,8 +50,8 @@ function stampText(stampMs: number): string {
 }
 
 /**
- * Throws `unknownCommand` for a format, type or version from a newer release; the replica must then stop before it
- * applies anything. Throws `damagedCommand` for undecodable bytes.
+ * Decodes a command from the log. Throws `damagedCommand` if the bytes are corrupt. Throws `unknownCommand` if a newer
+ * release wrote the command, in which case the replica must stop without applying it.
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const formatVersion = bytes[0];
@@ -69,7 +70,10 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   }
 }
 
-/** Throws unless the command's version and type are known. Every release stores these two in the same columns. */
+/**
+ * Throws unless this release knows the command's version and type. This works on commands from newer releases too,
+ * because every release stores these two fields at the same array positions.
+ */
 function stopIfUnknown(columns: unknown): void {
   const [, [version] = [], , , , [type] = []] = columns as readonly [unknown, [unknown]?, ...(readonly [unknown?][])];
   if (typeof type !== 'string' || !Number.isSafeInteger(version)) throw damagedCommand('version or type');

@@ -10,7 +10,7 @@ const ADD_RULE = { min: 0, max: 1_000, unit: 'workers' };
 const ADD_CAPACITY_RULE = { min: 0, max: CAPACITY_MAX, unit: 'attempts' };
 const MAX_REMOVED = 1_000;
 
-/** Asks which workers a placement key maps to. */
+/** A request to show which workers would run jobs that have this placement key. */
 export interface ShowPlacementQuery {
   readonly key: string;
   readonly queue: string;
@@ -32,7 +32,7 @@ export interface SimulatePlacementQuery {
   readonly placement: Placement | undefined;
 }
 
-/** Throws `invalidRequest`. */
+/** Validates a ShowPlacement request and converts it to a query. Throws `invalidRequest` if it is invalid. */
 export function showPlacementFromWire(request: WireShowPlacementRequest): ShowPlacementQuery {
   const violations = new Violations();
   const key = violations.text('', 'key', request.key, { ...PLACEMENT_KEY_RULE, required: true });
@@ -52,7 +52,7 @@ export function showPlacementFromWire(request: WireShowPlacementRequest): ShowPl
   return query;
 }
 
-/** Throws `invalidRequest`. */
+/** Validates a SimulatePlacement request and converts it to a query. Throws `invalidRequest` if it is invalid. */
 export function simulatePlacementFromWire(request: WireSimulatePlacementRequest): SimulatePlacementQuery {
   const violations = new Violations();
   const addCapacity = violations.integer('', 'add_capacity', request.addCapacity, ADD_CAPACITY_RULE);

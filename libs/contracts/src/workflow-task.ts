@@ -55,8 +55,8 @@ export function readWorkflowTask(
 const readAhead = new WeakMap<WireStep, Step>();
 
 /**
- * Does most of the work of {@link readWorkflowTask} in advance, yielding after each step. Stops at the first invalid
- * step.
+ * Parses a workflow's steps ahead of time, so that a later {@link readWorkflowTask} is fast. Yields after each step, to
+ * let the caller run other work. Stops at the first invalid step.
  */
 export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<void> {
   const violations = new Violations();
@@ -150,8 +150,9 @@ function checkNames(steps: readonly Step[], prefix: string, violations: Violatio
 }
 
 /**
- * Reports a dependency cycle, if there is one. `stagesOf` leaves out the steps that are in a cycle or depend on one.
- * Each of those depends on another step that was left out, so following these dependencies leads into the cycle.
+ * Adds a violation if the steps' dependencies form a cycle. `stagesOf` sorts the steps by dependency, and omits every
+ * step that is in a cycle or depends on one. To find the cycle, start at an omitted step and follow dependencies on
+ * other omitted steps until a step repeats.
  */
 function checkCycles(steps: readonly Step[], prefix: string, violations: Violations): void {
   const graph = graphOf(steps);
@@ -168,7 +169,7 @@ function listed(names: readonly string[], between: string): string {
   return (names.length > MAX_SHOWN_STEPS ? [...names.slice(0, MAX_SHOWN_STEPS), '…'] : names).join(between);
 }
 
-/** An array needs an explicit size, unless `forEach` or `broadcast` determines the size; then it must not have one. */
+/** Checks a job array's size. It must be set, except with `forEach` or `broadcast`, where it must not be set. */
 export function checkArray(
   { array, broadcast }: JobSpec,
   isLoop: boolean,
@@ -184,7 +185,10 @@ export function checkArray(
   );
 }
 
-/** A workflow has no attempts of its own, so settings for attempts are rejected. They belong on its steps. */
+/**
+ * Rejects settings such as `retry` and `resources` on a workflow itself. They belong on its steps, because only the
+ * steps run on workers.
+ */
 export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
   const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
   const attemptSettings = {

@@ -78,7 +78,8 @@ describe('cron expressions', () => {
     const { facts, message } = failure(cron(expression));
     expect(facts).toMatchObject({ code: 'cronInvalid', field: 'day of week' });
     expect(message).toContain(allowed);
-    // A schedule that was already stored with this expression keeps working.
+    // The ambiguous expression is rejected only in new input. A schedule that is already stored with it must keep
+    // firing.
     expect(new KeptTimes().of(formatTiming(cron(expression))).next(0)).toBeGreaterThan(0);
   });
 

@@ -22,7 +22,7 @@ interface Case {
   readonly due: Readonly<Record<DstRule, readonly string[]>>;
 }
 
-/** The expected times for a case in which all rules agree. */
+/** Builds a test case's expected times when they are the same under every daylight saving rule. */
 function all(...due: string[]): Case['due'] {
   return { cron: due, skip: due, once: due, both: due };
 }

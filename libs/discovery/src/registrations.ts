@@ -12,8 +12,8 @@ interface Registration {
   readonly node: NodeRecord;
   readonly onOutdated: (error: DiscoveryError) => void;
   /**
-   * True once the store has accepted the registration. Before that, a refusal only rejects `add` and doesn't call
-   * `onOutdated`.
+   * True once the store has accepted the registration. `onOutdated` is called only after that. An earlier refusal is
+   * reported by rejecting the promise of `add`.
    */
   accepted: boolean;
   failures: number;

@@ -99,7 +99,7 @@ describe('an app as a process', () => {
     const ended = once(child, 'exit');
     await once(child.stdout as Readable, 'data');
     child.kill('SIGHUP');
-    // Signals are handled in order. SIGTERM logs a line, which can't be written.
+    // On SIGTERM the app logs a line to the full stderr. A clean exit shows that it survived both that and the SIGHUP.
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);
   });

@@ -2,42 +2,48 @@ import type { Ring } from '@synod/hashing';
 import type { Resources, WorkerRecord } from '@synod/jobs';
 
 /**
- * The loads and weights of all workers during one plan. Each array is indexed by position in the sorted worker list.
+ * The workers' loads and capacities during one run of the planner. Each array has one element per worker, in order of
+ * worker id.
  */
 export interface WorkerLoads {
-  /** Each worker's active attempts plus the assignments proposed for it. Loads only increase within a plan. */
+  /**
+   * For each worker: its active attempts, plus its new assignments that are not committed yet. These numbers never
+   * decrease during a run of the planner.
+   */
   readonly loads: Int32Array;
   readonly capacities: Int32Array;
   /** Each worker's capacity multiplied by its measured speed. */
   readonly weights: Float64Array;
   /**
-   * 1 if the worker is slow and has no recent speed measurement, otherwise 0. While idle, such a worker is treated as
-   * having full speed, so that it gets a job and is measured again.
+   * For each worker: 1 if it was measured as slow but not recently, otherwise 0. While such a worker is idle, the
+   * planner treats it as having full speed. It then gets a job, which measures its speed again.
    */
   readonly trials: Uint8Array;
   /**
-   * The index of the worker that wins ties. The following workers come next, wrapping around at the end of the list.
+   * Breaks ties between equally good workers: the first one at or after this index wins, wrapping around to index 0.
    */
   readonly tieBreakIndex: number;
 }
 
-/** The state of the workers during one plan. */
+/** The state of the workers during one run of the planner. */
 export interface PlanRound extends WorkerLoads {
   readonly roundNumber: number;
   /** All workers, sorted by id. Worker indexes throughout the planner refer to this list. */
   readonly workers: readonly WorkerRecord[];
   readonly workersRevision: number;
   readonly indexById: ReadonlyMap<string, number>;
-  /** Whether the planner's caller considers the worker eligible for new work. The answer is cached for the plan. */
+  /**
+   * Whether the worker may be given new jobs, as decided by the planner's caller. Cached for this run of the planner.
+   */
   readonly accepts: (workerIndex: number) => boolean;
   /**
-   * Whether the worker has the `wanted` resources left after its active attempts and proposed assignments. Once false,
-   * the answer stays false for the rest of the plan.
+   * Whether the worker has the `wanted` resources free, after subtracting its active attempts and uncommitted
+   * assignments. Once false, the answer stays false for this run of the planner.
    */
   readonly hasFree: (workerIndex: number, wanted: Resources) => boolean;
   /** Returns the hash ring of all online workers. */
   readonly ring: () => Ring;
-  /** Returns one queue's active attempts plus proposed assignments, by worker index. */
+  /** Returns how many of the queue's jobs each worker has, counting active attempts and uncommitted assignments. */
   readonly queueLoads: (queue: string) => Int32Array;
 }
 
@@ -45,15 +51,14 @@ export function hasRoom(round: WorkerLoads, workerIndex: number): boolean {
   return (round.loads[workerIndex] as number) < (round.capacities[workerIndex] as number);
 }
 
-/** Whether the worker has room and is eligible. The caller has already checked that the worker fits the job. */
+/** Whether the worker has spare capacity and may be given new jobs. It doesn't check a job's own requirements. */
 export function isFree(round: PlanRound, workerIndex: number): boolean {
   return hasRoom(round, workerIndex) && round.accepts(workerIndex);
 }
 
 /**
  * The fraction of the worker's capacity that would be in use with one more job. A slow worker counts as having less
- * capacity. Results can be compared exactly, because equal fractions of small integers give identical floating-point
- * values.
+ * capacity. It is safe to compare results with `===`, because equal fractions such as 1/3 and 2/6 give the same float.
  */
 export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads, workerIndex: number): number {
   const load = loads[workerIndex] as number;

@@ -34,7 +34,9 @@ export function readBallot(source: Buffer, start: number): { ballot: Ballot; end
   return { ballot: { round, priority, nodeId: source.toString('utf8', start + 18, end) }, end };
 }
 
-/** An encoded record and its checksum, which is also stored in the slot digest. */
+/**
+ * An encoded log record and its checksum. A second copy of the checksum is stored separately, to detect a wrong record.
+ */
 export interface EncodedEntry {
   readonly bytes: Buffer;
   readonly checksum: number;
@@ -63,8 +65,8 @@ export function encodeEntry(accepted: AcceptedEntry): EncodedEntry {
 }
 
 /**
- * Decodes the entry of `slot`; its commands are views into `bytes`. Returns undefined unless the record's checksum is
- * valid, equals the digest's `expected` checksum, and the record was written for this slot.
+ * Decodes the log entry of `slot`. The returned commands share memory with `bytes`. Returns undefined if the record is
+ * corrupt, belongs to another slot, or has a checksum other than `expected`.
  */
 export function decodeEntry(bytes: Buffer | undefined, slot: number, expected: number): AcceptedEntry | undefined {
   const body = unseal(bytes);

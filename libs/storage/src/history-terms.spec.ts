@@ -7,7 +7,7 @@ import { openEnvironment } from './lmdb-environment.js';
 import type { Tree } from './lmdb-environment.js';
 import { openHistoryStore } from './lmdb-history-store.js';
 
-/** Each job is written separately. This many writes make indexing take more than one transaction. */
+/** The number of test jobs. It is large enough that building their search index takes more than one transaction. */
 const JOBS = 220;
 const describeBlock = (block: BlockRecords): HistoryBlock => {
   const number = Number(Buffer.from(block.records).toString());
@@ -50,7 +50,7 @@ describe('a history that a version without terms has written to', () => {
 
   afterAll(() => rmSync(written, { recursive: true }));
 
-  /** Makes the writes from `slot` on look as if an older version, without the term index, had written them. */
+  /** Makes the writes from `slot` on look as if they came from an older version, which had no search index. */
   const writtenWithoutFrom = async (slot: number): Promise<void> => {
     const environment = openEnvironment({ path, treeNames: ['writes', 'terms', 'head'], mapSizeBytes: 2 ** 30 });
     const { writes, terms, head } = environment.trees;

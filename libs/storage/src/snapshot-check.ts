@@ -1,15 +1,18 @@
 /**
- * Checks that LMDB will open the newer of its two snapshots. LMDB trusts the transaction id in each of its two meta
- * pages, which have no checksum. One flipped bit there makes it silently open the older snapshot and lose the last
- * commit, which was acknowledged and may be a promise (P2, P3). LMDB's API can't show the other snapshot without
- * rolling back to it. So this module reads the few relevant pages itself, before LMDB opens the file, following each
- * meta page to its manifest. Every commit raises the manifest's commit sequence by one, so the two snapshots must
- * differ by one in both transaction id and commit sequence, in the same direction. Anything else is damage.
+ * Detects damage that would make LMDB silently lose its last commit.
  *
- * The page layout is that of the LMDB in package lmdb 3.5.6 (data version 2), little-endian. The manifest's tree has
- * three records and the main tree has four names, so each is always a single leaf page. Only the identity record can be
- * large, and LMDB moves values above half a page to overflow pages. The peers record can be large too, so it is in
- * another tree.
+ * An LMDB file has two meta pages, which point to the last two commits (snapshots). LMDB opens the one with the higher
+ * transaction id. The meta pages have no checksum, so one flipped bit can make it open the older snapshot. The lost
+ * commit may hold a Paxos promise that was already acknowledged (pitfalls P2 and P3).
+ *
+ * LMDB's API can't read the other snapshot without rolling back to it, so this module parses the file itself, before
+ * LMDB opens it. Each snapshot has a manifest record with our own commit counter. In an intact file, one snapshot is
+ * ahead of the other by exactly one in both the transaction id and that counter.
+ *
+ * The parser expects the little-endian page layout of package lmdb 3.5.6 (data version 2). It also expects the main
+ * tree and the manifest's tree to be a single page each. That holds because they have only four and three records, and
+ * LMDB moves large values, such as the identity record, to overflow pages. The peers record can be large too, and is
+ * kept in another tree.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs';
 import { decodeManifest, MANIFEST_KEY } from './head-records.js';
@@ -22,7 +25,7 @@ const NODE_IS_TREE = 0x02;
 const NODE_IS_BIG = 0x01;
 const PAGE_SIZES = [4096, 8192, 16384, 32768, 65536];
 const NO_PAGE = 0xffff_ffff_ffff_ffffn;
-/** A meta page that implies a larger file than this is damaged. */
+/** The largest plausible size of an LMDB file. A meta page that claims a larger size is treated as damaged. */
 const MAX_FILE_BYTES = 2 ** 44;
 
 export type SnapshotCheck =
@@ -54,7 +57,10 @@ class PageFile {
   }
 }
 
-/** Reads both snapshots of `file`, an LMDB data file in which `treeName` holds the manifest. Throws only on I/O errors. */
+/**
+ * Checks that the last two commits of the LMDB data file `file` are consistent. `treeName` is the tree that holds the
+ * manifest. Damage is reported in the result; only I/O errors throw.
+ */
 export function checkSnapshots(file: string, treeName: string): SnapshotCheck {
   const descriptor = openSync(file, 'r');
   try {
@@ -88,9 +94,9 @@ export function hasMetaPages(file: string): boolean {
 }
 
 /**
- * Extends a truncated file with zeros to the length that its meta pages imply. LMDB maps the file into memory, and
- * reading past its end raises SIGBUS, whereas a page of zeros is detectable damage. LMDB itself may leave unused pages
- * at the end unwritten.
+ * Pads an LMDB file with zeros to the length that its meta pages claim. LMDB maps the file into memory, so reading past
+ * the end of a truncated file would crash the process with SIGBUS. Reading zeros gives a detectable error instead. A
+ * short file isn't always damaged: LMDB may leave unused pages at the end unwritten.
  */
 export function fillUp(file: string): void {
   const descriptor = openSync(file, 'r+');

@@ -32,9 +32,12 @@ import type {
 export interface EmbeddedTaskStoreOptions {
   /** A directory for this store alone, created if missing. The caller must ensure that only one process uses it. */
   readonly directory: string;
-  /** Default 64 MiB. A blob is gathered in memory before it's written. */
+  /**
+   * The size limit of one blob. It bounds memory use, since a blob is buffered whole before it is written. Default 64
+   * MiB.
+   */
   readonly maxBlobBytes?: number;
-  /** Default 1 MiB. */
+  /** The size limit of one job's record. Default 1 MiB. */
   readonly maxRecordBytes?: number;
   /** The maximum size of the writes waiting for the disk. Default 128 MiB; must exceed `maxBlobBytes`. */
   readonly maxQueuedBytes?: number;
@@ -50,15 +53,16 @@ interface Trees extends BlobTrees {
 }
 
 const NOTHING = Buffer.alloc(0);
-/** How many records one transaction of `prune` deletes, so that other writes can run in between. */
+/** The most records that `prune` deletes in one transaction. Short transactions let other writes run in between. */
 const PRUNED_AT_ONCE = 500;
 
 /**
- * Opens a task store in a local directory. Each write is one durable commit, and flushes the disk that the replicated
- * log also uses, so pass many records in one call.
+ * Opens a task store in a local directory. Pass many records in one call: every write flushes the disk, and the
+ * replicated log competes for that disk.
  *
- * LMDB's overlapping sync is off. It would let a write resolve before its flush, but the next commit would still wait
- * for that flush. It also has the pitfalls listed in the README of `libs/storage`.
+ * LMDB's option `overlappingSync`, which lets a write resolve before it is flushed, is off. It would gain little,
+ * because the next commit would still wait for the flush. It also has the pitfalls listed in the README of
+ * `libs/storage`.
  */
 export function openEmbeddedTaskStore(options: EmbeddedTaskStoreOptions): Promise<TaskStore> {
   mkdirSync(options.directory, { recursive: true });
@@ -85,12 +89,14 @@ class EmbeddedTaskStore implements TaskStore {
   readonly #maxQueuedBytes: number;
   #queuedBytes = 0;
   /**
-   * The total size of all blobs. It is kept in memory because a running transaction can't read back its own writes.
-   * Undefined if it must be reloaded from disk.
+   * The total size of all blobs, or undefined if it must be reloaded from disk. The total is tracked in memory, because
+   * a transaction can't read a value that it has just written.
    */
   #blobBytes: number | undefined;
   #isClosed = false;
-  /** Writes run one at a time, because each reads before it writes. */
+  /**
+   * The latest write. Each write waits for the previous one, because it reads data that the previous one may change.
+   */
   #lastWrite: Promise<void> = Promise.resolve();
 
   constructor(
@@ -251,7 +257,8 @@ class EmbeddedTaskStore implements TaskStore {
 }
 
 /**
- * Keeps a single write's promise from becoming an unhandled rejection. The transaction's promise reports the failure.
+ * Ignores the rejection of one write inside a transaction, so that it isn't reported as unhandled. The error isn't
+ * lost, because the promise of the whole transaction rejects too.
  */
 function put(promise: Promise<boolean>): void {
   promise.catch(() => undefined);

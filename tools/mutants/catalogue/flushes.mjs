@@ -1,4 +1,4 @@
-// P1, P2, P3, P12, P13, P16: bugs where a node acts as if data were durable when it is not.
+// Deliberate bugs in which a node acts as if data were on disk when it is not (pitfalls P1, P2, P3, P12, P13 and P16).
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 

@@ -1,4 +1,4 @@
-// P7: stale reads.
+// Deliberate bugs that make reads return stale data (pitfall P7).
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 const READS = consensus('leader/reads.ts');

@@ -1,4 +1,4 @@
-// P4, P5, P6: bugs in phase 1, in counting votes, and in how a follower learns chosen values.
+// Deliberate bugs in Paxos phase 1, in counting votes, and in how a follower learns chosen values (pitfalls P4 to P6).
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 export const RECOVERY_MUTANTS = [

@@ -1,4 +1,4 @@
-// P9: bugs that apply a command twice.
+// Deliberate bugs that make a command apply twice (pitfall P9).
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -46,8 +46,8 @@ export const SESSION_MUTANTS = [
     quietBecause: 'no node restarts from a checkpoint',
     edits: [edit(SESSIONS, 'lastUsedSlot, replies: [...this.replies.values()] };', 'lastUsedSlot, replies: [] };')],
     dies: IN_JOBS,
-    // These tests must pass despite the bug. submit-jobs.spec is left out, because it restores a checkpoint and would
-    // fail.
+    // `quiet` lists tests that must still pass with this bug. It omits submit-jobs.spec, which restores a checkpoint
+    // and so does hit the bug.
     quiet: [tests('libs/jobs', 'assign-jobs.spec', 'report-attempts.spec')],
   }),
   mutant({

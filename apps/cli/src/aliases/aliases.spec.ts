@@ -97,7 +97,7 @@ describe('aliases from other tools', () => {
     ['job ID', '?synod job show ID'],
     ['queue mail', '?synod queue show mail'],
     ['ID', '?synod job show ID'],
-    // The missing argument is reported later, by the command itself.
+    // The alias resolves even though the job id is missing. The command itself reports that later.
     ['logs', 'job logs'],
     ['job shwo ID', 'job shwo ID'],
     ['frobnicate', 'frobnicate'],

@@ -68,8 +68,8 @@ function keyOf(files: readonly JobFile[], names: readonly string[], flags: Files
 }
 
 /**
- * Creates or updates the file's queues, notifications and schedules. A paused state changes only if the file sets
- * `paused`.
+ * Creates or updates the job file's queues, notifications and schedules. They are paused or resumed only if the file
+ * sets `paused` explicitly.
  */
 async function setUp(
   session: CliSession,

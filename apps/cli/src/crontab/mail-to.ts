@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NotificationSpec } from '@synod/client';
 
-/** The job label that the notification for a MAILTO setting selects on. */
+/** The label on jobs imported from a crontab with MAILTO. The email notification finds its jobs by this label. */
 export const MAIL_LABEL = 'mailto';
 
 export interface MailTo {
@@ -10,8 +10,8 @@ export interface MailTo {
 }
 
 /**
- * Builds the notification for a MAILTO setting. All lines and files with the same addresses share one. Returns
- * undefined if there are no addresses.
+ * Builds the email notification for a crontab's MAILTO setting. Settings with the same addresses share one
+ * notification, even across files. Returns undefined if there are no addresses.
  */
 export function mailToOf(setting = ''): MailTo | undefined {
   const addresses = [...new Set(setting.split(/[\s,]+/))].filter((address) => address !== '').sort();

@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import { CliError } from '../errors/failure.js';
 
 /**
- * Environment variables that child processes must not inherit: those of a job that `dev` may itself be running in, and
- * settings meant for the CLI.
+ * Environment variables that the development cluster's processes must not inherit. Some are settings meant only for the
+ * CLI. The others are present if `synod dev` itself runs as a Synod job.
  */
 const NOT_INHERITED = [
   'SYNOD_JOB_ID',

@@ -3,8 +3,8 @@ import { UsageError } from '@synod/config';
 import { shellWord } from '../text/shell-word.js';
 
 /**
- * Refuses a lone argument such as `jobs.txt` that names a local, non-executable file. The user most likely meant to
- * submit its jobs, not to run it on a worker.
+ * Throws if the command to submit is just the name of a local data file, such as `jobs.txt`. The user most likely meant
+ * to submit the jobs listed in that file, not to run the file as a program.
  */
 export function refuseDataFile([word = '', ...others]: readonly string[]): void {
   if (others.length > 0 || !/\.[a-z\d]+$/i.test(word) || !isDataFile(word)) return;

@@ -4,15 +4,17 @@ import { isTransient, Problem } from './problem.js';
 import { limitConcurrency } from './limit-concurrency.js';
 
 /**
- * How long a read may go unanswered before the coordinator is probed. A hung coordinator causes no connection error.
+ * How long a read may go unanswered before the console checks the coordinator's health. A timer is needed because a
+ * hung coordinator causes no connection error.
  */
 const SUSPECT_AFTER_MS = 3_000;
 /** The request timeout. It exceeds the 30 s that a coordinator waits for a leader. */
 const TIMEOUT_MS = 45_000;
 
 /**
- * Limits concurrent reads, because they block while the cluster has no leader. A browser opens only six connections per
- * host, and some must stay free for the event stream, health probes and the cluster status.
+ * Allows at most three read requests at a time. Reads hang while the cluster has no leader, and a browser opens only
+ * six connections per host. Without the limit, hung reads would block the event stream, the health checks and the
+ * cluster status.
  */
 const limited = limitConcurrency(3);
 
@@ -22,8 +24,8 @@ export const needsToken = signal(false);
 export const changesSent = signal(0);
 
 /**
- * Sends a read-only request, and retries it on another coordinator if needed. With a body it is sent as a POST. @throws
- * Problem
+ * Sends a read-only request, and retries it on another coordinator if needed. With a body, it is sent as a POST.
+ * @throws Problem
  */
 export async function read<Answer>(path: string, stop?: AbortSignal, body?: object): Promise<Answer> {
   const origin = current.peek();
@@ -41,8 +43,8 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   } catch (error) {
     if (stop?.aborted || !isTransient(error)) throw error;
     const search = findCoordinator();
-    // Wait for another coordinator to be found only if this one didn't respond at all. If it returned an error, report
-    // that at once, because the search may stall on a hung coordinator.
+    // Status 0 means that the coordinator didn't respond, so wait for the search to find another one. If it responded
+    // with an error, don't wait: the search can be slow, and the user should see the error at once.
     if ((error as Problem).status === 0) await search;
     if (current.peek() === origin) throw error;
     return await ask(current.peek(), stops);
@@ -53,8 +55,9 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
 }
 
 /**
- * Sends a change to a coordinator that has just passed a probe. It is never retried, because the change may have been
- * applied even if the response was lost. @throws Problem
+ * Finds a healthy coordinator and sends it a request that changes something. The request is never retried, because it
+ * may have taken effect even if its response was lost.
+ * @throws Problem
  */
 export async function change<Answer>(method: string, path: string, body?: object): Promise<Answer> {
   await findCoordinator();

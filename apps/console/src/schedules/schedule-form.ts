@@ -34,7 +34,8 @@ export function timingOfForm({ by, expression, timeZone, dst, every, offset }: S
 }
 
 /**
- * Applies the form to a spec, preserving the fields that the form doesn't show. @throws Error if a duration is invalid
+ * Builds a schedule's spec from the form. Fields that the form doesn't show are copied from `before`.
+ * @throws Error if a duration is invalid
  */
 export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): object {
   const { queue, overlap, catchUp } = form;

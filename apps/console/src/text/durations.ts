@@ -29,8 +29,8 @@ export function durationField(durationMs: number | string | undefined): string {
 }
 
 /**
- * Parses a duration such as `1h30m` to milliseconds. Returns undefined for empty text. @throws Error that names the
- * field
+ * Parses a duration such as `1h30m` to milliseconds. Returns undefined for empty text.
+ * @throws Error if the text is invalid. Its message names `field`.
  */
 export function parseDuration(text: string, field: string): number | undefined {
   if (text.trim() === '') return undefined;

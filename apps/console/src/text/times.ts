@@ -1,8 +1,6 @@
 import { MINUTE_MS, roughly } from './durations.js';
 
-/**
- * Unix milliseconds, as a number or as the API's decimal string. This module formats times in the browser's time zone.
- */
+/** A Unix time in milliseconds, either as a number or as the decimal string that the API returns. */
 export type TimeMs = number | string;
 
 const two = (value: number): string => String(value).padStart(2, '0');

@@ -6,17 +6,20 @@ export interface RegressionSeed {
   readonly world: string;
   readonly seed: number;
   /**
-   * The plan version with which the seed failed. With a later version the seed gives a different run, which must still
-   * pass but no longer covers the original bug.
+   * The version of the generator that turned this seed into the failing scenario. A later version generates a different
+   * scenario from the seed. That scenario must still pass, but it no longer reproduces the bug.
    */
   readonly planVersion: number;
-  /** Describes the bug. If the plan version has changed since, also names the hand-written test that covers the bug. */
+  /**
+   * Describes the bug. If the seed no longer reproduces it (see `planVersion`), also names a hand-written test that
+   * does.
+   */
   readonly found: string;
 }
 
 /**
- * These seeds run before every campaign, unless flags restrict its plans. After fixing a bug that a campaign found, add
- * its seed here.
+ * Seeds that once exposed bugs. The simulator runs them before its random seeds, unless command-line flags restrict the
+ * scenarios. After fixing a bug that the simulator found, add its seed here.
  */
 export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {

@@ -14,7 +14,7 @@ async function firstFailure(modules: RunModules, runs: number, seed = 1): Promis
   return failures[0]?.failure;
 }
 
-/** The most seeds to try for each broken replica. Finding a bug usually takes only a fraction of this. */
+/** The most seeds to try for each deliberately broken replica. The bug is usually found much sooner. */
 const SEEDS = 60;
 
 describe('a campaign finds replicas that', () => {

@@ -38,21 +38,23 @@ export interface RunModules {
   readonly createMachine?: StateMachineFactory;
   readonly codec?: MessageCodec<Message>;
   /**
-   * If true, a disk that acknowledged writes before they were durable returns from a power cut without those writes.
-   * Paxos can't tolerate that.
+   * If true, a node may restart after a power cut has destroyed writes that its disk had reported as durable. Paxos
+   * can't tolerate that, so tests use it to provoke a violation.
    */
   readonly liarsReturn?: boolean;
 }
 
 /** After the last fault is repaired, the cluster has this long to converge and answer every client. */
 const HEALING_LIMIT_MS = 20_000;
-/** After converging, the cluster has this long to answer the final commands, and again for the final reads. */
+/**
+ * At the end of a run, test commands and then test reads check that the cluster works. This is the time limit for each.
+ */
 const SERVING_LIMIT_MS = 2_000;
 /** The longest time that a read forwarded by another node takes to reach the leader. */
 const MAX_READ_DELAY_MS = 50;
 /** Time for pending flushes to finish at the end of a run, so that the final checks see durable state. */
 const SETTLING_MS = 50;
-/** A learner counts as caught up if it has applied at least this many slots. */
+/** How many log slots a non-voting member must have applied for the run's statistics to count it as caught up. */
 const LEARNED_SLOTS = 50;
 
 /** One simulated run of the consensus core, fully determined by its plan. */
@@ -114,8 +116,8 @@ export class Run {
   }
 
   /**
-   * Sends a read to a node. Every second read simulates forwarding by another node: it arrives after a delay, and
-   * carries the ballot that the forwarding node has promised.
+   * Sends a read request to a node. Reads with an odd id act as if another node had forwarded them: they arrive after a
+   * delay, and carry the ballot that this other node has promised.
    */
   private read(nodeId: NodeId, readId: number): void {
     const { hosts } = this.fleet;
@@ -147,7 +149,10 @@ export class Run {
     }
   }
 
-  /** Checks that the healed cluster answers a command and a read for every key. */
+  /**
+   * After all faults are repaired, checks that the cluster still works: it must answer a command and a read for every
+   * key.
+   */
   private serveOnceMore(): void {
     const answered = this.clients.askOnceMore(this.fleet.serving?.nodeId);
     const serves = this.clock.advanceUntil(answered, SERVING_LIMIT_MS);
@@ -181,7 +186,7 @@ export class Run {
     for (const host of fleet.hosts) {
       if (host.out) continue;
       if (!host.genuine || !host.alive || host.appliedSlot !== chosenThroughSlot || host.isInstalling) return false;
-      // Only require the repair of damaged records that the host has noticed.
+      // Wait for the node to repair damaged log records, but only those whose damage it has noticed.
       if (host.log.foundDamaged.size > 0 && this.hasToRepair(host)) return false;
       if (host.isServing) serving += 1;
     }
@@ -208,8 +213,9 @@ export class Run {
   }
 
   /**
-   * Creates the listener for a group's hosts. After a recovery or restore, clients that have seen the new group treat
-   * replies from the old group as refusals.
+   * Creates the listener that passes the replies of a consensus group's nodes to the simulated clients. A recovery or
+   * restore replaces the group. Once the clients have switched to the new group, replies from the old one are turned
+   * into refusals.
    */
   private listener(group: () => Group): HostListener {
     return {

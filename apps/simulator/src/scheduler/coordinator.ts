@@ -238,8 +238,8 @@ export class SimulatedCoordinator {
     this.observe(process, replication);
     this.observeSnapshots(catchUp);
 
-    // Create the components that schedule jobs. Reordering them reorders their listeners and timers, which changes the
-    // run that a seed produces.
+    // Keep these components in this order. It determines the order of their listeners and timers, so changing it would
+    // change the simulation that each seed produces.
     const propose = proposeForCallers(kernel.propose, kernel.view);
     const workers = workersFeature(kernel, { propose, manyWorkers: this.plan.manyWorkers });
     const placement = placementFeature(kernel, { workers: workers.exports });
@@ -257,7 +257,9 @@ export class SimulatedCoordinator {
     return { nodeId, kernel, replication, workers: workers.exports, catchUp, history, events: events.exports.log };
   }
 
-  /** Trims the log more eagerly than the product does, so that members need snapshots even in a short run. */
+  /**
+   * Trims the log more often than production does, so that lagging members need a snapshot even in a short simulation.
+   */
   private trim(process: SimulatedProcess, { host }: Replication): void {
     process.every(TRIM_INTERVAL_MS, () => {
       const imageSlot = host.status()?.imageSlot ?? 0;
@@ -433,8 +435,8 @@ function heartbeats({ workers }: CoordinatorComponents, end: CallEnd): void {
 }
 
 /**
- * Serves an event watch as the real handler does: a watch without a cursor starts after everything already
- * acknowledged.
+ * Simulates the WatchEvents RPC. As in the real handler, a request without a cursor gets only events that come after
+ * all writes acknowledged so far.
  */
 async function* watched({ replication, events }: CoordinatorComponents, request: WireWatchEventsRequest, end: CallEnd) {
   const query = watchEventsFromWire(request);

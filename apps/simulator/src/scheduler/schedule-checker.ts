@@ -49,8 +49,8 @@ export class ScheduleChecker {
   constructor(private readonly event: (name: string) => void) {}
 
   /**
-   * Checks a log entry when the first replica applies it. `isNew` is false for the entry's duplicate commands. Returns
-   * the specs of the jobs that schedules created in this entry.
+   * Checks one log entry, the first time that any replica applies it. `isNew` is false for commands that repeat an
+   * earlier command. Returns the specs of the jobs that schedules created in this entry.
    */
   learn(
     { events, replies }: AppliedEntry,
@@ -120,7 +120,10 @@ export class ScheduleChecker {
     return known.spec;
   }
 
-  /** Checks that the decision starts at the first undecided scheduled time, and covers `count` consecutive times. */
+  /**
+   * Checks that a decision to run, skip or miss a schedule's times leaves no gap. It must start at the first time that
+   * has no decision yet, and cover `decision.count` consecutive times.
+   */
   private checkTimes({ spec, throughMs: before }: KnownSchedule, decision: FiringDecision, at: string): void {
     const { everyMs, offsetMs } = intervalOf(spec);
     const next = (Math.floor((before - offsetMs) / everyMs) + 1) * everyMs + offsetMs;
@@ -161,7 +164,7 @@ export class ScheduleChecker {
         return;
       }
       case 'jobReopened': {
-        // A manually retried job may overlap with others, as may a waiting job that was started manually.
+        // A job that an operator retried is exempt from the schedule's overlap policy, so record it without checking.
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).add(event.jobId);
         return;
@@ -185,7 +188,7 @@ export class ScheduleChecker {
   private begins(jobId: string, job: FiredJob): void {
     const { overlap, waits } = job;
     const active = this.activeOf(job);
-    // A job that returns from its retry backoff has been active all along.
+    // Skip a job that becomes ready again after a retry delay. It was checked when it first became active.
     if (active.has(jobId)) return;
     if (overlap !== 'allowAll' && active.size > 0) {
       throw new Violation('of a schedule without overlap one job is active', `${jobId} beside ${[...active].join()}`);

@@ -17,8 +17,8 @@ export function refFromProcess(it: { jobId: string; attempt: number; fencingToke
 }
 
 /**
- * What this host allows jobs to do. The rules travel with each start order, so a guard that outlives its agent never
- * applies stale rules.
+ * What this host allows jobs to do. The agent sends these rules to the guard process with every job. The guard can
+ * outlive the agent, so rules sent only once could become stale.
  */
 export interface WorkerRules {
   readonly http: HttpRules;
@@ -30,7 +30,7 @@ export interface WorkerRules {
   readonly jobUser?: string | undefined;
   /** The other users that jobs may name. If absent, any user is allowed. */
   readonly allowUsers?: readonly string[] | undefined;
-  /** See {@link StartOrder.workDirectory}. */
+  /** The parent of the working directories of jobs that run as another user. See {@link StartOrder.workDirectory}. */
   readonly workDirectory?: string | undefined;
 }
 

@@ -35,8 +35,8 @@ export interface WorkerAgentModules {
   readonly files: AttemptFiles;
   readonly spool: AttemptSpool;
   /**
-   * The link to the guard. Messages sent while it is disconnected are dropped; the agent resynchronizes when a guard
-   * connects.
+   * The connection to the guard, the process that runs the jobs. Messages sent while it is disconnected are dropped.
+   * The agent makes up for them when a guard connects.
    */
   readonly guard: {
     isConnected(): boolean;
@@ -47,14 +47,14 @@ export interface WorkerAgentModules {
   /** Tracks whether this host can run jobs. If absent, the host counts as healthy. */
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
-   * Reports to the cluster why this host can't run jobs, or with undefined that it has recovered. The message is
-   * delivered ahead of all later attempt reports. Returns false if it can't be sent.
+   * Tells the cluster why this host can't run jobs. An undefined `reason` means that the host has recovered. The
+   * message arrives before any attempt report that is sent later. Returns false if it can't be sent.
    */
   reportUnhealthy?(reason: string | undefined): boolean;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
   /**
-   * Called when waiting assignments may be outdated. The agent needs a new session, whose Welcome lists outdated
-   * attempts.
+   * Called when the agent can't be sure that its unstarted attempts are still assigned to it. The callback must open a
+   * new session, because the coordinator's Welcome message lists the attempts that are no longer valid.
    */
   onDoubt(): void;
   /** Called when the outbox has reports to send. */
@@ -80,9 +80,9 @@ const DRAINED: StopOrder = { outcome: 'lost', message: 'drained', immediate: fal
 const STOPPING: StopOrder = { outcome: 'lost', message: 'its agent stopped', immediate: false };
 
 /**
- * The agent's decision logic. It turns assignments from the session into orders for the guard, and the guard's events
- * into reports in the outbox. Sessions and guards can be replaced at any time, so the held attempts are reconciled with
- * each new session or guard.
+ * The agent's decision logic. It receives assignments from a coordinator and tells the guard process to run them. It
+ * then turns the guard's events into reports for the coordinator. Either connection can be replaced at any time, so on
+ * each new connection it reconciles its list of attempts with the peer's.
  */
 export class WorkerAgent {
   readonly outbox: ReportOutbox;
@@ -117,8 +117,8 @@ export class WorkerAgent {
   }
 
   /**
-   * Lists the attempts that are running, waiting, or have an unacknowledged report. Call it only when sending the Hello
-   * that opens a session, because it also records the time of that Hello.
+   * Lists the attempts that are running, waiting to start, or not yet fully reported. The list goes into the Hello
+   * message that opens a session. Don't call this for anything else, because it also records that a Hello was sent now.
    */
   held(): AttemptRef[] {
     this.#lease.helloSent(this.modules.clock.monotonicMs());
@@ -149,11 +149,14 @@ export class WorkerAgent {
     return this.#held.has(key);
   }
 
-  /** Called when a session opens. Drops or stops the attempts that the cluster lists as outdated. */
+  /**
+   * Called when a session opens. Drops or stops the attempts in `outdated`, which are no longer assigned to this
+   * worker.
+   */
   welcomed(clusterId: string, outdated: readonly AttemptRef[]): void {
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) {
-      // The cluster was restored from a backup, so fencing tokens start over. `outdated` lists the old cluster's
-      // attempts.
+      // A new cluster id means that the cluster was restored from a backup. Its fencing tokens may be lower than those
+      // seen so far, so forget the highest token.
       this.modules.log.warn({ clusterId, previous: this.#clusterId }, 'the cluster id has changed');
       this.#highestToken = { generation: 0, counter: 0 };
     }
@@ -192,7 +195,7 @@ export class WorkerAgent {
 
   /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
   cancelled(refs: readonly AttemptRef[], withoutGrace: readonly AttemptRef[] = []): void {
-    // Send only one order per attempt: a SIGTERM before the SIGKILL would give the process time to act.
+    // Don't also send a graceful stop to attempts that are killed at once: its SIGTERM would give them time to act.
     const atOnce = new Set(withoutGrace.map(({ fencingToken }) => tokenText(fencingToken)));
     for (const ref of withoutGrace) this.#cancel(ref, TERMINATED);
     for (const ref of refs) if (!atOnce.has(tokenText(ref.fencingToken))) this.#cancel(ref, CANCELLED);
@@ -224,9 +227,9 @@ export class WorkerAgent {
   }
 
   /**
-   * Whether this unstarted attempt should be reported as lost, so that it moves off a draining worker. An at-most-once
-   * attempt is exempt, because it would never be retried. It either runs here, or returns to the cluster when the agent
-   * ends its session with a goodbye message.
+   * Whether to hand this unstarted attempt back to the cluster by reporting it as lost. A draining worker does that so
+   * that the job runs elsewhere. At-most-once attempts are kept, because the cluster would not retry them after a loss.
+   * They either run here, or are handed back when the agent closes its session cleanly.
    */
   #givesBack({ atMostOnce }: HeldAttempt): boolean {
     return this.#draining && !atMostOnce;
@@ -242,8 +245,8 @@ export class WorkerAgent {
   }
 
   /**
-   * Reconciles the agent's attempts with the list from a guard that just connected. If an attempt was sent to a guard
-   * but is missing from the list, that earlier guard has died.
+   * Called when a guard process connects. Updates the agent's attempts from `snapshots`, the attempts that this guard
+   * knows. A started attempt that is missing from the list belonged to an earlier guard, which has died.
    */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
@@ -275,9 +278,9 @@ export class WorkerAgent {
   }
 
   /**
-   * Stops taking work and stops the running attempts, with their grace period unless `immediate`. During a drain,
-   * at-most-once attempts keep running. Unstarted attempts are left alone: they return to the cluster when the agent
-   * ends its session with a goodbye message.
+   * Stops taking work, and stops the running attempts. They get their grace period unless `immediate` is set. If the
+   * worker is draining, at-most-once attempts keep running. Attempts that haven't started are not touched, because the
+   * cluster takes them back when the agent closes its session cleanly.
    */
   endAll(immediate: boolean): void {
     this.#stopping = true;
@@ -316,14 +319,16 @@ export class WorkerAgent {
   }
 
   /**
-   * The attempts that shutdown may stop. During a drain this excludes at-most-once attempts, because they can't rerun.
+   * Returns the attempts that shutdown may stop. A draining worker lets at-most-once attempts finish, because they
+   * can't be retried elsewhere.
    */
   #endable(): HeldAttempt[] {
     return this.#held.withGuard().filter((it) => !(this.#draining && it.atMostOnce));
   }
 
   /**
-   * Whether the guard lacks a feature that the job needs. A guard outlives upgrades of its agent, so it may be older.
+   * Whether the guard process is too old to run this job. That can happen because the guard keeps running while the
+   * agent is upgraded.
    */
   #lacks({ task }: AssignedSpec): boolean {
     const { guard } = this.modules;

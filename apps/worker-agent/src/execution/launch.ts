@@ -36,8 +36,8 @@ export interface Launched {
 }
 
 /**
- * A command that could not be started. It fails with the exit status that a shell would give, or is `lost` if the host
- * is at fault.
+ * The result for a command that could not be started. The attempt fails with the exit status that a shell would give,
+ * such as 127 for "not found". If the host is at fault, the attempt is `lost` instead.
  */
 export interface LaunchRefused {
   readonly kind: 'refused';
@@ -72,7 +72,7 @@ export async function launch(
     const { values, hidden } = await readSecrets(given);
     const order = { ...given, env: { ...given.env, ...values } };
     const user = order.user === '' ? undefined : await findUser(order.user);
-    // Only root can switch users. For any other agent, `findUser` accepts only the agent's own user.
+    // Only root can switch users. If the agent isn't root, `findUser` has already ensured that no switch is needed.
     const switchUser = process.getuid?.() === 0 ? user : undefined;
     const work = createDirectories(order, files, switchUser);
     const results = await resultFiles(order, work, files, switchUser);
@@ -152,8 +152,8 @@ function refuseMissing(
 }
 
 /**
- * Builds the command line. A missing command is detected here, because wrappers such as `prlimit` would report it only
- * as an exit status.
+ * Builds the command line, and checks that the job's program exists. The program may be started through a tool such as
+ * `prlimit`, which would report a missing program only as an exit status.
  */
 function lineOf(
   order: StartOrder,
@@ -185,7 +185,7 @@ function notExecutable(message: string): LaunchRefused {
 
 interface Output {
   readonly stdio: number | 'pipe';
-  /** The reading end of the pipe. Undefined if Node creates a socket for the child instead. */
+  /** The end of the pipe from which the command's output is read. Undefined if `spawn` is left to create the stream. */
   readonly reader: Readable | undefined;
 }
 
@@ -198,7 +198,10 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
 /** Variables in the agent's environment that hold credentials and are not passed to jobs. */
 const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH)$/;
 
-/** Builds the command's environment. Later sources win: the agent, the user, the task, then Synod's own variables. */
+/**
+ * Builds the command's environment from four sources, each overriding the previous: the agent's environment, the user
+ * account's variables, the job's variables, and Synod's own variables.
+ */
 function attemptEnvironment(
   base: NodeJS.ProcessEnv,
   order: StartOrder,
@@ -217,7 +220,10 @@ function attemptEnvironment(
   };
 }
 
-/** Prepares the result files next to the attempt's working directory, where a job of another user can reach them. */
+/**
+ * Prepares the files through which a job reads earlier steps' results and writes its own. For a job that runs as
+ * another user, they are placed next to its working directory, where that user can reach them.
+ */
 async function resultFiles(
   { results }: StartOrder,
   work: string,
@@ -240,8 +246,8 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   try {
     return createUserWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
-    // A job that sets its own `cwd` can run without this directory, unless it is a workflow step. It can't leave a
-    // result.
+    // The user's working directory could not be created. A job with its own `cwd` can still run, although it can't
+    // write a result file. A workflow step can't run, because it needs the files with earlier steps' results.
     if (order.cwd !== '' && order.results === undefined) return files.work;
     // Wrap the error, or an ENOENT would be reported as "command not found".
     throw isShortage(cause)

@@ -1,8 +1,9 @@
 import type { ExecLimits } from '@synod/jobs';
 
 /**
- * Agent and guard exchange JSON objects, one per line, over the guard's unix socket. A guard outlives upgrades of its
- * agent, so the two may be of different releases. The first message checks this version.
+ * The version of the protocol between the agent and its guard, the helper process that runs the jobs. They exchange
+ * JSON objects, one per line, over a unix socket. The guard keeps running while the agent is upgraded, so the two may
+ * be from different releases. They therefore check this version in their first message.
  */
 export const GUARD_PROTOCOL_VERSION = 1;
 
@@ -15,7 +16,10 @@ export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach. */
 export interface HttpRules {
-  /** Follow redirects into private networks. Default false, so that a remote server can't steer the guard there. */
+  /**
+   * Whether to follow redirects into private networks. Default false, so that a remote server can't make a job call
+   * internal services.
+   */
   readonly privateRedirects: boolean;
   /** Refuse private networks even for the job's own URL. Default false, since calling internal services is common. */
   readonly forbidPrivate: boolean;
@@ -37,11 +41,11 @@ export interface RequestOrder {
 
 /** An order to run an `exec` or `http` attempt. For `http`, the fields that describe a process are empty. */
 export interface StartOrder {
-  /** `<jobId>.<attempt>`. */
+  /** Identifies the attempt, in the form `<jobId>.<attempt>`. */
   readonly key: string;
   readonly jobId: string;
   readonly attempt: number;
-  /** A 64-bit number in decimal. */
+  /** The attempt's fencing token: a 64-bit number, written in decimal. */
   readonly fencingToken: string;
   readonly workerId: string;
   readonly command: string;
@@ -58,19 +62,27 @@ export interface StartOrder {
   readonly timeoutMs: number;
   /** The time between SIGTERM and SIGKILL. */
   readonly killGraceMs: number;
-  /** How long the attempt may run after the last acknowledged heartbeat was sent (`heardAtMs`). 0 means no lease. */
+  /**
+   * The attempt is killed when this much time has passed since the agent sent its last acknowledged heartbeat. 0 means
+   * no limit.
+   */
   readonly leaseMs: number;
   /** Resource limits of the process. Requires the guard feature `limits`. */
   readonly limits?: ExecLimits;
   /** Absolute paths of the allowed commands. If absent, any command may run. */
   readonly allowCommands?: readonly string[];
-  /** Prevents the job from using the guard's privileges during setup. See `execution/confinement.ts`. */
+  /**
+   * If true, the job's environment and working directory take effect only after the switch from root to the job's user.
+   * Otherwise a variable such as LD_PRELOAD could run the job's code as root. See `execution/confinement.ts`.
+   */
   readonly confined?: boolean;
   /** Parent of the working directories of attempts that run as another user. Default: a temporary directory. */
   readonly workDirectory?: string;
   /** The path of each secret's file, by variable or header name. Requires the guard feature `secrets`. */
   readonly secretFiles?: Readonly<Record<string, string>>;
-  /** Further values to mask in the output or response, in base64. */
+  /**
+   * Secret values, in base64, to mask in the command's output or HTTP response, in addition to those in `secretFiles`.
+   */
   readonly hidden?: readonly string[];
   /** For a workflow step: the results of earlier steps, by step name. Requires the guard feature `results`. */
   readonly results?: Readonly<Record<string, string>>;
@@ -101,9 +113,9 @@ export interface AttemptEnding {
   readonly finishedAtMs: number;
   /** The HTTP response, or the content of the command's `$SYNOD_RESULT`, in base64. */
   readonly result?: string;
-  /** Set if the attempt was lost through a fault of the host. */
+  /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */
   readonly errorType?: HostFault;
-  /** The last bytes, in base64, of each stream that could not be fully written to disk. */
+  /** The last bytes of stdout or stderr, in base64. Set only for a stream that could not be fully written to disk. */
   readonly tails?: { readonly stdout?: string; readonly stderr?: string };
 }
 
@@ -122,7 +134,7 @@ export interface AttemptProcess {
   /** Distinguishes the process from a later process with the same pid. See `ProcessIdentity`. */
   readonly identity: string;
   readonly startedAtMs: number;
-  /** Directory of its control group, if it has one. */
+  /** The directory of the process's cgroup, if it has one. */
   readonly cgroup?: string;
 }
 
@@ -137,11 +149,11 @@ export interface AttemptSnapshot {
   readonly ending: AttemptEnding | null;
 }
 
-/** Where and how the guard reports when its agent has died. */
+/** The connection details with which the guard reports to the coordinators itself if its agent has died. */
 export interface ReportTarget {
   readonly addresses: readonly string[];
   readonly security: Readonly<Record<string, string | boolean>>;
-  /** The worker's description, for the Hello that the guard sends on the agent's behalf. */
+  /** The worker's description. The guard sends it when it opens a session with a coordinator in place of the agent. */
   readonly worker: {
     readonly labels: Readonly<Record<string, string>>;
     readonly capacity: number;
@@ -160,14 +172,15 @@ export type AgentMessage =
       readonly target: ReportTarget;
     }
   | { readonly type: 'target'; readonly target: ReportTarget }
-  /** Repeating an order is harmless. */
+  /** Starts an attempt. Sending the same order twice is harmless. */
   | { readonly type: 'start'; readonly order: StartOrder; readonly heardAtMs: number }
   | { readonly type: 'stop'; readonly key: string; readonly stop: StopOrder }
   /**
-   * The cluster acknowledged a heartbeat that was sent at `heardAtMs` (time since boot). Leases now count from then.
+   * Extends the attempts' leases, because the cluster has acknowledged a heartbeat. Leases now count from `heardAtMs`,
+   * the time since boot at which that heartbeat was sent.
    */
   | { readonly type: 'heard'; readonly heardAtMs: number }
-  /** The agent has stored these attempts' endings, so the guard can drop them. */
+  /** The agent has saved the results of these attempts to disk, so the guard no longer needs to keep them. */
   | { readonly type: 'forget'; readonly keys: readonly string[] }
   /** The agent is stopping permanently: kill all attempts and exit without waiting for another agent. */
   | { readonly type: 'retire' };

@@ -11,31 +11,39 @@ import { signalGroup } from '../platform/process-table.js';
 export interface WatchedLease {
   readonly untilMs: number;
   /**
-   * Null while the command is starting. Its processes are then found only by a marker variable in their environment.
+   * The attempt's process, or null while it is still starting. While it is null, the watchdog finds the attempt's
+   * processes by a marker variable in their environment.
    */
   readonly process: AttemptProcess | null;
   /** Directory of the attempt. */
   readonly root: string;
 }
 
-/** Kills attempts whose lease has lapsed when their guard can't. */
+/** A fallback that kills attempts with an expired lease if the guard process is dead or frozen. */
 export interface LeaseWatch {
   /**
-   * Adds the lease of an attempt that is about to start. It takes effect before returning, because the guard may die
-   * right after starting the command.
+   * Starts watching the lease of an attempt that is about to start. This is synchronous, so that the lease is enforced
+   * even if the guard process dies right after starting the command.
    */
   add(lease: WatchedLease): void;
   /** Replaces the set of watched leases. */
   watch(leases: readonly WatchedLease[]): void;
 }
 
-/** The watchdog acts this much later than the guard, because only the guard also reports the attempt's end. */
+/**
+ * How long after a lease expires the watchdog kills the attempt. The delay lets the guard process act first, which is
+ * better because the guard also reports how the attempt ended.
+ */
 const WATCHDOG_DELAY_MS = 100;
 
 /**
- * The watchdog's shell script. Every second, and whenever a lease lapses, it sends SIGKILL for each lapsed attempt: to
- * its control group, to its command's process group (if the pid wasn't reused), and to every process with its
- * environment mark. It exits after a minute without live leases. Times are hundredths of a second since boot, as in
+ * The watchdog's shell script, which kills attempts whose lease has expired. It checks every second, and at each
+ * expiry. For each such attempt it sends SIGKILL to:
+ * - the attempt's cgroup;
+ * - the command's process group, unless the pid has been reused;
+ * - every process that has the attempt's marker variable in its environment.
+ *
+ * The script exits after a minute without valid leases. Times are in hundredths of a second since boot, as in
  * /proc/uptime.
  */
 const SCRIPT = `
@@ -71,8 +79,8 @@ rm -f "$1"
 `;
 
 /**
- * Runs a shell beside the guard that enforces leases if agent and guard are both dead or frozen. The shell reads the
- * deadlines from a file, since a frozen process can't send messages.
+ * Runs a shell script that kills attempts when their lease expires, even if the agent and its guard process are both
+ * dead or frozen. The guard writes the expiry times to a file, which the script reads.
  */
 export class Watchdog implements LeaseWatch {
   readonly #table: string;
@@ -123,7 +131,8 @@ export class Watchdog implements LeaseWatch {
       write();
       this.#shell ??= this.#start();
     } catch (error) {
-      // The disk may be full. Stop the watchdog, or its stale table would kill attempts whose lease was extended.
+      // The file of lease deadlines may be out of date now, for example because the disk is full. Stop the watchdog, or
+      // it would kill attempts whose leases have been extended.
       this.modules.log.warn({ error: messageOf(error) }, 'no watchdog: leases are kept by this guard alone');
       this.stop();
     }

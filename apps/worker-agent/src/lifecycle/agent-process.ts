@@ -32,20 +32,25 @@ export interface AgentProcessModules {
   readonly discovery: Pick<Discovery, 'start' | 'stop'>;
   readonly timers: Timers;
   readonly log: Logger;
-  /** Closes the spool and releases the lock on the data directory. */
+  /** Closes the on-disk store of attempts, and releases the lock on the data directory. */
   readonly close: () => Promise<void>;
 }
 
-/** How long shutdown waits for the last reports to be acknowledged. Unacknowledged reports stay in the spool. */
+/**
+ * How long shutdown waits for the cluster to acknowledge the last reports. Any others stay on disk for the next agent.
+ */
 const ACKNOWLEDGE_TIMEOUT_MS = 5_000;
 
 /**
- * How long shutdown waits for the cluster to mark this worker as draining. A cluster without a leader can't do that,
- * but it assigns nothing either.
+ * How long shutdown waits for the cluster to stop assigning jobs to this worker. Giving up is harmless if the cluster
+ * has no leader, because then no jobs are assigned anyway.
  */
 const DECIDED_TIMEOUT_MS = 2_000;
 
-/** How long shutdown waits for the last assignments to reach the guard. They may need a heartbeat first. */
+/**
+ * How long shutdown waits for the remaining assignments to be passed to the guard process. An assignment may first have
+ * to wait for a heartbeat to renew its lease.
+ */
 const ORDERED_TIMEOUT_MS = 1_500;
 
 /** How long shutdown waits for processes to exit after SIGKILL. */
@@ -70,7 +75,8 @@ export class AgentProcess {
       this.#usable = resolve;
       signal.addEventListener('abort', () => resolve(), { once: true });
     });
-    // Recover the previous agent process's attempts first, because the session's first message must list them.
+    // Load the attempts that the previous agent process left on disk. This comes first, because the agent must list
+    // them when it connects to a coordinator.
     agent.recover();
     await guard.start();
     health.start();
@@ -126,8 +132,9 @@ export class AgentProcess {
   }
 
   /**
-   * Leaves the running attempts to the next agent. First stops new assignments, then sends the waiting ones to the
-   * guard. An assignment that hasn't reached the guard would be lost, and an at-most-once job would then never run.
+   * Shuts down but keeps the attempts running, for the agent that replaces this one. First asks the cluster to stop
+   * assigning jobs. Then passes all unstarted assignments to the guard process, which outlives this agent. Otherwise
+   * those assignments would count as lost, and an at-most-once job would never run.
    */
   async #leave(): Promise<void> {
     const { agent, guard, session } = this.modules;
@@ -140,7 +147,8 @@ export class AgentProcess {
   async #end(): Promise<void> {
     const { agent, guard, session, log } = this.modules;
     const drains = this.options.onStop === 'drain';
-    // Announce the drain before giving attempts back, so that they count as drained and aren't reassigned here.
+    // First tell the cluster that this worker is draining. It then won't assign the stopped jobs to this worker again,
+    // and won't count the stops against the jobs' limit of lost attempts.
     const decided = session.drain('its agent stops');
     if (drains) await this.#drain(decided);
     agent.endAll(false);
@@ -155,8 +163,8 @@ export class AgentProcess {
       );
       await agent.untilEnded();
     }
-    // Send the goodbye message only if all reports were acknowledged. The cluster takes it to mean that unreported
-    // attempts never started, and would run them again.
+    // The goodbye message tells the cluster that every attempt without a report never started and can be run again. So
+    // send it only if the cluster has acknowledged all reports.
     if (await this.#within(ACKNOWLEDGE_TIMEOUT_MS, agent.untilAcknowledged())) await session.goodbye();
     else session.stop();
     await guard.stop('retire');

@@ -268,13 +268,15 @@ describe('logs', () => {
     const { end } = await only.ended('gusher');
     expect(end?.stdoutTail.toString().endsWith('xEND')).toBe(true);
     await eventually('the tail ends', () => only.logsOver === 2);
-    // Select the large job's chunks by position: the other job's log is shorter than 1,000 bytes.
+    // Keep only the output chunks of the job `gusher`. They alone have positions above 1,000, as the other job prints
+    // less.
     const chunks = only.logs.flatMap((it) => (Number(it.chunk?.position) > 1_000 ? [it.chunk!] : []));
     expect(chunks[0]?.truncated).toBe(true);
     const last = chunks.at(-1);
     expect(Number(last?.position) + (last?.data.length ?? 0)).toBe(total + 3);
     expect(chunks.every((it) => it.times.length > 0)).toBe(true);
-    // Each output file may exceed its size limit by one write, and the index files of arrival times add an eighth.
+    // Allow some disk use above the output limit: each file may overshoot by one write, and the files that store the
+    // output's timestamps add an eighth.
     expect(bytesBelow(join(data, 'attempts/gusher.1'))).toBeLessThan(1.25 * outputBytes + 8 * 512 * 1024);
     for (const pid of [agentPid, guard]) expect(peakMemoryBytes(pid)).toBeLessThan(300 * 2 ** 20);
     await stop(agent);

@@ -19,19 +19,18 @@ export interface LimitSources {
 }
 
 /**
- * Finds the soft limit of open files that the agent was started with, so that jobs can be given that limit. Node raises
- * its own soft limit to the hard limit. If jobs inherited that, programs that loop over all possible descriptors would
- * take minutes.
+ * Returns the soft limit of open files to give to jobs, or undefined if they should inherit this process's limit.
  *
- * The value comes from the nearest ancestor process that didn't raise its limit, or else from the systemd service.
- * Returns undefined if jobs should keep this process's limit.
+ * At startup, Node raises its own soft limit to the hard limit. Jobs shouldn't inherit that, because a program that
+ * loops over all possible file descriptors would take minutes. So this finds the original limit: that of the nearest
+ * ancestor process that didn't raise it, or else that of the systemd service.
  */
 export async function givenFileLimit(pid = process.pid, sources: LimitSources = host): Promise<string | undefined> {
   const own = sources.limitOf(pid);
   let ancestor = sources.parentOf(pid);
   while (ancestor !== undefined && ancestor > 1) {
     const limit = sources.limitOf(ancestor);
-    // If the ancestor's hard limit differs, someone changed the limits on purpose since. Keep this process's limit.
+    // A different hard limit means that someone set this process's limits on purpose, so let jobs inherit them.
     if (limit === undefined || limit.hard !== own?.hard) return undefined;
     if (limit.soft !== limit.hard) return limit.soft;
     ancestor = sources.parentOf(ancestor);

@@ -159,7 +159,8 @@ export class SynodWorker {
     if (this.phase === 'idle') this.finish(undefined);
     if (this.phase === 'running') {
       this.phase = 'draining';
-      // The new session offers no handlers, so it receives no work. Assignments already in transit are still run.
+      // Reconnect without advertising any handlers, so that the cluster assigns no more jobs to this worker.
+      // Assignments that are already on their way are still run.
       this.session.renew();
       if (graceMs !== undefined) systemTime.after(graceMs, () => this.giveUp());
     }
@@ -193,8 +194,8 @@ export class SynodWorker {
   }
 
   private welcomed(welcome: WireWelcome, address: string): void {
-    // The first Welcome starts the lease, counted from when Hello was sent. That is safe because a quorum of
-    // coordinators recorded this session after that moment.
+    // The coordinator's first Welcome starts this worker's lease. The lease counts from when the worker sent its Hello.
+    // The cluster starts counting later, when it records the session, so the worker's lease always expires first.
     if (this.firstWelcome !== undefined) this.lease.heard(this.helloSentAtMs, systemTime.monotonicMs());
     this.lease.welcomed();
     this.runner.welcomed();

@@ -14,13 +14,13 @@ export interface ConsulAddress {
 }
 
 /**
- * Creates a pool of at most `max` connections to a Consul agent. One idle connection stays open, which is enough for
- * renewals.
+ * Creates a pool of at most `max` connections to a Consul agent. It keeps only one idle connection open, which is
+ * enough for the periodic renewal of registrations.
  */
 export function connectionsTo(address: ConsulAddress, max: number): Agent {
   const { protocol, hostname } = new URL(address.url);
-  // The `consul` package passes an IPv6 address with its brackets, which can't be resolved. A `host` set on the HTTP
-  // agent overrides it.
+  // Strip the brackets from an IPv6 address. The `consul` package leaves them in, which makes the address lookup fail.
+  // Setting `host` on the HTTP agent overrides the package's value.
   const host = hostname.replace(/^\[|\]$/g, '');
   const settings = { keepAlive: true, maxSockets: max, maxFreeSockets: 1, host };
   return protocol === 'https:' ? new SecureAgent({ ...settings, ...certificatesOf(address) }) : new Agent(settings);

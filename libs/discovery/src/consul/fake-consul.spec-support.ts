@@ -87,7 +87,10 @@ export class FakeConsul {
   }
 }
 
-/** Modules on the global clock and timers, which the HTTP client and the fake server use too. */
+/**
+ * Returns dependencies that use the global clock and timers, so that they share one time with the HTTP client and the
+ * fake server.
+ */
 export function globalTimeModules(): DiscoveryModules {
   return {
     ...testModules(),

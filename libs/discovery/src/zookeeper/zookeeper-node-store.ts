@@ -88,8 +88,8 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   /**
-   * Creates a registration and returns its path. Registrations by older instances of the node are deleted, so that
-   * those processes notice that they were replaced.
+   * Registers a Synod process in ZooKeeper and returns the registration's path. Deletes registrations that older
+   * processes made under the same id, which is how those processes learn that they were replaced.
    */
   private async createRegistration(node: NodeRecord): Promise<string> {
     const { nodeId, incarnation, kind } = node;
@@ -129,8 +129,8 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   /**
-   * Records a registration and schedules its deletion after the TTL. ZooKeeper itself would keep it for as long as the
-   * session lives.
+   * Records a registration, and sets a timer that deletes it after its TTL. The timer is needed because ZooKeeper would
+   * keep the registration until the session ends.
    */
   private remember({ node, path }: Pick<Registered, 'node' | 'path'>): void {
     this.forget(node.nodeId);

@@ -63,7 +63,9 @@ class DeclaredRecord implements Shape<AnyRecord> {
     return rows;
   }
 
-  /** Caches a generated function as an own property, which shadows the getter from then on. */
+  /**
+   * Caches a generated function by storing it as a property of this object, which hides the getter that generated it.
+   */
   private keep<Made>(name: keyof Shape<AnyRecord>, made: Made): Made {
     Object.defineProperty(this, name, { value: made });
     return made;
@@ -79,8 +81,8 @@ type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRe
 /* oxlint-disable typescript/no-implied-eval */
 
 /**
- * Generates the function that encodes a list of records. Most fields are identical in all of the records, or absent
- * from all. Such a field is written only once, without a deep comparison.
+ * Generates the function that encodes a list of records, one field at a time. If a field has the same value (by `===`)
+ * in all records, as most fields do, that value is written only once.
  */
 function writer(fields: Fields): Shape<AnyRecord>['write'] {
   const steps = Object.keys(fields).map((name, at) => {
@@ -136,7 +138,10 @@ function rowMaker(fields: Fields): RowMaker {
 /* oxlint-enable typescript/no-implied-eval */
 /* eslint-enable no-restricted-globals */
 
-/** A tagged union of records. Each kind declares the field `tag` with `only` and its own name. */
+/**
+ * Declares a tagged union of records. In each record type, the field named by `tag` must be `only(NAME)`, where NAME is
+ * that type's key in the union.
+ */
 export function choice<Tag extends string, const Kinds extends Readonly<Record<string, Shape<unknown>>>>(
   tag: Tag,
   kinds: Kinds,
@@ -179,10 +184,15 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
 }
 
 const EMPTY: readonly never[] = Object.freeze([]);
-/** More items than any log entry or checkpoint page holds. The limit keeps a damaged length from exhausting memory. */
+/**
+ * The longest list that is decoded. Valid lists are shorter, and the limit keeps a corrupt length from exhausting
+ * memory.
+ */
 const MAX_ITEMS = 2 ** 20;
 
-/** A list. Many lists are encoded together: first all of their lengths, then all of their items. */
+/**
+ * Declares a list. When several lists are encoded together, all their lengths come first, followed by all their items.
+ */
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   const equal = (left: readonly Item[], right: readonly Item[]): boolean =>
     left === right || (left.length === right.length && left.every((it, at) => item.equal(it, right[at] as Item)));

@@ -26,7 +26,10 @@ export class MembersRow {
     return this.entry?.inForce;
   }
 
-  /** Sets the members. As in the consensus library, a set whose version is not the next one is ignored. */
+  /**
+   * Stores a new membership. Ignores it unless its version is exactly one above the current one, as the consensus
+   * library does.
+   */
   set(set: GroupMembers): void {
     if (set.version !== (this.inForce?.version ?? 0) + 1) return;
     if (this.entry === undefined) {

@@ -16,7 +16,7 @@ export type GroupMember = ValueOf<typeof groupMember>;
 
 /** The coordinators of the group, as stored in a membership entry of the log. */
 export const groupMembers = record({
-  /** 0 for the founding members. Each membership change adds 1. */
+  /** The version of the membership: 0 when the cluster is created, plus 1 for each change. */
   version: count,
   members: list(groupMember),
   /** The key that signs invitations to join. Absent until the first invitation. */

@@ -21,13 +21,16 @@ const assignmentRefusal = word(
 export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
 
 const reportOutcome = word('applied', 'duplicate', 'stale');
-/** A report is `stale`, and recorded as refused, if its token is not the job's current one or its attempt has ended. */
+/**
+ * What became of a worker's report about an attempt. The report is refused as `stale` if the attempt has already ended,
+ * or if its fencing token is not the job's current one.
+ */
 export type ReportOutcome = ValueOf<typeof reportOutcome>;
 
 const fireRefusal = word('scheduleUnknown', 'scheduleChanged', 'notDue');
 /**
- * Why a schedule's due runs were refused. `scheduleChanged` means that the leader computed them from outdated state:
- * the schedule has since been changed, or has handled further runs.
+ * Why the state machine refused the leader's command to fire a schedule. `scheduleChanged` means that the command was
+ * out of date: after the leader built it, the schedule was edited or fired by another command.
  */
 export type FireRefusal = ValueOf<typeof fireRefusal>;
 
@@ -44,20 +47,24 @@ const commandRefusal = choice('code', {
   /** The job's current state does not allow the requested action. */
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
-  /** The client session was evicted, or the reply is already forgotten: the command was NOT applied again. */
+  /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
   sessionEvicted: record({ code: only('sessionEvicted') }),
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
-  /** The uploaded chunks of a large submission were dropped before its `submitJobs` arrived. Nothing was submitted. */
+  /**
+   * A large submission is uploaded in chunks, and its chunks were discarded before it was completed. No job was
+   * submitted.
+   */
   stagedJobsLost: record({ code: only('stagedJobsLost') }),
   idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
   /** The command needs a feature level that the group has not reached, because some member runs an older version. */
   featureLevelTooLow: record({ code: only('featureLevelTooLow'), needed: count, level: count }),
-  /** The group was restored from a backup and starts nothing until it is released. */
+  /** The cluster was restored from a backup, and starts no jobs until an operator releases it. */
   held: record({ code: only('held') }),
   /**
-   * It is too early to resume after a restore: until `untilMs`, workers may still run attempts that the backup lacks.
+   * A cluster restored from a backup can't resume before `untilMs`. Until then, workers may still be running attempts
+   * that started after the backup was taken.
    */
   heldUntil: record({ code: only('heldUntil'), untilMs: count }),
   /** The caller's token is missing, expired or revoked. */
@@ -91,15 +98,21 @@ export const storedReply = choice('type', {
   /** `level` is the feature level now in force. */
   featureLevelSet: record({ type: only('featureLevelSet'), level: count }),
   workerSchedulingSet: record({ type: only('workerSchedulingSet') }),
-  /** `evicting` counts the attempts that must stop. It is 0 if the worker is no longer due for eviction. */
+  /**
+   * `evicting` is the number of the draining worker's attempts that must stop. It is 0 if the eviction no longer
+   * applies.
+   */
   workerEvicted: record({ type: only('workerEvicted'), evicting: count }),
-  /** `fired` counts the timers that fired. `moreDue` asks the leader to propose another `advanceTime` immediately. */
+  /**
+   * `fired` is the number of timers that fired. If `moreDue` is true, more timers are due, and the leader should
+   * propose another `advanceTime` at once.
+   */
   timeAdvanced: record({ type: only('timeAdvanced'), fired: count, moreDue: flag }),
   /** `revision` is the job's revision after the command. */
   jobChanged: record({ type: only('jobChanged'), jobId: text, revision: count }),
   /** `revision` is the queue's revision after the command, or 0 if the queue has no settings. */
   queueChanged: record({ type: only('queueChanged'), revision: count }),
-  /** `more` is true if the queue has further dead letters to redrive. */
+  /** `redriven` is the number of dead-letter jobs that were retried. `more` is true if the queue has more of them. */
   queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({
@@ -112,8 +125,9 @@ export const storedReply = choice('type', {
   /** One element per schedule, in order: the refusal, or undefined if the schedule's due runs were handled. */
   schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
   /**
-   * `failedJobs` counts `atMostOnce` jobs that were failed because they may have started. `schedules` counts schedules
-   * that resume from now.
+   * The cluster has resumed after a restore from a backup. `failedJobs` is the number of `atMostOnce` jobs that were
+   * marked failed, because they may have run after the backup was taken. `schedules` is the number of schedules that
+   * continue from the current time.
    */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),

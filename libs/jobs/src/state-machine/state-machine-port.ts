@@ -22,13 +22,16 @@ export interface AppliedEntry {
   readonly timeMs: number;
   readonly replies: readonly CommandReply[];
   readonly events: readonly JobEvent[];
-  /** Records of jobs that left the active state with this entry and now belong to history only, oldest first. */
+  /**
+   * The finished jobs that this log entry removed from the state, oldest first. The caller stores them in the job
+   * history.
+   */
   readonly retired: readonly JobRecord[];
 }
 
 /**
- * Ready jobs with the same requirements for a worker. The planner reads only the first jobs of each class, so its cost
- * does not grow with the backlog.
+ * A group of ready jobs that have the same requirements for a worker. The planner looks only at the first few jobs of
+ * each group, so planning doesn't get slower as more jobs wait.
  */
 export interface ReadyClass {
   readonly classKey: string;
@@ -50,30 +53,36 @@ export interface ReadyJob extends PlacementRequest {
   readonly revision: number;
   readonly priority: number;
   readonly placementKey: string;
-  /** The workers that lost attempts of this job. Absent if there are none. */
+  /** The ids of the workers on which an earlier attempt of this job was lost. Absent if there are none. */
   readonly lostOn?: readonly string[];
 }
 
-/** Reads of the applied state. Views are valid until the next apply. */
+/** Read-only access to the state machine. Results are valid only until the next log entry is applied. */
 export interface JobsView {
   readonly appliedSlot: number;
   readonly timeMs: number;
-  /** The feature level that the log has enabled. See `FEATURE_LEVELS`. */
+  /** The cluster's current feature level, which determines the commands that may be used. See `FEATURE_LEVELS`. */
   readonly featureLevel: number;
   /** The highest fencing token issued so far. */
   readonly lastFencingToken: FencingToken;
-  /** The members of the group, or undefined while they are still the founding members. */
+  /** The coordinators in the cluster, or undefined if the membership has not changed since the cluster was created. */
   readonly members: GroupMembers | undefined;
-  /** Set after a restore from a backup, while the cluster may not start jobs. */
+  /** Set while a cluster that was restored from a backup is paused. It starts no jobs until an operator releases it. */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
   readonly notifications: NotificationsView;
-  /** The applied time at which the leader should next propose `advanceTime`. Undefined if no timer is pending. */
+  /**
+   * When the earliest timer is due, or undefined if there is none. The leader must then propose `advanceTime` to fire
+   * it.
+   */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;
   /** Whether a submission was accepted under this idempotency key, and is still remembered. */
   knowsKey(idempotencyKey: string): boolean;
-  /** Whether this id belongs to a job of an accepted large submission that has not been created yet. */
+  /**
+   * Whether this job was accepted but doesn't exist yet. That happens because a large submission's jobs are created
+   * gradually.
+   */
   isStillStaged(jobId: JobId): boolean;
   /** Lists matching jobs, newest first, starting below `beforeJobId` (exclusive) or at the newest job. */
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[];
@@ -85,50 +94,55 @@ export interface JobsView {
   workers(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
   /**
-   * Increases when a worker joins, leaves, or changes its description or scheduling, but not when its load changes.
-   * Anything computed from the workers alone can be cached until then. Not replicated: replicas may have different
-   * values.
+   * A counter for invalidating caches of data about workers. It increases when a worker joins, leaves, changes its
+   * description, or is cordoned, drained or reactivated. It ignores changes of a worker's load. The value is local, so
+   * it may differ between replicas.
    */
   readonly workersRevision: number;
   /** Attempts of this worker that have not ended, by rising fencing token. */
   activeAttempts(workerId: string): readonly ActiveAttempt[];
   /** The attempt of this job that has not ended. */
   activeAttempt(jobId: JobId): ActiveAttempt | undefined;
-  /** Returns the input that a worker receives with an unfinished child job. */
+  /**
+   * Returns the extra input for an unfinished workflow step or array task, such as its index or earlier steps' results.
+   */
   partInput(part: ChildPlace): PartInput;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
-  /** Workers that have active attempts of this queue, and how many. */
+  /** Counts this queue's active attempts per worker id. Workers without any are left out. */
   activeInQueue(queue: string): ReadonlyMap<string, number>;
   /**
-   * How many more of the queue's jobs may start at the applied time: 0 if the queue is paused, full or rate limited,
-   * and Infinity if it has no limits. Assignments that are proposed but not yet applied are not counted.
+   * How many more of the queue's jobs may start right now. It is 0 if the queue is paused or has reached its
+   * concurrency or rate limit, and Infinity if it has no limits. Assignments that are still being replicated are not
+   * subtracted.
    */
   queueRoom(queue: string): number;
   /** The queue's default placement for jobs that specify none, or undefined if the queue has no default. */
   queuePlacement(queue: string): Placement | undefined;
   /**
-   * A ready job's position among the ready jobs, or the position that a waiting job would have. Undefined for other
-   * jobs.
+   * Returns a job's position in the line of jobs that are ready to run. For a job in the state `waiting`, returns the
+   * position that it would have if it were ready. Undefined for jobs in any other state.
    */
   readyPlace(jobId: JobId): ReadyPlace | undefined;
   /** The queue's oldest ready job. Only the queue's oldest 2,000 jobs are searched. */
   oldestReady(queue: string): JobRecord | undefined;
   queue(queue: string): QueueRecord | undefined;
-  /** All queues that have settings or jobs in the active state, sorted by name. */
+  /** All queues that have settings or whose jobs are still in the state machine, sorted by name. */
   queues(): readonly QueueRecord[];
-  /** The ready jobs, grouped by their requirements. The groups are in the assignment order of their first jobs. */
+  /**
+   * The ready jobs, grouped by what they require of a worker. The group whose first job is next in line comes first.
+   */
   readyClasses(): IterableIterator<ReadyClass>;
-  /** The number of jobs in `readyClasses`. Jobs held back by a per-key limit are not included. */
+  /** The number of jobs in `readyClasses`. It excludes jobs blocked by the concurrency limit of their `limitKey`. */
   readyCount(): number;
   schedule(scheduleId: string): ScheduleRecord | undefined;
   /** The ids of all schedules, in no particular order. */
   scheduleIds(): IterableIterator<string>;
   /** Lists schedules sorted by id, starting after `afterScheduleId`. An empty id starts at the first schedule. */
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[];
-  /** Unfinished jobs of a schedule, which may have been deleted since. */
+  /** Returns the unfinished jobs that a schedule created. Works even if the schedule has been deleted. */
   scheduleJobs(scheduleId: string): ScheduleJobs;
-  /** Sorted by nodeId. */
+  /** The nodes registered for service discovery, sorted by nodeId. */
   nodes(): readonly NodeRecord[];
 }
 
@@ -158,11 +172,11 @@ export interface KeyPlace {
   /** The highest priority among the jobs counted in `before`, or undefined if there are none. */
   readonly highestPriority: number | undefined;
   /**
-   * The number of other limit keys that have a blocked job ahead of this job. All keys of a queue share one limit, so
-   * raising it would start those jobs too.
+   * How many other `limitKey` values have a blocked job that is ahead of this job. This matters because one limit
+   * applies to every key in the queue: raising it for this job would unblock those jobs too.
    */
   readonly otherKeys: number;
-  /** The highest priority among the held-back jobs of `otherKeys`, or undefined if there are none. */
+  /** The highest priority among the blocked jobs of the keys counted in `otherKeys`, or undefined if there are none. */
   readonly othersHighestPriority: number | undefined;
 }
 
@@ -181,7 +195,7 @@ export interface ActiveAttempt extends AttemptRef {
   readonly gpus?: readonly number[];
 }
 
-/** One page of matching jobs. The search continues below the id `next`, which is undefined after the last page. */
+/** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
 export interface FoundJobs {
   readonly jobs: readonly JobRecord[];
   readonly next: JobId | undefined;
@@ -202,7 +216,7 @@ export interface JobFilter {
   readonly worker?: string;
   /** Matches the children of this job. Child jobs are only listed if `parent` or `worker` is set. */
   readonly parent?: string;
-  /** With `parent`: matches only the children for which `childGroupOf(index)` has this value. */
+  /** Narrows `parent` to one block of 64 consecutive children. The value is the block's number, from `childGroupOf`. */
   readonly partGroup?: number;
   /** Submitted at this time or later. */
   readonly sinceMs?: number;
@@ -221,25 +235,31 @@ export interface JobsStateMachine extends JobsView {
   /** Applies a log entry that changes the group's members. */
   applyMembers(slot: number, set: GroupMembers): AppliedEntry;
   /**
-   * Reuses this state for a new group whose log starts after slot `base`, which must exceed every slot that the
-   * previous group can have used. Pass `restoredAtMs` for a state from a backup: the group then starts nothing until it
-   * is released.
+   * Prepares this state for a new cluster that replaces the old one. The new log starts after slot `base`, which must
+   * be higher than any slot that the old cluster may have used. If the state comes from a backup, pass `restoredAtMs`.
+   * The new cluster then starts no jobs until an operator releases it.
    */
   beginNewGroup(base: number, restoredAtMs?: number): void;
-  /** Takes over the later state of another state machine, restored from a snapshot. Do not use `later` afterwards. */
+  /**
+   * Replaces this machine's state with that of `later`, which was restored from a newer snapshot. Don't use `later`
+   * afterwards.
+   */
   become(later: JobsStateMachine): void;
-  /** A version, a colon and 16 hexadecimal digits over the whole active state; equal on replicas with equal `appliedSlot` (I11). */
+  /**
+   * A hash of the whole state, as a format version, a colon and 16 hex digits. Replicas with the same `appliedSlot`
+   * must have the same hash (invariant I11).
+   */
   stateHash(): string;
   /**
-   * Does pending work of `stateHash` and `takeChanges` in advance, for about `rowCount` changed records. Returns true
-   * when no work is left. This only makes those two calls faster and never changes their results.
+   * Precomputes hashes and checkpoint data for about `rowCount` changed records, so that `stateHash` and `takeChanges`
+   * later return quickly. It never affects their results. Returns true when all changed records are done.
    */
   prepareChanges(rowCount: number): boolean;
   /**
-   * Returns the records that changed since the last call or the restore, each key once and in no particular order.
-   * Applying them to the previous checkpoint gives a checkpoint of the current state. The cost depends on the size of
-   * the changes, not of the state. Returned values are immutable. Never calling this method costs one pointer per
-   * record.
+   * Returns the records that changed since the previous call, or since the state was restored. Writing them over the
+   * previous checkpoint brings it up to date. Each key appears once, in no particular order, and the values are
+   * immutable. The cost depends on the size of the changes, not of the state. It is safe never to call this: tracking
+   * changes takes at most one pointer per record.
    */
   takeChanges(): readonly StateChange[];
   /** An upper bound on the number of records that `takeChanges` would return now. */

@@ -15,8 +15,8 @@ export function progressText({ size, states }: ChildrenRecord): string {
 }
 
 /**
- * Picks the child job that best explains its parent's state: the first one waiting for a worker, or else the first
- * running one, which may have children of its own.
+ * Picks the child job to show when explaining why a workflow or array is unfinished. That is the first child that waits
+ * for a worker, or else the first running child.
  */
 export function representativeChild(
   view: JobsView,

@@ -7,8 +7,8 @@ export const DEFAULT_CHOICES = 2;
 
 /**
  * Chooses the least loaded of a few randomly drawn workers (Mitzenmacher, "The Power of Two Choices in Randomized Load
- * Balancing", 2001). The result is nearly as even as choosing the least loaded of all. Our planner knows every load, so
- * the benefit is the randomness: planners that can't see each other's decisions don't all pick the same worker.
+ * Balancing", 2001). This spreads load nearly as evenly as choosing the least loaded of all workers. The randomness
+ * helps when several planners work independently, because they don't all pick the same worker.
  */
 export class PowerOfChoices implements PlacementStrategy {
   private free: DrawList | undefined;

@@ -46,7 +46,10 @@ export class RedisConnection {
     (await this.client?.catch(() => undefined))?.disconnect();
   }
 
-  /** Connects. A failure isn't cached, because a missing TLS file may exist by the next call. */
+  /**
+   * Connects to Redis. After a failure the next call tries again, since the cause (such as a missing TLS file) may be
+   * fixed.
+   */
   private connect(): Promise<Redis | Cluster> {
     const onError = (error: Error): void => void (this.lastError = error);
     return connect(this.address, onError).catch((error: unknown) => {

@@ -13,8 +13,8 @@ export interface Credentials {
 }
 
 /**
- * Why a call is denied. This is a plain object because an Error would be wasteful: a cluster that doesn't require
- * tokens still computes a denial for most calls, but never throws it.
+ * Why a call is denied. This is a plain object rather than an Error, which is costly to create. Denials are computed
+ * for most calls even when tokens aren't required, and are then never thrown.
  */
 export interface Denial {
   readonly status: 'UNAUTHENTICATED' | 'PERMISSION_DENIED';
@@ -36,8 +36,8 @@ const UNIDENTIFIED = unauthenticated(
 );
 
 /**
- * Whether the caller is a cluster process that may call this method. A caller that presents a token is authorized by
- * that token alone.
+ * Whether the caller is one of Synod's own processes (such as an agent) of a kind that may call this method. Always
+ * false if the caller presents a token, because then only the token's permissions count.
  */
 export function isProcessFor(
   { processes = [] }: Permission,

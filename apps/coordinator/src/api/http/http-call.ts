@@ -9,8 +9,8 @@ import { CallContext, peerIdentity } from '@synod/rpc';
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
 /**
- * The timeout in milliseconds that the header `Prefer: wait=SECONDS` (RFC 7240) asks for, clamped between 1 s and the
- * default.
+ * Returns the request's timeout in milliseconds, from the header `Prefer: wait=SECONDS` (RFC 7240). The result is at
+ * least 1 s and at most `DEFAULT_TIMEOUT_MS`.
  */
 export function timeoutMsOf(prefer: string | string[] | undefined): number {
   const [, seconds] = /(?:^|[,;\s])wait\s*=\s*"?(\d{1,9})"?(?:$|[,;\s])/i.exec([prefer ?? ''].flat().join()) ?? [];

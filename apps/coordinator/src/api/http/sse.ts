@@ -41,7 +41,7 @@ export async function* sseText(
     isOver = true;
     if (!modules.signal.aborted) yield textOf({ event: 'problem', data: modules.problem(error) });
   } finally {
-    // Don't wait for the iterator to close: it finishes only when the signal aborts.
+    // Close the event source, but don't await that. It finishes closing only after the request is aborted.
     if (!isOver) void iterator.return?.().then(undefined, () => undefined);
   }
 }

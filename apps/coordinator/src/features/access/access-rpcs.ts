@@ -26,8 +26,8 @@ export interface AccessRpcModules extends RpcContext, AccessReportModules {
 
 const FIRST_ADMIN: TokenRequest = { name: 'bootstrap', role: 'admin', queues: [], expiresAtMs: undefined };
 /**
- * `synod token bootstrap` proves its access to the data directory by writing a file there. This is how long that file
- * is valid. It must expire, because a killed command leaves it behind.
+ * How long the proof file of `synod token bootstrap` is valid. The command writes this file to prove that it can access
+ * the data directory. The file must expire, because it stays behind if the command is killed.
  */
 const PROOF_LIFETIME_MS = 120_000;
 
@@ -85,7 +85,8 @@ export function accessRpcs(modules: AccessRpcModules) {
       permission: ANY_TOKEN,
       http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Get the caller’s identity, role and queues' },
       handler: unary(async (_, call) => {
-        // Answer even without a leader: the console calls this first, and is needed most during an outage.
+        // Answer from local state if no leader responds. The web console can't start without this call, and operators
+        // need the console most during an outage.
         await reads.pass(Math.min(GET_CALLER_WAIT_MS, leaderWaitMs(call.remainingMs))).catch(() => undefined);
         const { principal = '', token } = callerOf(call) ?? {};
         return {

@@ -117,8 +117,8 @@ export class BackupDirectory implements BackupStore {
   }
 
   /**
-   * Restricts the directory to its owner, unless it also holds unrelated files that other users need, as /var/backups
-   * does. Each backup file has mode 0600 anyway.
+   * Makes the backup directory accessible only to its owner. Skips a directory that also holds unrelated files, such as
+   * /var/backups, because other users may need those. The backup files themselves always have mode 0600.
    */
   private async restrictPermissions(): Promise<void> {
     const { path } = this.options;
@@ -138,9 +138,7 @@ export class BackupDirectory implements BackupStore {
   }
 }
 
-/**
- * Returns undefined if the file doesn't start like a backup, because it is damaged or was written by something else.
- */
+/** Returns the size of a backup file, or undefined if the file doesn't start with a backup's header. */
 async function sizeOfBackup(path: string): Promise<number | undefined> {
   try {
     const file = await open(path, 'r');

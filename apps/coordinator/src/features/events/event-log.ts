@@ -19,12 +19,15 @@ interface Block {
 const DEFAULT_MAX_EVENTS = 200_000;
 
 /**
- * This replica's most recent events, in one block per log entry. Readers pull by cursor at their own pace, so a slow
- * reader costs nothing. A reader that falls behind the retained events gets `cursorOutdated`.
+ * Keeps this replica's most recent events in memory, grouped by the log entry that produced them. Each reader keeps its
+ * own position and pulls events at its own pace, so nothing is buffered for a slow reader. If a reader's next event has
+ * already been dropped, it gets the error `cursorOutdated`.
  */
 export class EventLog {
   private blocks: Block[] = [];
-  /** The index of the first retained block. Earlier blocks are dropped, but the array has not been compacted yet. */
+  /**
+   * The index of the first element of `blocks` that is still in use. Earlier elements are dropped and await removal.
+   */
   private head = 0;
   private kept = 0;
   private lastSlot = 0;
@@ -47,8 +50,8 @@ export class EventLog {
   /** Call with every applied entry, in order. */
   append(applied: AppliedEntry): void {
     this.lastSlot = applied.slot;
-    // Tasks of very large arrays are marked `quiet`. Watchers don't get their assignment events, which would push all
-    // other events out of memory.
+    // Leave out the assignment events of very large job arrays, whose tasks are marked `quiet`. There are so many of
+    // these events that they would push all others out of memory.
     const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
     if (events.length === 0) return;
     this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
@@ -58,8 +61,8 @@ export class EventLog {
   }
 
   /**
-   * Call when the state was replaced by a snapshot or checkpoint at `slot`. The events up to that slot are unknown
-   * here, so older cursors become outdated.
+   * Drops all events. Call it when the state was replaced by a snapshot or checkpoint taken at log position `slot`.
+   * This replica never saw some of the events up to `slot`, so readers at earlier positions get `cursorOutdated`.
    */
   skipTo(slot: number): void {
     this.blocks = [];
@@ -76,9 +79,9 @@ export class EventLog {
   }
 
   /**
-   * Returns up to `limit` events that follow the position `after`, or none if there are no newer events. Throws
-   * `cursorOutdated` if the position is too old or beyond the end. A position beyond the end comes from another
-   * cluster, such as one restored from this cluster's backup, and a reader waiting there would miss events.
+   * Returns up to `limit` events that follow the position `after`. Throws `cursorOutdated` if some events after that
+   * position were already dropped. Also throws it if the position lies in the future. Such a position comes from a
+   * different cluster, and a reader that waited for it would miss all events until then.
    */
   read(after: EventPosition, limit: number): readonly PlacedEvent[] {
     if (compareEventPositions(after, this.dropped) < 0 || compareEventPositions(after, this.now()) > 0) {
@@ -111,7 +114,7 @@ export class EventLog {
     return { events, isAll: compareEventPositions(after, this.dropped) >= 0 };
   }
 
-  /** Calls `wake` whenever events are appended or skipped. Returns a function that unsubscribes. */
+  /** Calls `wake` after events are appended, and after `skipTo`. Returns a function that unsubscribes. */
   onAppend(wake: () => void): () => void {
     this.readers.add(wake);
     return () => this.readers.delete(wake);
@@ -143,13 +146,14 @@ export class EventLog {
 }
 
 /**
- * A placeholder for a dropped block of events. It fills the block's place in the array until the array is compacted, so
- * that the events can be garbage-collected right away.
+ * An empty placeholder that overwrites a dropped element of `EventLog.blocks`. The array is shortened only
+ * occasionally, and overwriting lets the dropped events be garbage-collected before then.
  */
 const EMPTY: Block = { slot: 0, timeMs: 0, events: [] };
 
 /**
- * Strips an attempt's result and output from the event. They can take 100 KiB, and watchers can get them from the job.
+ * Removes an attempt's result and output from the event, because they can take 100 KiB of memory. Clients that need
+ * them can fetch the job.
  */
 function withoutOutput(event: JobEvent): JobEvent {
   if (event.type !== 'attemptFinished') return event;

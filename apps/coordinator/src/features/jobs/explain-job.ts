@@ -11,7 +11,7 @@ import type { RpcHandlers } from '../../api/rpc.js';
 import type { LivenessReader } from '../workers/index.js';
 import { isChildName } from '../workflows/index.js';
 
-/** Returns a function that gives a queue's defaults for unset job fields, from this replica's queue settings. */
+/** Returns a function that looks up a queue's default job settings in this replica's state. */
 export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
   // Cache the last queue: the thousands of jobs in one request usually share a queue.
   let last: { readonly queue: string; readonly defaults: Pick<JobSpec, 'lostAfterMs'> } | undefined;
@@ -28,8 +28,8 @@ interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> 
 }
 
 /**
- * Explains why a job is pending. The read is linearizable except for worker liveness, which only the leader knows.
- * Workers that the leader doesn't report on are assumed to be eligible.
+ * Handles the RPC that explains why a job hasn't started. It reads up-to-date replicated state, and asks the leader
+ * which workers are responsive. A worker that the leader says nothing about is assumed to be responsive.
  */
 export function explainJobHandler(modules: ExplainModules): RpcHandlers['explainJob'] {
   const { view, reads, findJob, livenessReader } = modules;

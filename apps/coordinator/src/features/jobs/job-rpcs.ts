@@ -62,8 +62,8 @@ export interface JobRpcModules extends RpcContext {
   /** Called when a submission fails while its stream stays open. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;
   /**
-   * Returns clients for the other members if this coordinator's history lacks some finished jobs, and otherwise
-   * undefined.
+   * Returns clients for the other coordinators if requests must be forwarded to them, because this coordinator's job
+   * history is incomplete. Otherwise returns undefined.
    */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
@@ -251,8 +251,8 @@ async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallCo
 }
 
 /**
- * Forwards a request to list jobs to other members, because this coordinator's history lacks some finished jobs. A
- * request that was already forwarded once is refused instead.
+ * Asks the other coordinators in turn to list the jobs, because this coordinator's job history is incomplete. Refuses a
+ * request that was itself forwarded, to prevent forwarding loops.
  */
 async function listElsewhere(
   others: readonly InstanceType<(typeof services)['JobService']>[],

@@ -6,37 +6,39 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 export interface TimeAdvancerModules {
   readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs'>;
   /**
-   * Must be the clock that timestamps log entries, so that whatever is due here is also due when the entry is applied.
+   * Must be the same clock that timestamps log entries. With a different clock, an `advanceTime` command could carry a
+   * timestamp that is too early to fire the timer it was proposed for.
    */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
+  /** Proposes a command on this leader. If leadership changes, the command is not forwarded to the new leader. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
 /**
- * The longest sleep before checking the time again, because the wall clock may be adjusted. An entry that changes the
- * next due time wakes the loop immediately.
+ * The longest sleep while waiting for the next timer. Sleeps are kept short so that a jump of the wall clock is noticed
+ * soon.
  */
 const MAX_SLEEP_MS = 1_000;
 /**
- * The minimum time between two `advanceTime` commands, unless the last reply says that more work is already due. For
- * example, a queue limited to 1,000 starts per second may start a job every millisecond. With this interval, it starts
- * ten jobs every 10 ms instead.
+ * The minimum time between two `advanceTime` commands, which keeps frequent timers from flooding the log. For example,
+ * a queue limited to 1,000 starts per second starts ten jobs every 10 ms instead of one every millisecond. The wait is
+ * skipped if the previous command left due timers unfired.
  */
 const MIN_INTERVAL_MS = 10;
 /** The retry delay after a proposal whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
 
 /**
- * A leader task that proposes `advanceTime` when something in the state is due. Replicated time advances only through
- * the timestamps of log entries, and this command exists just to carry one. At most one proposal is in flight.
+ * Makes the state machine's timers fire on time. The state machine has no clock of its own: its time advances only with
+ * the timestamps of commands in the log. So when a timer is due, the leader proposes an `advanceTime` command, whose
+ * only purpose is to carry a timestamp. At most one such command is in flight.
  */
 export class TimeAdvancer implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** The due time that the loop is sleeping for. Undefined means that any due time should wake the loop. */
+  /** The due time of the timer that the loop is sleeping for, or undefined if it isn't waiting for a timer. */
   private awaitedDueMs: number | undefined;
 
   constructor(private readonly modules: TimeAdvancerModules) {
@@ -44,7 +46,7 @@ export class TimeAdvancer implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** Call after each applied entry, which may have changed the next due time. Cheap if it didn't. */
+  /** Wakes the loop if the time of the next timer has changed. Call it after each applied log entry. */
   wake(): void {
     const { nextDueMs } = this.modules.view;
     if (nextDueMs !== undefined && nextDueMs !== this.awaitedDueMs) this.loop.wake();
@@ -55,7 +57,8 @@ export class TimeAdvancer implements LeaderTask {
     const dueMs = view.nextDueMs;
     this.awaitedDueMs = undefined;
     if (dueMs === undefined) return Infinity;
-    // The applied time may be ahead of this clock if the previous leader's clock was ahead.
+    // Use the later of the two times. The state machine's time is the later one if the previous leader's clock ran
+    // fast.
     const waitMs = dueMs - Math.max(clock.wallMs(), view.timeMs);
     if (waitMs <= 0) return this.propose();
     this.awaitedDueMs = dueMs;

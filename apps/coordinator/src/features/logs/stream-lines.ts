@@ -4,7 +4,9 @@ import type { LinesQuery } from '@synod/contracts';
 export interface Piece {
   readonly position: number;
   readonly data: Buffer;
-  /** Timestamps in order of position. Each applies to the bytes up to the next entry. */
+  /**
+   * When the bytes were written, sorted by `position`. Each time applies from its position up to the next element's.
+   */
   readonly times: readonly { readonly position: number; readonly timeMs: number }[];
 }
 
@@ -25,12 +27,12 @@ export interface Line {
 
 const NEWLINE = 0x0a;
 /**
- * Very long lines are split into fragments at stream offsets that are multiples of this size. The fragments are
- * therefore the same wherever a reader starts.
+ * Very long lines are split into fragments, at byte offsets in the stream that are multiples of this number. Using
+ * fixed offsets means that all readers get the same fragments, wherever they start reading.
  */
 const CUT_BYTES = 16 * 1024;
 const CHARACTER_BYTES = 4;
-/** The maximum length of a line fragment. Each read fetches this many extra bytes before and after its range. */
+/** The longest possible line or fragment. Reads fetch this many extra bytes at both ends, to complete cut-off lines. */
 const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
 const FIRST_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 2 ** 20;
@@ -44,7 +46,9 @@ export class StreamLines {
   readonly start: number;
   /** True if some of the requested output is no longer kept. */
   truncated = false;
-  /** Lines that start between `start` and this offset have been read from the source. */
+  /**
+   * The byte offset up to which the stream has been scanned for lines. When reading backwards, it lies below `start`.
+   */
   private edge: number;
   /** Lines that were read but not yet taken. The next line is at the end of the array. */
   private pending: Line[] = [];
@@ -94,7 +98,7 @@ export class StreamLines {
     this.truncated ||= piece.position > from;
     this.edge = query.backwards ? Math.min(to, Math.max(from, piece.position)) : Math.max(to, piece.position);
     this.scannedBytes += windowBytes;
-    // Grow the window only if it held few lines. Otherwise a larger window would read more lines than requested.
+    // Read four times as many bytes next time if this read found less than a quarter of the requested lines.
     if (4 * lines.length < query.count) this.windowBytes = Math.min(MAX_WINDOW_BYTES, 4 * windowBytes);
   }
 }

@@ -27,8 +27,8 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
   };
   const queuesToWire = (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
-    // `oldestReady` searches only a queue's oldest jobs, and finds nothing if none of them is ready. As a fallback,
-    // also consider how long the jobs at the front of the queue have waited.
+    // Find how long each queue's oldest ready job has waited. `oldestReady` searches only a limited number of jobs and
+    // can miss it, so also consider the jobs that are next in line (`heads`).
     const heads = headWaitsMs(view, nowMs);
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));

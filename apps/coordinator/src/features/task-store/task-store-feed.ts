@@ -23,29 +23,32 @@ export interface TaskStoreFeedModules {
   readonly logger: Logger;
 }
 
-/** The size limit of a batch in the history's encoding. The same records are several times larger as JSON. */
+/**
+ * The size limit of one batch of jobs, measured in the job history's compact encoding. The JSON that is sent to the
+ * store is several times larger.
+ */
 const BATCH_BYTES = 128 * 1024;
 /** Jobs that finish within this time are sent in one batch. */
 const BATCH_DELAY_MS = 100;
 const RETRY_MS = 1_000;
 /**
- * The target number of jobs in a batch. Whole history blocks are added until it is reached. Larger batches cost Redis
- * and this process about 20 % more per job, and block other Redis clients for longer. Only when the store lags by more
- * than `CATCH_UP_LAG_MS` may a batch exceed this target, up to `BATCH_BYTES`.
+ * The target number of jobs in one batch sent to the store. Larger batches cost about 20 % more CPU time per job, and
+ * block other Redis clients for longer. The target is ignored while the store is more than `CATCH_UP_LAG_MS` behind, so
+ * that only `BATCH_BYTES` limits the batch.
  */
 const BATCH_JOBS = 250;
 const CATCH_UP_LAG_MS = 1_000;
-/** How often the store's position is checked while no job finishes, in case the store has lost its data. */
+/** How often an idle feed asks the store how far it has been filled. This detects a store that has lost its data. */
 const POSITION_INTERVAL_MS = 5_000;
 const MAINTENANCE_INTERVAL_MS = 60_000;
 /** A store that lags by more than this is reported as catching up. */
 const REPORTED_LAG_MS = 10_000;
 
 /**
- * Runs on the leader. Copies finished jobs from the history to an external task store, in log order. The store
- * remembers the log position that it has reached, and accepts only a batch that continues from there. So a new leader
- * resumes where the previous leader stopped, and a store that was rolled back or wiped is refilled. Nothing else waits
- * for this feed.
+ * Copies finished jobs from the leader's job history to an external task store, in log order. The store remembers the
+ * log position of the last batch, and accepts only a batch that continues from there. This lets a new leader resume
+ * where the previous one stopped, and refills a store that has lost data. The copying runs in the background and never
+ * delays jobs.
  */
 export class TaskStoreFeed implements HistoryReader, LeaderTask {
   readonly runsWhileHeld = true;
@@ -94,9 +97,11 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 
   /**
-   * Returns the first log slot whose jobs the history must keep for the store. Followers call this too, since any of
-   * them may lead next. It uses the store's position from the previous call if that is lower, because a store that
-   * fails over loses its latest writes.
+   * Returns the first log slot whose finished jobs the history must not delete, because the store may still need them.
+   * Followers call this too, since any of them may become leader.
+   *
+   * A store that fails over can lose its latest writes. As a safety margin, this returns the lower of the store's
+   * current position and its position at the previous call.
    */
   async neededFromSlot(): Promise<number> {
     const before = this.reachedSlot;
@@ -162,8 +167,9 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 
   /**
-   * Sends finished jobs that are still in the state, and returns true if more remain. Runs after the history is sent,
-   * because the history may hold an older record of the same job.
+   * Sends the finished jobs that have not yet moved from the state machine to the job history. Returns true if more
+   * remain. Call it only after the history has been sent, or an older record from the history could overwrite a newer
+   * one.
    */
   private async sendRetained(): Promise<boolean> {
     const { store, retained } = this.modules;
@@ -184,7 +190,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     if (clock.monotonicMs() - this.maintainedAtMs < MAINTENANCE_INTERVAL_MS) return;
     this.maintainedAtMs = clock.monotonicMs();
     await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs) });
-    // The Redis user may not have permission to read the eviction statistics.
+    // Ignore errors: the Redis account may lack permission to read the eviction statistics.
     const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
     const dropped = `was full, and dropped ${String(evictedKeys)} keys of all that it has (maxmemory-policy ${policy})`;
     this.evicted = evictedKeys === 0 ? '' : `${dropped}: finished jobs may be among them`;
@@ -208,7 +214,10 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 }
 
-/** Returns the first block key after a position. A position is either empty or `slot.part`. */
+/**
+ * Returns the key of the first history block to send after the store's `position`. The position is `<slot>.<part>` of
+ * the last block sent, or empty if none was sent.
+ */
 function keyAfter(position: string): BlockKey {
   const [slot = 0, part = -1] = position === '' ? [] : position.split('.').map(Number);
   return { slot, part: part + 1 };

@@ -11,7 +11,9 @@ export interface HeartbeatMark {
   readonly load?: WorkerLoad;
 }
 
-/** The result of a quorum's confirmation of the leader: the heartbeats that may be acknowledged, and its ballot. */
+/**
+ * The heartbeats that may be acknowledged, and the leader's ballot, after a quorum has confirmed that it still leads.
+ */
 export interface ConfirmedMarks {
   readonly covered: readonly HeartbeatMark[];
   readonly ballot: Ballot;
@@ -20,10 +22,15 @@ export interface ConfirmedMarks {
 export interface HeartbeatHubModules {
   readonly timers: Timers;
   readonly serving: () => boolean;
-  /** Records a heartbeat in the leader's liveness data. On the leader, it is called as soon as a heartbeat arrives. */
+  /**
+   * On the leader: records that a worker is alive. Called as soon as its heartbeat arrives, before it is acknowledged.
+   */
   readonly recordHeartbeat: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
-  /** On the leader: resolves with its ballot once a quorum has confirmed it in a round that started after the call. */
+  /**
+   * On the leader: asks a quorum to confirm that this node still leads, and resolves with its ballot. Only
+   * confirmations requested after this call count.
+   */
   readonly confirmHere: () => Promise<Ballot>;
   /**
    * On a follower: relays heartbeats and disconnections to the leader in one message. Resolves with the confirmed
@@ -41,22 +48,26 @@ export type Acknowledge = (mark: HeartbeatMark, ballot: Ballot) => void;
 interface Arrived {
   readonly mark: HeartbeatMark;
   readonly acknowledge: Acknowledge;
-  /** Whether the heartbeat was recorded on arrival, because this node was the leader then. */
+  /**
+   * True if `recordHeartbeat` was already called for this heartbeat, because this node was the leader when it arrived.
+   */
   readonly recorded: boolean;
 }
 
-/** Heartbeats are collected for this long, so that one quorum confirmation of the leader covers all of them. */
+/**
+ * How long heartbeats are collected into one batch. Acknowledging a batch takes only one leadership check by a quorum.
+ */
 const ROUND_MS = 100;
 /**
- * The most leadership confirmations that may be unanswered. At the limit no new one starts, and only the latest
- * heartbeat of each worker is kept.
+ * The most batches of heartbeats that may be waiting for the leader's confirmation at once. At this limit, new
+ * heartbeats are held back, and only the latest one of each worker is kept.
  */
 const MAX_ROUNDS_IN_FLIGHT = 10;
 
 /**
- * Acknowledges the heartbeats of the workers connected to this coordinator. A heartbeat is acknowledged only after a
- * quorum has confirmed the leader in a round that started after the heartbeat arrived, so a deposed leader never
- * extends a worker lease (P8). One round covers all heartbeats since the previous round.
+ * Acknowledges the heartbeats of the workers connected to this coordinator. An acknowledgement extends the worker's
+ * lease, which a deposed leader must never do (pitfall P8). So heartbeats are collected into a batch, then a quorum is
+ * asked to confirm that the leader still leads, and only then is the batch acknowledged.
  */
 export class HeartbeatHub {
   private arrived = new Map<string, Arrived>();
@@ -83,7 +94,7 @@ export class HeartbeatHub {
     const recorded = this.modules.serving();
     if (recorded) this.modules.recordHeartbeat(workerId, incarnation, load);
     const known = this.arrived.get(workerId);
-    // A replaced process that is still running must not displace the heartbeat of its successor.
+    // An old process of this worker may still be sending heartbeats. Don't let them overwrite the newer process's.
     if (known === undefined || known.mark.incarnation <= incarnation) {
       this.arrived.set(workerId, { mark, acknowledge, recorded });
     }
@@ -122,8 +133,8 @@ export class HeartbeatHub {
             if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);
           }
         },
-        // There is no leader right now, so nothing is acknowledged. The next heartbeat tries again. Meanwhile the
-        // worker's lease still counts from its last acknowledged heartbeat.
+        // No leader confirmed these heartbeats, so leave them unacknowledged. That is safe, because the workers' leases
+        // simply aren't extended. Their next heartbeats will try again.
         () => undefined,
       )
       .finally(() => {
@@ -135,15 +146,18 @@ export class HeartbeatHub {
     const covered = [...batch.values()].map(({ mark }) => mark);
     if (!this.modules.serving()) return this.modules.confirmAtLeader(covered, gone);
     for (const { workerId, incarnation } of gone) this.modules.gone(workerId, incarnation);
-    // This node may have become leader after some heartbeats arrived. Recording them late is safe: it only delays
-    // declaring a loss.
+    // Record the heartbeats that arrived before this node became leader. Recording them late makes them look more
+    // recent than they are. That is safe: at worst, a dead worker is declared lost slightly later.
     for (const { mark, recorded } of batch.values())
       if (!recorded) this.modules.recordHeartbeat(mark.workerId, mark.incarnation, mark.load);
     return this.modules.confirmHere().then((ballot) => ({ covered, ballot }));
   }
 }
 
-/** The most disconnections queued for the leader. The leader detects any others by their missing heartbeats. */
+/**
+ * The most worker disconnections that a follower queues for sending to the leader. Further ones are dropped, and the
+ * leader notices those workers when their heartbeats stop.
+ */
 const MAX_GONE = 10_000;
 
 function isSame(left: HeartbeatMark, right: HeartbeatMark): boolean {

@@ -8,7 +8,7 @@ export interface LivenessReaderModules {
   readonly liveness: Pick<WorkerLiveness, 'silentForMs' | 'eligible' | 'loadOf'>;
   readonly timers: Timers;
   readonly serving: () => boolean;
-  /** Rejects while there is no link to a leader. */
+  /** Asks the leader for its heartbeat data about one worker, or all workers. Rejects if no leader is connected. */
   readonly askLeader: (workerId: string | undefined) => Promise<readonly WorkerHeard[]>;
 }
 
@@ -23,7 +23,7 @@ const NOTHING: ReadonlyMap<string, WorkerHeard> = new Map();
 export class LivenessReader {
   constructor(private readonly modules: LivenessReaderModules) {}
 
-  /** Returns the local data for one worker, or for all online workers. Only meaningful on the leader. */
+  /** Returns this node's heartbeat data about one worker, or all online workers. Only the leader has such data. */
   known(workerId?: string): WorkerHeard[] {
     const { view, liveness } = this.modules;
     const one = workerId === undefined ? undefined : view.worker(workerId);
@@ -38,7 +38,7 @@ export class LivenessReader {
       }));
   }
 
-  /** Returns the leader's data by worker id, or an empty map if no leader answers in time. Never rejects. */
+  /** Returns the leader's heartbeat data by worker id, or an empty map if no leader answers in time. Never rejects. */
   async ask(workerId?: string): Promise<ReadonlyMap<string, WorkerHeard>> {
     if (this.modules.serving()) return byId(this.known(workerId));
     const { timers, askLeader } = this.modules;

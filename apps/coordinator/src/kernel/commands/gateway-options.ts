@@ -3,13 +3,15 @@ import type { Command, CommandCaller, CommandReply } from '@synod/jobs';
 /** Limits of a CommandGateway. */
 export interface GatewayLimits {
   /**
-   * The send window: the widest range of sequence numbers that may be sent and not yet applied. It must stay well below
-   * the 4,096 replies that the state machine remembers per session.
+   * Limits the commands in flight: a command is sent only if its sequence number is within this distance of the oldest
+   * unapplied command. Keep it well below 4,096. The state machine remembers only that many replies per client, and
+   * needs them to recognize resent commands.
    */
   readonly maxInFlight: number;
   /**
-   * The most jobs in submissions that are sent and not yet applied; a single larger submission is still sent. A byte
-   * limit would not bound the time to apply them, because 10,000 identical jobs encode to 200 bytes.
+   * The most jobs that may be in submissions that were sent but not yet applied. A single submission above the limit is
+   * still sent. This bounds the time needed to apply them. A byte limit couldn't do that, because 10,000 identical jobs
+   * encode to only 200 bytes.
    */
   readonly maxJobsInFlight: number;
   /** With this many commands pending, sent or not, new job submissions (`sheddable` commands) are refused. */
@@ -17,13 +19,14 @@ export interface GatewayLimits {
   /** Like `maxPending`, for the total size of the pending commands. */
   readonly maxPendingBytes: number;
   /**
-   * The target size of a batch, which always holds at least one command. Messages between coordinators may have 8 MiB.
+   * The target size of one batch of commands. A single larger command is sent on its own. Keep it below 8 MiB, the size
+   * limit of a message between coordinators.
    */
   readonly maxBatchBytes: number;
   /**
-   * A command is resent if it was sent this long ago and a later command has been applied. The oldest commands are also
-   * resent if nothing was applied for this long. This is a fallback for a route that never reports a batch's outcome.
-   * Age alone causes no resend: under load every command is old, and resending would add to the load.
+   * The timeout for resending commands that seem to be lost without any error. A command this old is resent if a later
+   * command has already been applied. The oldest commands are also resent if nothing at all was applied for this long.
+   * A command that is merely slow is not resent, because that would add to an overload.
    */
   readonly resendAfterMs: number;
 }
@@ -55,13 +58,13 @@ export interface ProposeOptions {
    */
   readonly sheddable: boolean;
   /**
-   * How long the caller waits. The error is `noLeader` or `overloaded` if the command was never sent, else
-   * `outcomeUnknown`.
+   * How long to wait for the reply. On timeout, the error is `outcomeUnknown` if the command was sent, and `noLeader`
+   * or `overloaded` if it wasn't.
    */
   readonly timeoutMs?: number;
   /**
-   * Sends the command at most once, and rejects with `outcomeUnknown` instead of resending. Use it for decisions based
-   * on what only the current leader knows, which would be stale under another leader.
+   * If true, the command is never resent: the call rejects with `outcomeUnknown` instead. Use it for a command that is
+   * based on the current leader's local knowledge, which would be out of date under a new leader.
    */
   readonly once?: boolean;
 }

@@ -15,8 +15,8 @@ export interface LeaderProposalsModules {
   readonly clock: Clock;
   readonly propose: (proposals: readonly Proposal[]) => void;
   /**
-   * Returns a copy of the command with this timestamp. It must copy, because a resent command may already be in the
-   * log.
+   * Returns a copy of the encoded command with this timestamp. The original must not be modified: if the command is
+   * being resent, the log may already hold those same bytes.
    */
   readonly stamp: (command: Uint8Array, stampMs: number) => Uint8Array;
 }
@@ -30,16 +30,16 @@ export class LeaderProposals {
   constructor(private readonly modules: LeaderProposalsModules) {}
 
   /**
-   * How many proposed commands are neither applied nor refused yet. The replica's queue and windows bound the number.
+   * The number of commands that were proposed but not yet applied or refused. The replica's own limits keep it bounded.
    */
   get outstandingCount(): number {
     return this.outstanding.size;
   }
 
   /**
-   * Proposes a batch. `settled` is called once, when every command has been applied here or refused. If the queue fills
-   * up partway through the batch, the outcome is `unknown`. The outcome `shed` would wrongly tell the sender that no
-   * command was proposed.
+   * Proposes a batch of commands. Once each has been applied or refused, calls `settled` with the outcome: `applied` if
+   * all were applied, `shed` if all were refused because of overload, and `unknown` otherwise. A partly refused batch
+   * must not be reported as `shed`, because the sender would assume that none of it took effect.
    */
   submit(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');

@@ -5,13 +5,13 @@ import type { JobRecord } from '@synod/jobs';
 import type { BlockRecords, HistoryBlock } from '@synod/storage';
 import { termsOf } from './history-terms.js';
 
-/** Reading one job decodes its whole block. These limits keep that to a few milliseconds. */
+/** The most jobs in one block of the job history. Reading one job decodes its whole block, so blocks must be small. */
 const MAX_JOBS = 1_000;
 const MAX_BYTES = 512 * 1024;
 
 /**
- * Splits the finished jobs of one slot into blocks, numbered from `firstPart`. An oversized job gets a block of its
- * own.
+ * Splits the jobs that one log entry moved to the history into blocks of limited size. The blocks are numbered from
+ * `firstPart`. A job above the size limit gets a block of its own.
  */
 export function toBlocks(slot: number, records: readonly JobRecord[], firstPart = 0): readonly HistoryBlock[] {
   const blocks: HistoryBlock[] = [];

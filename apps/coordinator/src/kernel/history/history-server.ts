@@ -14,17 +14,17 @@ export interface HistoryServerModules {
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 /**
- * The target size of one response. If each block holds a single job, this is already several hundred blocks. Reading
- * more at once would stall a leader.
+ * The target size of one response message. It is small because it can already mean several hundred disk reads, and more
+ * at once would stall the leader.
  */
 const MAX_RESPONSE_BYTES = 128 * 1024;
-/** The pause between two responses. */
+/** The pause between two response messages, which leaves this coordinator time for other work. */
 const RESPONSE_INTERVAL_MS = 3;
 
 /**
- * Streams this coordinator's history to a member that lacks some blocks. Throws HISTORY_INCOMPLETE if this coordinator
- * lacks part of the range too, or is behind, because the requester would take a partial answer as complete and never
- * ask again. A request for a single job is always answered if the job is here.
+ * Streams part of this coordinator's job history to a member that is missing it. Throws HISTORY_INCOMPLETE unless this
+ * coordinator has the whole requested range. A partial answer would be harmful, because the member would never ask for
+ * the rest. A request for a single job succeeds whenever that job is stored here.
  */
 export async function* serveHistory(
   { history, appliedSlot, timers }: HistoryServerModules,

@@ -2,9 +2,9 @@ import type { JobFilter, JobRecord } from '@synod/jobs';
 import { childGroupOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
-// The fields by which finished jobs are indexed. The index key, called a term, is a short hash of a field and its
-// value. Different values can share a term, so a search must check each job that it finds. In return, index writes stay
-// small even if every job has unique labels.
+// The fields by which finished jobs can be searched. The search index stores a short hash of each field and value,
+// called a term. Hashing keeps the index small even if every job has unique labels. But different values can have the
+// same hash, so a search must check each job that it finds.
 
 const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup'] as const;
 const TERMS_PER_FIELD = 1_024;
@@ -15,7 +15,10 @@ function termOf(field: (typeof FIELDS)[number], value: string): number {
   return FIELDS.indexOf(field) * TERMS_PER_FIELD + ((hash ^ (hash >>> 15)) & (TERMS_PER_FIELD - 1));
 }
 
-/** Maps each index term of these jobs to the positions in `records` of the jobs that have the term. */
+/**
+ * Builds the search index for these jobs. It maps each term (a hash of a field and its value) to the indexes in
+ * `records` of the jobs that have it.
+ */
 export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, readonly number[]> {
   const terms = new Map<number, number[]>();
   for (const [number, { state, spec, firing, attempts, part }] of records.entries()) {

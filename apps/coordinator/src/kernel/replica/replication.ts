@@ -49,7 +49,7 @@ export interface ReplicationModules {
   readonly snapshots: SnapshotPort;
   /** The slots of the snapshots that other members are fetching from this one. */
   readonly servedSlots: () => readonly Slot[];
-  /** How much of the log is kept below the checkpoint; default: {@link DEFAULT_TRIM_OPTIONS}. */
+  /** How much of the log to keep after a checkpoint has made it redundant. Default: {@link DEFAULT_TRIM_OPTIONS}. */
   readonly trim?: TrimOptions | undefined;
   readonly die: (reason: string, cause: DeathCause) => void;
 }
@@ -70,13 +70,15 @@ export interface Replication {
   readonly comparison: StateComparison;
   readonly featureLevels: FeatureLevels;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
-  /** Starts the replica from the recovered log. The state must already have applied all of its chosen entries. */
+  /**
+   * Starts the replica from the log read from disk. First apply all of that log's chosen entries to the state machine.
+   */
   readonly start: (recovered: RecoveredLog) => void;
 }
 
 /**
- * The most changed state entries that are hashed in one go, which takes a few milliseconds. Larger numbers are hashed
- * in several batches before the members compare their states.
+ * The most changed records (such as jobs) to hash without yielding to the event loop. This many take a few
+ * milliseconds. The hashes are needed to compare the members' states.
  */
 const MAX_HASHED_AT_ONCE = 2_000;
 
@@ -136,7 +138,8 @@ export function buildReplication(modules: ReplicationModules): Replication {
       gateway.settled(sequence, reply);
     background.comparison.applied(applied.slot, () => state.stateHash());
     background.checkpointWriter.applied();
-    // Entries replayed at startup don't count as client activity, because no caller is waiting for them.
+    // Report the commands to the component that slows background work while clients are active. Skip commands that are
+    // replayed at startup, because no client is waiting for them.
     if (host.leadership !== undefined) background.pacing.applied(envelopes);
   });
   state.onReplaced(() => {
@@ -150,7 +153,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   const start = (recovered: RecoveredLog): void => {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
     const flushed = modules.checkpoint.state?.slot ?? 0;
-    // Report the checkpoints that were written during the replay, before the core existed.
+    // Checkpoints may have been written while the log was replayed. The replica didn't exist yet, so tell it now.
     if (flushed > recovered.imageSlot) host.checkpointFlushed(flushed);
     background.comparison.start();
   };
@@ -174,7 +177,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   };
 }
 
-/** Keeps the roster in step with the member set in the replicated state. */
+/** Updates this node's list of peers (`roster`) whenever the membership in the replicated state changes. */
 function followMembers(state: ReplicatedState, roster: Roster): void {
   const learn = (): void => {
     if (state.view.members !== undefined) roster.learn(state.view.members);
@@ -224,15 +227,15 @@ function buildReads(
 }
 
 /**
- * Builds the `propose` function. It refuses commands above the group's feature level, because a member of an older
- * version would stop on them. It also refuses all commands on a full disk, where nothing is applied and no reply would
- * arrive.
+ * Builds the `propose` function, which refuses some commands up front. It refuses a command that needs a higher feature
+ * level than the cluster has, because members running an older version would stop on it. It refuses all commands while
+ * the disk is full, because they could not be applied and the caller would never get a reply.
  */
 function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
-    // A joining or removed member refuses only job submissions. All other commands wait instead, including those that
-    // the member proposes itself.
+    // With a full disk, refuse every command. While this node is joining or has been removed, refuse only job
+    // submissions (`sheddable`), and let other commands wait.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;
@@ -320,8 +323,9 @@ function buildBackground(
 }
 
 /**
- * Paces a checkpoint write. It normally gets a small share of the time, because it isn't urgent and all members write
- * at the same moment, possibly on one host. A writer that has fallen behind runs at full speed.
+ * Creates the throttle for one checkpoint write. The write normally gets an eighth of the time: it isn't urgent, and
+ * other members on the same host may be writing their checkpoints too. If too many unwritten changes pile up, the write
+ * runs at full speed.
  */
 function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
   let isBehind = false;
@@ -332,19 +336,20 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
 }
 
 /**
- * Writes to the log that the slots through `slot` are chosen, and waits for the flush. Normally this fact is only
- * written along with other records, so the disk may lag behind.
+ * Records on disk that all log slots up to `slot` are chosen, and waits for the flush. Without this call, that fact
+ * reaches the disk only with the next log write, which may come much later.
  */
 async function persistChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
   const status = host.status();
-  // Before the replica starts, only replayed slots are applied, and those are already marked as chosen on disk.
+  // Nothing needs writing before the replica starts. Until then, all applied slots come from the log on disk, which
+  // already marks them as chosen.
   if (status === undefined || status.stopped) return;
   await log.append([{ kind: 'chosenThrough', slot, isAwaited: true }]);
 }
 
 /**
- * Stops this member because its state differs from the majority's (I11). The checkpoint is wrong too, so it is
- * discarded, and a restart rebuilds the state.
+ * Stops this member because its state differs from the majority's, which violates invariant I11. Also discards the
+ * checkpoint, which holds the same wrong state, so that a restart rebuilds the state.
  */
 async function stopDiffering(
   { checkpoint, logger, die }: ReplicationModules,
@@ -362,7 +367,7 @@ async function stopDiffering(
   }
 }
 
-/** Creates the consensus core. `inForce` is the member set in the state after the log was replayed. */
+/** Creates the Paxos replica. `inForce` is the cluster's membership after the log was replayed. */
 function newReplica(
   { log, roster, featureLevel }: ReplicationModules,
   inForce: JobsView['members'],
@@ -379,8 +384,8 @@ function newReplica(
       featureLevel,
       members: inForce ?? first,
       contacts: roster.set,
-      // A node may join under the id of a removed member. A ballot includes the priority, so a new priority keeps this
-      // node's ballots distinct from those of the removed member.
+      // A ballot must never be used twice, but this node may have the same id as a removed member. So use the
+      // membership version at which this node joined as the priority, which is part of every ballot.
       priority: joined?.version ?? 0,
       options: DEFAULT_REPLICA_OPTIONS,
     },
@@ -389,7 +394,8 @@ function newReplica(
 }
 
 /**
- * Routes the gateway's commands: into the local log, over the link to the leader, or nowhere while there is no leader.
+ * Tells the gateway where to send commands: to the local log if this node leads, or else to the leader. While there is
+ * no leader, nothing is sent.
  */
 function route(
   leadership: Leadership,

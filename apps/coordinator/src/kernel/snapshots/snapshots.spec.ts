@@ -42,7 +42,9 @@ describe('checkpoint and snapshots (N=3)', () => {
   const submitted = async (count = 1, at = group.theLeader()): Promise<readonly JobId[]> =>
     jobIdsOf(await group.outcome('a reply', at.propose(submit(count))));
 
-  /** Waits until every checkpoint has caught up, and then trims every log to it, as would happen over time. */
+  /**
+   * Waits until every node's checkpoint is up to date, and then deletes the log entries that the checkpoints include.
+   */
   const trimAll = async (): Promise<void> => {
     await group.until('checkpoints', () =>
       group.all.every((node) => status(node).imageSlot === state(node).appliedSlot),
@@ -264,7 +266,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     });
     const [wanted = ''] = within;
     await group.until('a snapshot', () => state(behind).view.job(wanted) !== undefined);
-    // The member may still miss the record, in which case it asks another member.
+    // The lagging member may not have copied this job's history yet. `find` then fetches the job from another member.
     const found = await group.outcome('a record', behind.catchUp.gap.find(wanted));
     expect(found?.jobId).toBe(wanted);
     await group.until('a whole history', () => !behind.catchUp.gap.isOpen);

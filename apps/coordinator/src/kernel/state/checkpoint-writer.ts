@@ -6,16 +6,21 @@ import type { Pacer } from '../pacing.js';
 
 export interface CheckpointWriterOptions {
   /**
-   * A batch is written as soon as this many rows (entries of the state, such as jobs) need writing. Rows are stored in
-   * groups, so a changed row also counts the unchanged rows in its group. A higher value writes less in total, because
-   * most jobs that start and finish between two batches are never written.
+   * A checkpoint write starts as soon as this many rows (such as jobs) need writing. Rows are stored in pages, and
+   * every row of a changed page counts. A higher value reduces disk traffic, because most jobs that both start and
+   * finish between two writes never reach the checkpoint.
    */
   readonly maxChanges: number;
-  /** A smaller batch is written this long after its first change. This bounds how much a restart replays. */
+  /**
+   * The longest that a change waits for a checkpoint write to start, if `maxChanges` isn't reached first. This bounds
+   * how much of the log a restart must replay.
+   */
   readonly maxDelayMs: number;
-  /** How many checkpoint records are encoded between two pauses. Most records hold up to 32 entries of the state. */
+  /**
+   * How many checkpoint records to encode before pausing for other work. Most records hold up to 32 rows, such as jobs.
+   */
   readonly encodeSlice: number;
-  /** How many changed entries of the state are hashed between two pauses. Each takes about 4 µs. */
+  /** How many changed rows (such as jobs) to hash before pausing for other work. Each takes about 4 µs. */
   readonly hashSlice: number;
 }
 
@@ -32,8 +37,8 @@ export interface CheckpointSource {
   /** An upper bound on the number of changes that `takeChanges` would return now. */
   readonly changedCount: number;
   /**
-   * Hashes and prepares about `rowCount` changed entries of the state in advance, so that `stateHash` and `takeChanges`
-   * later return quickly. Returns true when no changed entries are left.
+   * Hashes about `rowCount` changed rows (such as jobs) ahead of time, so that `stateHash` and `takeChanges` later
+   * return quickly. Returns true when all changed rows are done.
    */
   prepareChanges(rowCount: number): boolean;
   takeChanges(): readonly StateChange[];
@@ -45,17 +50,20 @@ export interface CheckpointWriterModules {
   readonly store: Pick<CheckpointStore, 'write'>;
   readonly encode: (change: StateChange) => CheckpointChange;
   /**
-   * Resolves when the prerequisites of a checkpoint at `slot` are on disk: the history of the jobs that left the state,
-   * and the log's mark that the slots through `slot` are chosen. Without that mark, a restart would mistake the
-   * checkpoint for an installed snapshot and trim the log.
+   * Resolves when it is safe to write a checkpoint at `slot`. Two things must be on disk first:
+   * - The history records of finished jobs that the checkpoint no longer contains.
+   * - The log's record that all slots up to `slot` are chosen. Without it, a restart would discard those log entries.
    */
   readonly prepared: (slot: Slot) => Promise<void>;
-  /** False while the disk is full, because a failed write is fatal (P15). The checkpoint then lags behind. */
+  /**
+   * False while the disk is full. Checkpoints are then postponed, because a failed write would stop the process
+   * (pitfall P15).
+   */
   readonly mayWrite: () => boolean;
   /** Called when the checkpoint at `slot` is durable. */
   readonly flushed: (slot: Slot) => void;
   /**
-   * Creates the pacer for one batch. Its pauses leave CPU time to other work, including other processes on this host.
+   * Creates the throttle for one checkpoint write. It inserts pauses, which leave CPU time for other work on this host.
    */
   readonly newPacer: () => Pacer;
   /** Called when a write has failed, which leaves the checkpoint on disk in an unknown state. */
@@ -70,7 +78,7 @@ export interface CheckpointWriterStats {
   readonly batches: number;
   readonly records: number;
   readonly lastBatchRecords: number;
-  /** The longest time that the event loop was blocked while the hash and changes for a batch were taken. */
+  /** The longest time for which collecting the state's hash and changes for a checkpoint has blocked the event loop. */
   readonly longestCutMs: number;
 }
 
@@ -79,9 +87,9 @@ const SLICE_GROWTH = 0.02;
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
 /**
- * Writes changes of the state to the checkpoint in the background. Each batch brings the checkpoint to one applied
- * slot, and only one batch is written at a time. Meanwhile changes accumulate, and anything that changes twice is
- * written once, so a slow disk causes lag but no growing queue.
+ * Keeps the checkpoint on disk up to date, in the background. Each write (a batch) stores everything that changed since
+ * the previous write, so the checkpoint always equals the state after some log entry. Only one write runs at a time. A
+ * record that changes repeatedly in the meantime is written only once, so a slow disk doesn't build up a queue.
  */
 export class CheckpointWriter {
   private phase: Phase = 'idle';
@@ -105,8 +113,8 @@ export class CheckpointWriter {
   }
 
   /**
-   * Called after each applied entry. A batch starts only after this turn of the event loop, so that replies go out
-   * first.
+   * Schedules a checkpoint write. Called after each applied log entry. The write never starts in the current turn of
+   * the event loop, so that replies to clients go out first.
    */
   applied(): void {
     if (this.phase === 'paused' || this.phase === 'stopped' || this.scheduled) return;
@@ -132,7 +140,7 @@ export class CheckpointWriter {
     await this.currentWrite;
   }
 
-  /** Starts no more batches until `resume`. Resolves when the batch in progress has finished. */
+  /** Starts no more checkpoint writes until `resume`. Resolves when the write in progress has finished. */
   async pause(): Promise<void> {
     if (this.phase === 'stopped') return this.currentWrite;
     const { currentWrite } = this;
@@ -147,7 +155,9 @@ export class CheckpointWriter {
     this.applied();
   }
 
-  /** Writes a final batch with all applied changes. Skips it while paused, because the state is then being replaced. */
+  /**
+   * Writes the remaining changes and stops. A paused writer skips that write, because the checkpoint is being replaced.
+   */
   async stop(): Promise<void> {
     if (this.phase === 'stopped') return this.currentWrite;
     const wasPaused = this.phase === 'paused';
@@ -196,7 +206,7 @@ export class CheckpointWriter {
     const slot = state.appliedSlot;
     const stateHash = state.stateHash();
     const taken = state.takeChanges();
-    // This batch includes any changes that set `due` while it was being prepared.
+    // This write includes all changes so far, so clear any request for another write that came in during `prepare`.
     this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
@@ -216,16 +226,16 @@ export class CheckpointWriter {
   }
 
   /**
-   * Hashes the changed entries of the state in batches, with a pause after each. It also covers entries that change
-   * during the pauses, which are the majority during a burst. The batches grow, so the loop ends however fast the state
-   * changes.
+   * Hashes the state's changed rows a slice at a time, pausing in between so that the event loop isn't blocked. More
+   * rows may change during the pauses. The slices therefore keep growing, which guarantees that the loop catches up and
+   * ends.
    */
   private async prepare(pacer: Pacer): Promise<void> {
     const { source } = this.modules;
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      // Don't skip `prepareChanges` when there are few changes: it also converts waiting jobs to their compact form.
+      // Call `prepareChanges` even if there are few changes, because it also compacts waiting jobs to save memory.
       const isFew = source().changedCount <= slice;
       if (source().prepareChanges(slice) || isFew) return;
       await pacer.rest();

@@ -60,7 +60,9 @@ export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
 /** The fault kinds that replace the whole group with a new one. */
 export const DISASTERS = ['recover', 'restore'] as const;
 
-/** The fault kinds that wait for a membership change to be in progress, and so need a longer duration. */
+/**
+ * The fault kinds that strike during a membership change. They get extra time, because they must wait for one to begin.
+ */
 export const LASTING_KINDS: ReadonlySet<string> = new Set<InjectedKind>(['crashChanging', 'splitChanging']);
 
 /** The fault kinds that usually cause a leader change. */

@@ -2,8 +2,8 @@ import { named, fieldsOf } from './positions.js';
 import type { Fields } from './positions.js';
 
 /**
- * Converts a job from its positional fields. The trailing fields were written only if they differed from their
- * defaults.
+ * Converts a job from the format of version 0.1, which stored its fields as an array. The last fields of the array may
+ * be missing, in which case they have their default values.
  */
 export function jobOf(jobId: string, values: Fields): object {
   const names =
@@ -66,8 +66,8 @@ export function specOf(values: Fields): object {
 }
 
 /**
- * Converts a job's placement, stored as a policy, as `[policy, ownPlacement]`, or as `[policy, ownPlacement,
- * ...options]`.
+ * Converts a job's placement from the format of version 0.1. It was stored either as the policy's name alone, or as the
+ * array `[policy, ownPlacement, ...options]`.
  */
 function wishOf(value: unknown): object {
   if (!Array.isArray(value)) return { placement: value };
@@ -81,7 +81,7 @@ function wishOf(value: unknown): object {
 
 const OPTIONS = 'choices loadFactorPercent spreadLabel';
 
-/** Converts a queue's default placement. */
+/** Converts a queue's default placement from the format of version 0.1. */
 export function placementOf(value: unknown): object | undefined {
   if (value === null) return undefined;
   const [policy, ...options] = fieldsOf(value);

@@ -13,7 +13,8 @@ const FOLD_MS = 60_000;
 
 export class AuditEntry extends Row {
   /**
-   * The record's encoded size. It ignores `count`, which changes, so that a restored replica computes the same size.
+   * The record's encoded length, which counts towards the audit log's size limit. It is computed as if `count` were 0.
+   * `count` grows later, and a replica that restores the record from a checkpoint must get the same length.
    */
   readonly characters: number;
 
@@ -39,7 +40,10 @@ interface Section {
 /** The audit log: a bounded list of the most recent actions by users. */
 export class AuditTable {
   private readonly sections = new Map<AuditSubject, Section>();
-  /** The newest record for each {@link foldKey}. */
+  /**
+   * The newest record for each {@link foldKey}. A repeat of the same action increases that record's count instead of
+   * adding a record.
+   */
   private readonly foldable = new Map<string, AuditEntry>();
   private restored: AuditEntry[] = [];
   private lastSequence = 0;
@@ -106,8 +110,8 @@ export class AuditTable {
 }
 
 /**
- * Returns the key under which repeated events are merged: submissions come by the thousand, and clients retry requests.
- * The key is empty for other events, which are never merged because their order matters.
+ * Returns the key by which repeated actions are merged into one audit record. Only submissions and requests are merged,
+ * because they repeat in large numbers. Other actions get an empty key and stay separate, because their order matters.
  */
 function foldKey({ principal, address, action, target, detail }: Omit<AuditRecord, 'sequence'>): string {
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';

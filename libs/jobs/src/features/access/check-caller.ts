@@ -8,9 +8,12 @@ import { coversQueue, tokenState } from './tokens.js';
 import type { CommandCaller, TokenRecord } from './tokens.js';
 
 /**
- * Returns the reason to refuse this caller's command, if any. A coordinator checks before it proposes, to keep refused
- * commands out of the log. Apply checks again, because the token may since have been revoked or the job moved to
- * another queue. A token's role never changes, so only the coordinator checks the role.
+ * Returns why this caller may not run this command, or undefined if it may.
+ *
+ * It runs twice. The coordinator calls it before proposing the command, to keep refused commands out of the log. The
+ * state machine calls it again when applying the command, because the token may have been revoked or the job moved to
+ * another queue in between. The token's role is not checked here: it never changes, so the coordinator checks it only
+ * once.
  */
 export function checkCaller(
   state: JobsState,
@@ -35,8 +38,9 @@ function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
 }
 
 /**
- * A token may act only for its own workers. It may take over the id of a handler worker that is offline or whose token
- * is no longer valid.
+ * Refuses a command for a worker that was registered with a different access token. There is one exception: a new
+ * session may take over the worker's id if the worker is offline or its token is no longer valid. The exception doesn't
+ * apply to workers that run `exec` tasks.
  */
 function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
   const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';

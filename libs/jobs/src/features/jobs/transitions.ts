@@ -52,7 +52,10 @@ function waitUntil(state: JobsState, entry: EntryContext, job: JobEntry, reason:
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }
 
-/** Handles a job's timer: its wait is over, or it was not started in time. If both are due, the job expires. */
+/**
+ * Handles a job's timer. If the job's deadline for starting has passed, the job expires. Otherwise its delay is over
+ * and it becomes ready. A running workflow or array has its own timer handling.
+ */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
   const { expiryMs } = job;
@@ -172,12 +175,13 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
 }
 
 /**
- * Marks the active attempt as lost: its worker is gone, or stopped it without a result. The job runs again unless it
- * was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`; the end's message gives the reason.
+ * Marks the job's active attempt as lost, which means that its worker is gone or stopped it without a result. The job
+ * then runs again, unless it was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`. If the job doesn't run
+ * again, the reason is appended to the attempt's message.
  *
- * A `drained` attempt was stopped by a drain, which is not the job's fault, so it does not count towards
- * `maxLostAttempts`. An `atMostOnce` job may still run again if `neverBegun` is set or the worker reports that the
- * attempt never started.
+ * Pass `drained` if the attempt was stopped to drain its worker. That is not the job's fault, so it doesn't count
+ * towards `maxLostAttempts`. Even an `atMostOnce` job may run again if the attempt certainly never started, as shown by
+ * `neverBegun` or by the worker's report.
  */
 export function loseAttempt(
   state: JobsState,
@@ -223,7 +227,10 @@ export function loseAttemptsOf(
   return lost.length;
 }
 
-/** Asks the attempt's worker to stop it. The attempt stays current until the worker has done so. */
+/**
+ * Asks a draining worker to stop this attempt. The attempt remains the job's active attempt until the worker has done
+ * so.
+ */
 export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntry, attempt: AttemptEntry): void {
   assert(attempt.isActive && !attempt.evicting, 'an active attempt is evicted once', () => job.jobId);
   attempt.evicting = true;
@@ -233,8 +240,8 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
 }
 
 /**
- * Requests cancellation. An active attempt is asked to stop and its outcome decides; without one, the caller must
- * finish the job.
+ * Marks a job as being cancelled, but doesn't finish it. If the job has an active attempt, the worker is asked to stop
+ * it, and the job finishes when that attempt ends. Otherwise the caller must finish the job.
  */
 export function requestCancel(
   state: JobsState,
@@ -282,8 +289,8 @@ export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, re
 }
 
 /**
- * If the finished job's schedule has no active job left, starts the oldest of the schedule's jobs that were waiting for
- * that.
+ * Called when a job finishes. If it was the last active job of its schedule, starts the schedule's oldest job that was
+ * held back to avoid an overlap.
  */
 function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
   if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
@@ -316,7 +323,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }
 
-/** Builds the end of an attempt that the coordinators declared lost. */
+/** Builds the outcome record for an attempt that the coordinators declared lost, without a report from its worker. */
 export function lostEnd(message: string): AttemptEnd {
   return { outcome: 'lost', exitCode: undefined, signal: '', message, result: '', stdoutTail: '', stderrTail: '' };
 }

@@ -3,16 +3,20 @@ import { post } from './outbox.js';
 import { placeOfIncident } from './records.js';
 import type { Ending, Facts, IncidentRecord, Subject } from './records.js';
 
-// An incident sends one message when it starts, at most one summary per hour, and one message when it ends. Changing
-// any of the constants below needs a new feature level.
+// An incident groups repeated alerts about the same problem. It sends one message when it starts, at most one summary
+// per hour, and one message when it ends. All replicas must use the same constants, so changing one needs a new feature
+// level.
 
 const SUMMARY_EVERY_MS = 3_600_000;
-/** An alert that recurs within this time after its incident ended counts as flapping. */
+/**
+ * How long an ended incident is remembered. If the alert recurs within this time, the new incident ends only after this
+ * long without alerts.
+ */
 const REMEMBERED_MS = 3_600_000;
 const QUEUE_CALM_MS = 10 * 60_000;
 /**
- * An incident ends after this long without an occurrence, since a queue may never get another job and a worker may
- * never return.
+ * An incident ends by itself after this long without a new alert. Otherwise it might never end: for example, a lost
+ * worker may never come back.
  */
 export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
@@ -50,8 +54,8 @@ export function recordOccurrence(state: JobsState, notification: string, subject
 }
 
 /**
- * Called when the problem behind an incident has gone away. The incident ends `calmMs` after the alert last occurred,
- * or now if that time has already passed.
+ * Called when the problem behind an incident has gone away. Ends the incident once `incident.calmMs` has passed since
+ * its last alert, which may be immediately.
  */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
   if (incident === undefined || isRecovering(incident)) return;
@@ -70,7 +74,7 @@ export function end(state: JobsState, incident: IncidentRecord | undefined, endi
     notify(state, { ...incident, isOver: true, ends: { atMs: state.timeMs, ending } }, 'over');
 }
 
-/** Returns when `reviewIncidents` must next summarize, end or delete the incident. Infinity means never. */
+/** Returns when `settleDueIncidents` must next summarize, end or delete the incident. Infinity means never. */
 export function incidentDueMs({ isOver, toldAtMs, toldCount, count, ends }: IncidentRecord): number {
   if (isOver) return toldAtMs + REMEMBERED_MS;
   return Math.min(ends?.atMs ?? Infinity, count > toldCount ? toldAtMs + SUMMARY_EVERY_MS : Infinity);

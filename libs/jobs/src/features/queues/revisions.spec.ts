@@ -56,11 +56,11 @@ it('a revision is above all that its queue or schedule had before, whatever was 
         }
       };
       driver.raiseLevel(REVISIONS_RISE_LEVEL - 1);
-      // At the older feature level, resetting a queue restarts its revision numbers, so skip those steps.
+      // Skip the steps that remove a queue's settings. At this older feature level, they make revision numbers repeat.
       older.filter(({ of, does }) => of !== 'queue' || does !== 'remove').forEach(take);
       driver.raiseLevel();
       newer.forEach(take);
-      // Simulate revisions that were issued after the backup was taken.
+      // Simulate a restore from a backup. Pretend that the old cluster issued 100 more revisions after the backup.
       for (const [name, most] of highest) highest.set(name, most + 100);
       driver.machine.beginNewGroup(driver.machine.appliedSlot + 1_000);
       restored.forEach(take);

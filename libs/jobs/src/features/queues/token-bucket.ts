@@ -1,9 +1,9 @@
 import type { RateLimit } from './queue.js';
 
 /**
- * The level of a token bucket, in units of 1/perMs of a token: each millisecond adds `tokens` units, and a start costs
- * `perMs` units. Levels are therefore integers, and frequent refills lose nothing to rounding. The maximum is burst *
- * perMs, which is below 2^47.
+ * How full a rate limit's token bucket is. To avoid rounding errors, it is counted in integer units, where one token is
+ * `rate.perMs` units. Each millisecond then adds exactly `rate.tokens` units. A full bucket holds less than 2^47 units,
+ * so the arithmetic is exact.
  */
 export interface BucketLevel {
   readonly units: number;
@@ -36,8 +36,8 @@ export function nextTokenMs(rate: RateLimit, level: BucketLevel): number | undef
 }
 
 /**
- * Converts a level to a new rate. The bucket keeps its whole tokens and gains any increase in `burst`, up to the new
- * `burst`.
+ * Recomputes a token bucket's level when its rate limit changes. The bucket keeps its whole tokens, up to the new
+ * capacity (`burst`). If the capacity grows, the added room is filled with tokens.
  */
 export function rebased(from: RateLimit, to: RateLimit, level: BucketLevel): BucketLevel {
   const tokens = tokensOf(from, level) + Math.max(0, to.burst - from.burst);

@@ -18,8 +18,8 @@ export interface WantedFiring {
 }
 
 /**
- * Creates the job for one run of a schedule, unless the run is skipped. The caller must add the returned decision to
- * the schedule's history.
+ * Creates the job for one run of a schedule, unless the run is skipped. Returns which of the two happened. The caller
+ * must add that result to the schedule's history.
  */
 export function fire(
   state: JobsState,
@@ -78,8 +78,8 @@ function applyOverlapPolicy(
 }
 
 /**
- * Cancels a schedule's unfinished jobs. Waiting jobs are cancelled first, because cancelling an active job would start
- * one of them.
+ * Cancels a schedule's unfinished jobs. It cancels the waiting jobs first. In the opposite order, the end of an active
+ * job would start the next waiting job.
  */
 function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
   const reason = 'a newer firing of its schedule takes its place';
@@ -89,8 +89,8 @@ function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, wi
 }
 
 /**
- * Adds to a schedule's history what one command decided for each scheduled time, in order. Consecutive equal decisions
- * that created no job are merged into one history line and one event.
+ * Writes the outcome of each of a schedule's runs (started, skipped or missed) to the schedule's history. Consecutive
+ * runs that created no job for the same reason are merged into one history line and one event.
  */
 export class DecisionWriter {
   private pending: FiringDecision | undefined;

@@ -21,8 +21,8 @@ export const workerDescription = record({
   /** Whether the worker runs http tasks. Absent means false. */
   runsHttp: optional(flag),
   /**
-   * The access token that the worker presented; the worker gets only jobs from the token's queues. Set by the
-   * coordinator, from feature level 7.
+   * The access token that the worker presented. The worker gets jobs only from the queues that the token allows. The
+   * coordinator fills in this field, at feature level 7 and above.
    */
   token: added(record({ tokenId: text, queues: texts })),
 });
@@ -38,14 +38,15 @@ export type WorkerState = ValueOf<typeof workerState>;
 
 export const workerScheduling = word('active', 'cordoned', 'draining');
 /**
- * Whether an online worker may be given new attempts. Only an `active` worker may. A `draining` worker's attempts must
- * also finish, or be evicted when the deadline passes. An operator's setting survives restarts of the worker.
+ * Whether an online worker may be given new attempts: only an `active` worker may. On a `draining` worker, attempts
+ * that are still running at the drain's deadline are also stopped. A value that an operator has set survives restarts
+ * of the worker.
  */
 export type WorkerScheduling = ValueOf<typeof workerScheduling>;
 
 export const workerLoss = record({
   lostAtMs: count,
-  /** The number of the worker's jobs that run again elsewhere. */
+  /** The number of jobs that were rescheduled because this worker was lost. */
   movedJobs: count,
 });
 /** When a worker became unreachable, and how many jobs that affected. */
@@ -70,9 +71,12 @@ export interface WorkerRecord extends WorkerDescription {
   readonly activeAttempts: number;
   /** The resources that the active attempts reserve. Absent if they reserve none. */
   readonly heldResources?: Resources;
-  /** When the worker was lost. Undefined if it is not lost, or was lost below feature level 7. */
+  /**
+   * When the worker was declared lost. Undefined if it isn't lost, or if that happened before the cluster reached
+   * feature level 7.
+   */
   readonly lostAtMs: number | undefined;
-  /** For a lost worker: the number of its jobs that run again elsewhere. */
+  /** For a lost worker: the number of jobs that were rescheduled because of the loss. */
   readonly movedJobs: number;
 }
 
@@ -86,5 +90,5 @@ export const nodeRecord = record({
   version: text,
   ttlMs: count,
 });
-/** A node of the embedded node store: a coordinator, registry or worker that others may look up. */
+/** An entry in the built-in service registry: a coordinator, registry or worker that other processes can look up. */
 export type NodeRecord = ValueOf<typeof nodeRecord>;

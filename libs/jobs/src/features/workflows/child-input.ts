@@ -19,8 +19,8 @@ export interface PartInput {
 }
 
 /**
- * A step also receives the results of its indirect dependencies, up to this many. Without a limit, the cost of a chain
- * of steps would be quadratic in its length.
+ * The most earlier steps whose results a step receives through indirect dependencies. Without this limit, a long chain
+ * of steps would take quadratic time.
  */
 const MAX_EARLIER_STEPS = 100;
 

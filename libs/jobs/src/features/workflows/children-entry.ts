@@ -14,16 +14,20 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
 
 interface StepOrder {
   /**
-   * For each step, the number of dependencies that it still waits for. A dependency that was cancelled in advance is
-   * counted until its own dependencies have finished.
+   * For each step, the number of steps that it still waits for. A step that was cancelled before its turn keeps
+   * counting as unfinished until the steps before it have finished.
    */
   readonly unmet: number[];
-  /** The steps without unmet dependencies, lowest index first, so that a restored replica uses the same order. */
+  /**
+   * The indexes of the steps that can start now. The lowest comes first, so that all replicas start them in the same
+   * order.
+   */
   readonly due: Heap<number>;
 }
 
 /**
- * The mutable state of one parent's children. Each field is stored in {@link ChildrenRecord} or derived from the state.
+ * Tracks the child jobs of one workflow or array. Every field is either saved in {@link ChildrenRecord} or can be
+ * rebuilt after a restart.
  */
 export class ChildrenEntry {
   readonly steps: readonly Step[];
@@ -97,8 +101,9 @@ export class ChildrenEntry {
   }
 
   /**
-   * Prepares a retry by setting children back to `waiting`. If `from` is given, resets that child. Otherwise resets the
-   * failed and cancelled children, or all children if there are none. Steps that depend on a reset step are reset too.
+   * Prepares a retry by setting child jobs back to `waiting`. If the index `from` is given, resets that child.
+   * Otherwise resets the failed and cancelled children, or every child if none failed or was cancelled. Steps that
+   * depend on a reset step are reset too.
    */
   reset(from: number | undefined): void {
     const { states, steps } = this;
@@ -136,7 +141,8 @@ export class ChildrenEntry {
   }
 
   /**
-   * Marks steps whose dependencies are met as due. A step that has already finished unblocks its dependents instead.
+   * Adds the steps in `reached`, whose dependencies have all finished, to the steps that can start (`due`). If such a
+   * step has already finished itself, continues with the steps that depend on it.
    */
   private reach({ unmet, due }: StepOrder, reached: number[]): void {
     const { behind } = graphOf(this.steps);

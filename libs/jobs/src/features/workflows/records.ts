@@ -6,20 +6,20 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 // ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
 
 /**
- * The worker label that child jobs require. Users can't set it: a worker gets it when its Hello declares support for
- * child jobs.
+ * An internal worker label that workflow steps and array tasks require, so that they go only to workers that support
+ * them. A worker gets the label by declaring that support when it connects. Users can't set it.
  */
 export const CHILD_JOBS_LABEL = '!parts';
 
 /**
- * The most items of a `forEach`. Also the largest array for which every task's record is kept and the tasks' results
- * are joined into a list.
+ * The most items that a `forEach` may iterate over. Job arrays above this size are also treated differently: they don't
+ * keep a record of every task, and don't collect the tasks' results into a list.
  */
 export const MAX_ITEMS = 10_000;
 
 /**
- * The most result text that one parent job keeps for later steps, in UTF-16 units. The limit ensures that all of the
- * results fit into the message that assigns a step to a worker.
+ * The limit on the total length of the step results that one workflow stores, in UTF-16 code units. Results are sent to
+ * workers along with later steps, so they must fit into one message.
  */
 export const MAX_RESULT_UNITS = 2 * 2 ** 20;
 
@@ -40,8 +40,9 @@ export const childPlace = record({
   /** The step's name, if the child is a step. */
   step: optional(text),
   /**
-   * Set for the tasks of an array larger than {@link MAX_ITEMS}. Their routine progress is left out of events and
-   * listings, because a million tasks would push everything else out of the kept events and out of history.
+   * Set on the tasks of an array that has more than {@link MAX_ITEMS} tasks. Their routine progress is left out of
+   * events and job listings. Otherwise a million tasks would crowd all other jobs out of the event buffer and the job
+   * history.
    */
   quiet: optional(only(true)),
 });
@@ -65,29 +66,37 @@ export const childrenRecord = record({
   states: texts,
   /** Job ids, reasons and results of the children that have any, sorted by index. */
   notes: list(childNote),
-  /** By index: the items of a `forEach`, or the workers of a broadcast. */
+  /** One value per child job: its item for a `forEach`, or its worker's id for a broadcast. */
   items: texts,
   /** Why the parent fails. Once this is set, the remaining children are cancelled. */
   failure: text,
-  /** When to resume creating children that were deferred. 0 if none were. */
+  /**
+   * When to try again to create child jobs, after a limit or a lack of workers prevented it. 0 if no retry is pending.
+   */
   resumeAtMs: count,
   /** When the workflow times out. 0 means never. */
   deadlineMs: count,
-  /** The number of tasks that stayed failed when another task was retried. They don't count towards `maxFailed`. */
+  /**
+   * The number of child jobs that were left failed when this job was last retried. They don't count towards
+   * `maxFailed`.
+   */
   failedBefore: count,
 });
 /** The progress of a parent's children. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;
 
 /**
- * Returns the group of 64 consecutive children that a child belongs to. The job history indexes children by group
- * rather than individually, which keeps its search index small.
+ * Returns the number of the block of 64 consecutive child jobs that contains `index`. The job history's search index
+ * stores this number instead of each child's index, which keeps it small.
  */
 export function childGroupOf(index: number): number {
   return index >> 6;
 }
 
-/** Returns a child's step name or index, which follows the dot in `ID.load` and `ID.17`. */
+/**
+ * Returns a child job's name within its parent: the step name or the array index. Users address the child as
+ * `PARENT_ID.NAME`.
+ */
 export function childName({ step, index }: ChildPlace): string {
   return step ?? String(index);
 }

@@ -9,8 +9,8 @@ import { quiet } from '../../../testing/basics.spec-support.js';
 import { History } from '../../history/history.js';
 import { migrateHistory } from './migrate-history.js';
 
-// A history that version 0.1 wrote. Four log entries submitted ten jobs each, and each ten finished in reverse order.
-// In every ten jobs, the third to finish failed with status 7 and the fifth was cancelled.
+// A job history file that version 0.1 wrote. It holds four batches of ten jobs. The jobs of each batch finished in
+// reverse order: the third to finish failed with status 7, and the fifth was cancelled.
 const RELEASED = gunzipSync(readFileSync(join(__dirname, 'history-0.1.mdb.gz')));
 const JOBS = 40;
 const ALL = { states: [], queue: '' };

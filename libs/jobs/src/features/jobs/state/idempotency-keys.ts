@@ -9,8 +9,8 @@ import type { Timed } from '../../../collections/timer-index.js';
 const keyRow = record({
   key: text,
   /**
-   * With `specsHashB`, the hash of the submitted specs. Both are 0 for keys from before feature level 4; such keys
-   * match any submission with the same job count.
+   * The first half of the hash of the submitted job specs; `specsHashB` is the second half. Both are 0 for keys stored
+   * before feature level 4. Such a key matches any submission with the same number of jobs.
    */
   specsHashA: integer,
   specsHashB: integer,
@@ -19,8 +19,8 @@ const keyRow = record({
   count,
   atMs: count,
   /**
-   * A sequence number that orders the keys. The first job's id can't serve for that, because a submission may have no
-   * jobs.
+   * A sequence number that increases with each new key. Job ids can't be used to order the keys, because a submission
+   * may have no jobs.
    */
   order: count,
   /** How long the key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
@@ -53,7 +53,10 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
   rowsPerPage: 256,
 };
 
-/** Keys with a lifetime up to this are counted against a separate limit. */
+/**
+ * A key counts as short-lived if its lifetime is at most this long. The numbers of short-lived and long-lived keys are
+ * limited separately.
+ */
 export const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
 /**
@@ -84,7 +87,10 @@ export class IdempotencyKeys {
     return this.byKey.get(key)?.submission;
   }
 
-  /** Whether the key is known. Unlike `find`, this method removes no expired keys, so readers can call it. */
+  /**
+   * Whether the key is known and has not expired. Unlike `find`, this never changes the state, so read-only queries may
+   * call it.
+   */
   has(key: string, nowMs: number): boolean {
     return (this.byKey.get(key)?.dueMs ?? 0) > nowMs;
   }
