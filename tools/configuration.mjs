@@ -10,7 +10,10 @@ import { cliPage } from './lib/cli-page.mjs';
 import { formatted } from './lib/formatted.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
-/** A module that exports each program's options. For the CLI these are the global options; its help covers the rest. */
+/**
+ * The source of a module that exports each program's option definitions. For the CLI it exports only the global
+ * options, because the options of each command are documented from the CLI's help.
+ */
 const ENTRY = `
 export { COORDINATOR_OPTIONS as coordinator } from './apps/coordinator/src/options.ts';
 export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts';

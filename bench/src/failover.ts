@@ -21,10 +21,13 @@ export interface FailoverOptions {
 
 const COORDINATORS = 3;
 const CLIENT_COUNT = 6;
-/** A light load of 100 jobs a second. */
+/** The time between two submissions, which gives a light load of 100 jobs a second. */
 const LOAD_INTERVAL_MS = 10;
 const READ_INTERVAL_MS = 20;
-/** Each fault follows a random pause in this range, so that faults don't line up with the election timer. */
+/**
+ * The shortest pause before a fault. Each pause has a random length, so that faults don't line up with the election
+ * timer.
+ */
 const MIN_QUIET_MS = 300;
 const MAX_QUIET_MS = 800;
 const PAUSE_MS = 5_000;

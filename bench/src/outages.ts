@@ -3,7 +3,7 @@ import { findConsul, findServer, memcachedKind, RealServer, redisKind, zooKeeper
 import { ConsulCluster, LoadUnderTest, LocalCluster } from '@synod/e2e';
 import type { Row } from './report.js';
 
-/** The length of each phase: before the outage, and each stage of it. */
+/** How long throughput is measured before an outage, and again during each stage of the outage. */
 const PHASE_MS = 15_000;
 
 /**

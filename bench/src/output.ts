@@ -85,7 +85,10 @@ async function printing(cluster: LocalCluster, reader: Reader, outputMib: number
   ];
 }
 
-/** The address of a coordinator that doesn't hold the agent's session, so that the output needs an extra hop. */
+/**
+ * Returns the address of a coordinator that the agent is not connected to. Output read there must pass through a second
+ * coordinator.
+ */
 async function coordinatorWithout(cluster: LocalCluster): Promise<string> {
   const [agent] = (await cluster.client.workers()).filter(({ workerId }) => workerId === AGENT);
   const other = cluster.coordinatorIds().find((id) => id !== agent?.coordinatorId);

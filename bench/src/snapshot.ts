@@ -10,7 +10,10 @@ import { SteadyStream, WAITING_JOB } from './steady-stream.js';
 
 export interface SnapshotOptions {
   readonly rounds: number;
-  /** The number of jobs that stay ready throughout. Together with recently finished jobs they make up the snapshot. */
+  /**
+   * How many jobs wait in the queue during the whole benchmark. They and the recently finished jobs determine the
+   * snapshot's size.
+   */
   readonly waitingJobs: number;
 }
 
@@ -18,25 +21,29 @@ const COORDINATORS = 3;
 const COMMANDS_PER_S = 2_000;
 const BATCH_JOBS = 1_000;
 /**
- * How many slots the log keeps (default: 20,000). This is half a minute of this load, so the killed member soon needs a
- * snapshot. Members delay trimming their logs for a connected member that is at most four times this far behind, so the
- * snapshot transfer may take up to two minutes.
+ * How many slots the log keeps in this benchmark, instead of the default 20,000. The load fills this many in half a
+ * minute, so a killed member soon falls far enough behind to need a snapshot. For a member that is connected, the
+ * others keep up to four times as many slots. That leaves two minutes for the snapshot transfer.
  */
 const KEPT_SLOTS = 5_000;
 /** Time for the JIT compiler to warm up and for queues to settle. */
 const WARM_UP_MS = 10_000;
-/** The baseline lasts about as long as the catch-up, so that both include rare pauses such as garbage collection. */
+/**
+ * How long latency is measured before the lagging member is restarted. It is about as long as that member takes to
+ * catch up, so that the two measurements are equally likely to include rare pauses such as garbage collection.
+ */
 const BASELINE_MS = 30_000;
 const CAUGHT_UP_SLOTS = 500;
 const CATCH_UP_LIMIT_MS = 300_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Restarts a member that has fallen behind the others' trimmed logs, while the leader receives 2,000 single submissions
- * a second, each a separate command. Measures how long the catch-up takes and its effect on their latency.
+ * Measures how long a member takes to catch up from a snapshot, and how much that slows down submissions. The member is
+ * restarted after the others have deleted the log entries that it needs. Meanwhile the leader receives 2,000 one-job
+ * submissions a second.
  *
- * In production the restarted member has its own host. Here it gets only idle CPU time and a disk in memory, so that we
- * measure the work it causes on the leader rather than competition for the machine.
+ * In production the restarted member has its own host. To imitate that, it gets only idle CPU time here, and a disk in
+ * memory. The benchmark then measures the work that it causes on the leader, not competition for this machine.
  */
 export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> {
   const rounds: Round[] = [];
@@ -171,8 +178,8 @@ async function moveData(from: string, to: string): Promise<void> {
 }
 
 /**
- * Returns a function that reports how busy all CPUs have been since this call, in percent. I/O wait counts as idle;
- * `os.cpus` doesn't report it.
+ * Returns a function that reports how busy all CPUs have been since this call, in percent. Time spent waiting for I/O
+ * counts as idle. This reads /proc/stat, because `os.cpus` leaves that time out.
  */
 function busyFromHere(): () => number {
   const read = () => {

@@ -76,7 +76,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await joinAs('d', 'c4', ' --replaces c2');
       await voters(client, 'c1', 'c3', 'c4');
 
-      // Two of three members are lost. They come back after a new cluster has been recovered from the survivor.
+      // Crash all members, and recover a new cluster from the disk of host `a` alone. The other two old members are
+      // then restarted, and must exit.
       await hosts.crash('a', 'c', 'd');
       await hosts.start('a', commandOf(DISASTER, 'synod cluster recover'));
       await servesAgain();
@@ -87,7 +88,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await Promise.all([joinAs('b', 'c5'), joinAs('c', 'c6')]);
       await voters(client, 'c1', 'c5', 'c6');
 
-      // All members are lost. The backup is restored on another host, which takes over the first host's name.
+      // Next, take a backup and lose all members. The backup is restored on host `d`, which takes over the host name
+      // `a`.
       await servesAgain();
       const backedUp = load.jobIds.slice(sinceRecovery);
       const go = join(hosts.directory, 'go');
@@ -95,8 +97,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       const running = await client.submit({ ...spec, exec: untilGo });
       await hasRun(running.jobId);
       await hosts.run(commandOf(DISASTER, 'synod cluster backup').replace('/backups/', ''));
-      // The backup records this job as running. After the restore, it must not be sent to its worker again with the
-      // same fencing token.
+      // The backup recorded this job as running. Let it finish now. The restored cluster must not run it a second time
+      // with the same fencing token.
       writeFileSync(go, '');
       await client.wait(running.jobId);
       await servesAgain();

@@ -71,7 +71,8 @@ describe('job files (3 coordinators, 2 agents)', () => {
   });
 
   it('queues.yaml: never more at a time than the queue allows, never faster, and by key', async () => {
-    // The first job of the narrow queue waits for the second, so that two run at once however slowly they start.
+    // The test must see two jobs of the queue `narrow` run at once. So the first job waits until the second has
+    // started.
     const begin = 'echo + >> "$OUT/narrow";';
     const waitForSecond = 'until [ $(grep -c + "$OUT/narrow") -ge 2 ]; do sleep 0.05; done;';
     const jobIds = await examples.submit('queues.yaml', (text) => text.replace(begin, `${begin} ${waitForSecond}`));

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { transform } from 'esbuild';
 
 /**
- * An edit's `find` text (its anchor) doesn't occur exactly once in the source. This fails the run, because an unapplied
- * mutant proves nothing.
+ * Thrown when the text that a mutant (a deliberate bug) should replace doesn't occur exactly once in the source file.
+ * This fails the whole run, because a bug that was never inserted says nothing about the tests.
  */
 export class AnchorError extends Error {
   name = 'AnchorError';
@@ -50,7 +50,8 @@ export function mutatedFiles(mutant, root, read = (path) => readFileSync(path, '
 }
 
 /**
- * Returns a message for each mutant whose anchors don't match, or whose result isn't syntactically valid TypeScript.
+ * Checks that each mutant (a deliberate bug) can still be applied. Returns a message for each one whose search text
+ * doesn't occur exactly once, or whose result isn't syntactically valid TypeScript.
  */
 export async function checkAnchors(mutants, root) {
   const problems = [];

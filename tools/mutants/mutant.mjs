@@ -9,14 +9,16 @@ export function edit(file, find, replace) {
 export const consensus = (file) => `libs/consensus/src/${file}`;
 
 /**
- * The consensus core's tests without the property tests, which would double the time and find less than the simulator.
+ * The consensus library's unit tests. Its property tests are left out: they would double the run time, and they catch
+ * fewer bugs than the simulator does.
  */
 const CORE_TESTS = tests('libs/consensus', '(?<!properties)\\.spec\\.ts');
 
 const CORE_PLACES = Object.freeze([SIMULATOR, CORE_TESTS]);
 /**
- * Tries the unit tests first. Use it for liveness bugs that show only during a fault, because the simulator checks
- * progress only after faults are repaired.
+ * An order of checks that runs the consensus unit tests before the simulator. Use it for a deliberate bug that blocks
+ * progress only during a fault. The simulator may miss such a bug, because it checks progress only after faults are
+ * repaired.
  */
 export const CORE_TESTS_FIRST = Object.freeze([CORE_TESTS, SIMULATOR]);
 
@@ -54,8 +56,8 @@ export function mutant({
 }
 
 /**
- * Defines a control: an edit that doesn't change behaviour. Every test and simulation must pass with it. A failure
- * means that the harness also reports bugs where there are none.
+ * Defines a control: a source edit that, unlike a mutant, doesn't change behaviour. Every test and simulation must pass
+ * with it. If one fails, the mutation testing setup reports bugs where there are none.
  */
 export function control({
   id,

@@ -52,7 +52,10 @@ function integer(name, text, min, max) {
   return value;
 }
 
-/** Returns the mutants that the options select. Throws if a name matches no mutant and no pitfall. */
+/**
+ * Returns the mutants that the options select. Throws if a given name is neither a mutant's id nor a bug category such
+ * as `P14`.
+ */
 export function selected(mutants, { only, smoke }) {
   if (smoke) return mutants.filter((mutant) => mutant.smoke);
   if (only === undefined) return mutants;

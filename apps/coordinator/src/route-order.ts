@@ -1,6 +1,6 @@
 /**
- * The order of the routes in the OpenAPI document, as already released. A new RPC needs no line here: its route is
- * placed after the listed routes.
+ * The order of the routes in the OpenAPI document. It is fixed so that the document keeps the order of earlier
+ * releases. A new RPC needs no line here, because unlisted routes are placed at the end.
  */
 export const ROUTE_ORDER: readonly string[] = [
   'submitJobs',

@@ -225,15 +225,18 @@ function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
     welcomed: (attempts) => void agent.guardWelcomed(attempts),
     started: (process) => agent.guardStarted(process),
     ended: (key, ending) => {
-      // The health check's no-op command is not one of the agent's attempts, so for it `guardEnded` only tells the
-      // guard to forget it.
+      // If the command that ended is the health check's no-op test, pass its outcome to the health check. Call
+      // `guardEnded` for it too, which then only tells the guard process to forget the command.
       if (key === TRIAL_KEY) health.tried(ending);
       agent.guardEnded(key, ending);
     },
   };
 }
 
-/** Resolves the link lazily, because the agent is created before its link to the guard. */
+/**
+ * Returns the agent's interface to its guard process. `link` is a function because the connection to the guard is
+ * created after the agent.
+ */
 function guardPort(link: () => GuardLink): WorkerAgentModules['guard'] {
   return {
     isConnected: () => link().connected,

@@ -21,7 +21,10 @@ const WORKERS = 1_000;
 /** The default number of virtual nodes in Synod's ring. */
 const VIRTUAL_NODES = 128;
 const KEYS = 20_000;
-/** Each library's turn is short, so that other load on the machine affects all libraries equally. */
+/**
+ * How long each library is measured before the next one takes its turn. Turns are short, so that other load on the
+ * machine affects all libraries equally.
+ */
 const TURN_MS = 60;
 const TURNS_OF_ROUND = 5;
 
@@ -61,8 +64,8 @@ function ownRing(nodes: readonly WeightedNode[]): Library {
 }
 
 function hashring(nodes: readonly WeightedNode[]): Library {
-  // Use as many virtual nodes as Synod's ring. The lookup cache holds one entry, so that we don't just measure the
-  // cache. A size of 0 would throw.
+  // Give this library as many virtual nodes as Synod's ring has. Shrink its lookup cache to one entry, so that the
+  // benchmark measures real lookups. The library doesn't accept a cache size of 0.
   const settings = { 'max cache size': 1, 'vnode count': VIRTUAL_NODES, replicas: 1 };
   const weights = Object.fromEntries(nodes.map(({ nodeId }) => [nodeId, { weight: 1, vnodes: VIRTUAL_NODES }]));
   const ring = new HashRing(weights, 'md5', settings);

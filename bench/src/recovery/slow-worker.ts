@@ -4,12 +4,12 @@ import type { Row } from '../report.js';
 import { promisedTime } from './promised-time.js';
 
 /**
- * A worker's share of the jobs is measured over this many recent attempts. That is three seconds of load, so a change
- * can't be detected sooner.
+ * How many of the most recent attempts are used to measure a worker's share of the jobs. They span three seconds of
+ * load, which limits how quickly a change can be detected.
  */
 const RECENT_ATTEMPTS = 60;
 const STEADY_ATTEMPTS = 120;
-/** How soon a slowed worker's share of the jobs must fall, and later recover. docs/using/placement.md promises both. */
+/** The time within which a slowed worker's share of the jobs must fall, as promised in docs/using/placement.md. */
 const FALLS_WITHIN_MS = 10_000;
 const RETURNS_WITHIN_MS = 30_000;
 

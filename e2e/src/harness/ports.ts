@@ -1,7 +1,10 @@
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
-/** Test ports lie below the ephemeral range, where an outgoing connection could take a port at any time. */
+/**
+ * The lowest port that tests use. All test ports lie below the range from which the OS picks ports for outgoing
+ * connections, so that no such connection can take one.
+ */
 const LOWEST = 12_000;
 const PORTS_OF_WORKER = 2_500;
 const RANGES = 8;

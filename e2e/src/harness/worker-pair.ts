@@ -6,9 +6,9 @@ import { until } from './until.js';
 const WORK_MS = 500;
 const CAPACITY = 40;
 /**
- * The time between submissions: 20 jobs a second, an eighth of what the two workers can handle together. Jobs are few
- * and long, so that the workers have spare capacity even on a busy machine. If both workers were full, the scheduler
- * would have no choice between them.
+ * The time between two submissions. It gives 20 jobs a second, an eighth of what the two workers can handle together.
+ * The load is this light so that both workers have spare capacity even on a busy test machine. If both were full, the
+ * scheduler would have no choice to make.
  */
 const INTERVAL_MS = 50;
 

@@ -26,8 +26,8 @@ import type {
 } from './generated/api-types.js';
 
 /**
- * A longer timeout per try, for calls that create a token. If such a try were abandoned too early, the token would
- * exist but nobody would have its secret.
+ * Call options with a longer timeout, for requests that create a token. The token's secret is only in the response. If
+ * the client gave up too early, the token would exist but nobody would know its secret.
  */
 const PATIENT = { enoughMs: 5_000 };
 
@@ -45,8 +45,8 @@ export class AccessClient {
   }
 
   /**
-   * Creates an admin token without needing a token. The process must be able to write to `directory`, which must be the
-   * data directory of one of this client's coordinators.
+   * Creates an admin token without presenting an existing token. Instead, the caller proves that it can write to a
+   * coordinator's data directory. `directory` must be the data directory of one of this client's coordinators.
    */
   async bootstrapToken(directory: string, options: CallOptions = {}): Promise<NewToken> {
     const proof = randomBytes(32).toString('base64url');
@@ -106,8 +106,8 @@ export class AccessClient {
   }
 
   /**
-   * Reports the callers that were denied since the coordinators started. An open cluster reports the callers that would
-   * have been denied if tokens were required.
+   * Reports the callers that were denied access since the coordinators started. If the cluster doesn't require tokens
+   * yet, it reports the callers that would be denied if it did.
    */
   async report(options: CallOptions = {}): Promise<AccessReport> {
     return readGetAccessReportResponse(

@@ -39,7 +39,8 @@ describe('channels of many clients', () => {
       }
       channels.close();
     }
-    // The expected counts are 100 and 50. The chance of getting less than a fifth of that is at most 10^-10.
+    // On average, each address is the first choice of 100 clients and the second choice of 50 of those counted in
+    // `next`. The thresholds are a fifth of that, so the test fails by chance with a probability of at most 10^-10.
     for (const address of ADDRESSES) expect(begins.get(address)).toBeGreaterThan(20);
     for (const address of ADDRESSES.slice(1)) expect(next.get(address)).toBeGreaterThan(10);
   });

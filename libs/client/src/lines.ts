@@ -5,7 +5,10 @@ import { checked } from './convert/checks.js';
 import type { JobLines, LinesQuery, LogSpan } from './generated/api-types.js';
 
 const EMPTY: LogSpan = { from: 0, to: 0, sizeBytes: 0, truncated: false };
-/** A longer timeout per try, because the coordinator has to call the worker, and for a search several times. */
+/**
+ * The timeout for one request for output lines. It is longer than usual, because the coordinator has to fetch the lines
+ * from the worker, and a search takes several such fetches.
+ */
 const ENOUGH_MS = 5_000;
 
 export async function getLines(

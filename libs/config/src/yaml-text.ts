@@ -161,8 +161,8 @@ function offsetOf(node: unknown): number {
 }
 
 /**
- * Returns the offset of the value at a path. For a path that leads through a merge or an alias, returns the offset of
- * the last node before it.
+ * Returns the character offset in the YAML text of the value at `path`. If the path can't be followed to its end, for
+ * example through an alias or a `<<` merge, returns the offset of the last node that was reached.
  */
 function offsetAt(document: Document.Parsed, path: YamlPath): number {
   let node: unknown = document.contents;

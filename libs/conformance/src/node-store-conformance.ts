@@ -161,7 +161,8 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
     await dead.close();
     expect(ids(await gone(watcher, 'dead'))).toEqual(['alive']);
-    // Let one more node expire. That takes another TTL, which the node `alive` survives only by renewing repeatedly.
+    // Register a node once and wait until it expires. That lets a whole TTL pass, which the node `alive` survives only
+    // if it keeps being renewed.
     await watcher.renew(node({ nodeId: 'once' }));
     await here(watcher, 'once');
     expect(ids(await gone(watcher, 'once'))).toEqual(['alive']);

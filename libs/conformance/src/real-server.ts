@@ -10,8 +10,8 @@ import { findProgram, ServerProcess } from './server-process.js';
 import type { FoundProgram } from './server-process.js';
 
 /**
- * A server that is starting may accept a connection and never respond, so each readiness probe times out and is
- * retried.
+ * The timeout for one check of whether a test server is ready. A server that is still starting may accept the
+ * connection and never respond, so the check must time out and be repeated.
  */
 const PROBE_TIMEOUT_MS = 1_000;
 

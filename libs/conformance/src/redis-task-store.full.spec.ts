@@ -88,7 +88,8 @@ itself('task store (redis) that is fed', () => {
   });
 
   test('takes what follows its position and nothing else, and knows it after a crash', async () => {
-    // By default Redis postpones writing its log while a slow disk is still flushing.
+    // Make Redis flush every write. By default it postpones writes while a slow disk is busy, and could lose them in a
+    // crash.
     const server = await start('--appendfsync', 'always');
     const store = openAt(`127.0.0.1:${String(server.port)}`);
     expect(await store.position()).toBe('');

@@ -9,7 +9,10 @@ export class SingleReplica {
   private sequence = 0;
   private down = false;
 
-  /** Returns a fake leader. Followers pass their nodes' renewals to it through the `heard` callback of `follower`. */
+  /**
+   * Returns a fake leader. It doesn't receive renewals by itself: pass a `heard` callback to `follower` to forward
+   * them.
+   */
   leader(): ReplicatedNodes {
     return { ...this.view(), leading: () => !this.down };
   }

@@ -6,20 +6,23 @@ import type { NodeId } from './types.js';
 
 interface Introduction {
   readonly storageId: string;
-  /** Identifies the disk write that stores the storage id, so that its flush can be awaited. */
+  /** The sequence number of the disk write that records the peer's storage id, to tell when that write is flushed. */
   readonly token: number;
 }
 
 type Identity = 'known' | 'introduced' | 'conflict';
 
 /**
- * Decides which messages this replica processes. All others are dropped and counted; to the protocol they are lost.
+ * Filters incoming consensus messages. A message that is not admitted is dropped and counted, as if the network had
+ * lost it.
  *
- * A node id has only ever one storage id (I10). A node that lost its disk has forgotten its promises and accepts. If it
- * came back under its old id, two quorums could overlap only in that blank node. So the first storage id seen for each
- * node is persisted, and the node's votes are ignored until that write is flushed. Otherwise a crash could make this
- * replica forget which disk had voted, and later count a blank disk as the same node. Only polls and poll replies pass
- * in the meantime: elections don't affect safety (see `onReport`), and a first start needs them at once.
+ * Each node's disk has a unique storage id, and a node id must always keep the same storage id (invariant I10). The
+ * reason is that a node with a blank disk has forgotten its Paxos promises and votes. If it came back under its old
+ * node id, two quorums could overlap only in that node, and choose different values.
+ *
+ * So this replica writes the first storage id that it sees for each node to disk, and ignores the node's votes until
+ * that write is flushed. Otherwise a crash could make this replica forget which disk had voted. Election polls and
+ * their replies are admitted even before the flush. They don't affect safety, and a new cluster needs them at once.
  */
 export class Admission {
   private readonly known: Map<NodeId, string>;
@@ -54,8 +57,8 @@ export class Admission {
   }
 
   /**
-   * True if the node's storage id is durably known and, when `storageId` is given, equal to it. Only then do the node's
-   * votes count.
+   * True if this replica has durably recorded which disk (storage id) the node uses. If `storageId` is given, it must
+   * also match the recorded id. A node's votes count only while this is true.
    */
   isIdentified(nodeId: NodeId, storageId?: string): boolean {
     const joinedWith = this.env.membership.storageIdOf(nodeId);
@@ -85,10 +88,11 @@ export class Admission {
 
   private identify(from: NodeId, storageId: string, body: MessageBody): Identity {
     const { membership } = this.env;
-    // A new member may reuse the node id of a removed member. If this replica's log hasn't reached that change yet, it
-    // admits all of the new member's messages except votes.
+    // A new member may reuse a removed member's node id, with a different disk. This replica may have heard of the new
+    // member before its own log contains the membership change. Until then, admit all of that member's messages except
+    // votes.
     if (!VOTES.has(body.type) && membership.names(from, storageId)) return 'known';
-    // The storage id of a member that joined later is recorded in the log.
+    // If the sender joined after the cluster was created, the membership change in the log recorded its storage id.
     const joinedWith = membership.storageIdOf(from);
     if (joinedWith !== undefined) return joinedWith === storageId ? 'known' : 'conflict';
     if (this.isIdentified(from)) return this.known.get(from) === storageId ? 'known' : 'conflict';
@@ -102,8 +106,8 @@ export class Admission {
   }
 
   /**
-   * Rejects a node that uses a known node id with a different storage id, which means a different disk. The reply is
-   * sent only after the original storage id is flushed.
+   * Tells a node that it is rejected, because it uses a known node id with a different disk (storage id). The rejection
+   * is sent only once this replica's record of the original storage id is flushed.
    */
   private reject(from: NodeId, storageId: string, body: MessageBody): void {
     if (body.type === 'rejected') return;
@@ -112,13 +116,16 @@ export class Admission {
   }
 }
 
-/** Messages admitted even from non-members: the member list, and the hand-over from a leader that was just removed. */
+/**
+ * The message types that are admitted even from a node that is not a member. They are the list of members, and the
+ * leadership hand-over, which may come from a leader that has just been removed.
+ */
 const ALLOWED_FROM_ANYONE: ReadonlySet<MessageBody['type']> = new Set(['members', 'handOver']);
 
 /** Messages that count towards a quorum. */
 const VOTES: ReadonlySet<MessageBody['type']> = new Set(['promised', 'accepted', 'confirmed']);
 
-/** Leader and candidate messages must come from the node that owns their ballot. */
+/** False if the message is of a type that only leaders and candidates send, but carries another node's ballot. */
 function ownsItsBallot(from: NodeId, body: MessageBody): boolean {
   switch (body.type) {
     case 'prepare':
@@ -132,7 +139,7 @@ function ownsItsBallot(from: NodeId, body: MessageBody): boolean {
   }
 }
 
-/** True for requests whose reply is withheld until a flush, and would therefore pile up behind a slow disk. */
+/** True for requests that are answered only after a disk flush. On a slow disk, their replies pile up in memory. */
 function asksForFlush(body: MessageBody): boolean {
   return body.type === 'prepare' || body.type === 'accept' || body.type === 'fetch';
 }

@@ -10,13 +10,16 @@ import type { Ballot, NodeId } from './types.js';
 export interface Standing {
   /** The ballot this node holds as leader or candidate, undefined for a follower. */
   readonly ownBallot: Ballot | undefined;
-  /** Supporters needed, including this node: a phase-2 quorum for a leader, otherwise a phase-1 quorum. */
+  /**
+   * How many nodes, including this one, must support this node. A leader needs a Paxos phase-2 (accept) quorum. Any
+   * other node needs a phase-1 (prepare) quorum.
+   */
   readonly quorum: number;
   /** Whether this node may become a candidate now. */
   readonly mayStand: boolean;
   /**
-   * If true, polls all peers even while there is a working leader. After a start, their replies are needed to detect
-   * whether this node's disk was rolled back.
+   * If true, this node polls all peers, even while it has a working leader. A node that has just started needs every
+   * peer's reply to detect whether its own disk was rolled back to older contents.
    */
   readonly asksAll: boolean;
   /** The status that this node sends with its polls. */
@@ -50,7 +53,7 @@ export class Election {
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
   private readonly replies = new Map<NodeId, PollReplyBody>();
-  /** For each peer, the last round in which its poll reported that it happily follows this node. */
+  /** For each peer, the last election round in which the peer reported this node as its working leader. */
   private readonly supportedInRound = new Map<NodeId, number>();
   private askedAll = true;
   /** Peers whose connection broke in this round. The round doesn't wait for their replies. */
@@ -83,22 +86,25 @@ export class Election {
     return this.pollRound;
   }
 
-  /** The current length of a round. */
+  /** The current length of an election round, in milliseconds. */
   get roundLengthMs(): number {
     return this.roundLength.ms;
   }
 
-  /** When the current round ends, unless it is cut short. */
+  /** When the current election round times out. A broken connection can start the next round earlier. */
   get roundEndsMs(): number {
     return (this.roundStartedMs ?? this.env.nowMs) + this.roundLength.ms;
   }
 
-  /** Time since the current round's polls were sent: an upper bound on the round trip of a reply. */
+  /** The time since this election round's polls were sent. A reply that arrives now took at most this long. */
   get roundAgeMs(): number {
     return this.env.nowMs - (this.roundStartedMs ?? this.env.nowMs);
   }
 
-  /** The likely leader, for redirecting clients: the followed leader, or the owner of a higher ballot seen at a peer. */
+  /**
+   * The node that probably leads, to which clients are redirected. It is the leader that this node follows, unless a
+   * peer has reported a higher ballot. In that case it is the owner of the higher ballot.
+   */
   get leaderHint(): NodeId | undefined {
     const higher =
       compareBallots(this.highestRumour, this.followedBallot) > 0 ? this.highestRumour : this.followedBallot;
@@ -106,7 +112,10 @@ export class Election {
     return owner === this.env.nodeId ? ballotOwner(this.followedBallot) : owner;
   }
 
-  /** Returns a ballot round above every round persisted or seen, so that no ballot is used twice (P2). */
+  /**
+   * Returns the round number for this node's next ballot. It exceeds the round of every ballot that this node has
+   * stored or seen, so that no ballot is used twice (pitfall P2 in docs/internals/mutants.md).
+   */
   nextRound(): number {
     return this.highestRound + 1;
   }
@@ -115,14 +124,17 @@ export class Election {
     if (ballot.round > this.highestRound) this.highestRound = ballot.round;
   }
 
-  /** Records a ballot that a peer follows or has promised. Its owner may be the leader, which `leaderHint` uses. */
+  /**
+   * Records a ballot that a peer follows or has promised. `leaderHint` uses the highest such ballot to guess the
+   * leader.
+   */
   noteRumour(ballot: Ballot): void {
     if (compareBallots(ballot, this.highestRumour) > 0) this.highestRumour = ballot;
   }
 
   /**
-   * Follows the owner of `ballot`, after promising the ballot or seeing the owner lead with it. This node then assumes
-   * that it has a working leader until the end of the next election round.
+   * Makes this node a follower of the node that owns `ballot`. Called when this node has promised the ballot, or has
+   * seen its owner act as leader. The new leader is assumed to work until the end of the next election round.
    */
   follow(ballot: Ballot): void {
     const order = compareBallots(ballot, this.followedBallot);
@@ -161,7 +173,10 @@ export class Election {
     return decision;
   }
 
-  /** Starts the next round at once when a connection breaks, instead of waiting for a reply that won't come. */
+  /**
+   * Handles a broken connection to a peer. Starts the next election round at once, because that peer's reply to the
+   * current round will never arrive.
+   */
   onDisconnected(peer: NodeId, standing: Standing): Decision {
     if (standing.ownBallot === undefined && peer === ballotOwner(this.followedBallot)) this.happyNow = false;
     const fresh = this.roundStartedMs === this.env.nowMs;
@@ -176,7 +191,10 @@ export class Election {
     return this.judgeEarly(standing);
   }
 
-  /** Counts a voter's reply to the current round. The replica must first act on the leader that the reply names. */
+  /**
+   * Counts a voter's reply to this node's election poll. The reply names the leader that the voter follows, and the
+   * caller must process that information before calling this method.
+   */
   onPollReply(from: NodeId, reply: PollReplyBody, standing: Standing): Decision {
     this.roundLength.replied(
       from,
@@ -191,7 +209,10 @@ export class Election {
     return this.judgeEarly(standing);
   }
 
-  /** Handles the status that a peer sent with its own poll. */
+  /**
+   * Handles the status report that a peer includes when it polls this node. A leader counts a follower's report as
+   * support. A follower learns from its leader's report whether that leader has lost its quorum.
+   */
   onPollReport(from: NodeId, report: MemberReport, standing: Standing): void {
     if (standing.ownBallot !== undefined) {
       if (report.happy && equalBallots(report.leader, standing.ownBallot))
@@ -202,7 +223,7 @@ export class Election {
       equalBallots(report.leader, this.followedBallot) &&
       this.follows(from)
     ) {
-      // The followed leader has lost its quorum. Poll all peers, because another node may have one.
+      // The leader that this node follows reports that it has lost its quorum. Poll all peers to see who can take over.
       this.happyNow = false;
       this.startRound(standing);
     }
@@ -213,7 +234,10 @@ export class Election {
     return { leader, peers: leader !== undefined && this.happyNow ? undefined : quorum - 1 };
   }
 
-  /** Starts a round now. The replica also calls this after it steps down, to find a leader quickly. */
+  /**
+   * Starts an election round now by polling peers. Also called after this node steps down, to find a new leader
+   * quickly.
+   */
   startRound(standing: Standing): void {
     this.pollRound += 1;
     this.roundStartedMs = this.env.nowMs;
@@ -221,7 +245,7 @@ export class Election {
     this.replies.clear();
     this.disconnected.clear();
     this.askedAll = !this.happyNow || standing.asksAll || this.pollRound % ROUNDS_BETWEEN_FULL_ONES === 0;
-    // This node may have lost its leader or its quorum since `standing` was computed.
+    // `standing` may be outdated: this node may since have lost its leader or its quorum. So check `happyNow` too.
     const report = { ...standing.report, happy: standing.report.happy && this.happyNow };
     for (const peer of this.env.membership.others) {
       if (!this.askedAll && !this.needsToHear(peer, standing)) continue;
@@ -235,8 +259,9 @@ export class Election {
   }
 
   /**
-   * True if `peer` supports this node as leader. Either the peer's own poll said so in this round or the previous one,
-   * or the peer replied in this round that it follows no higher ballot.
+   * True if `peer` supports this node as leader. There are two kinds of evidence. The peer may have named this node as
+   * its working leader when it polled this node, in this election round or the previous one. Or the peer's reply in
+   * this round shows that it follows no ballot higher than `ownBallot`.
    */
   private isSupportedBy(peer: NodeId, ownBallot: Ballot): boolean {
     if ((this.supportedInRound.get(peer) ?? -1) >= this.pollRound - 1) return true;
@@ -261,8 +286,8 @@ export class Election {
   }
 
   /**
-   * Lets a follower that has lost its leader decide whether to become a candidate before the round ends. It decides as
-   * soon as all other connected peers have replied.
+   * Decides, before the election round times out, whether a follower that has lost its leader becomes a candidate. The
+   * decision waits until every connected peer, other than the lost leader, has replied to this node's poll.
    */
   private judgeEarly(standing: Standing): Decision {
     if (standing.ownBallot !== undefined || this.happyNow) return 'stay';
@@ -289,8 +314,9 @@ export class Election {
 }
 
 /**
- * Returns up to a quarter of a round, derived from the node id (FNV-1a), so that members that start together don't keep
- * becoming candidates at the same moment.
+ * Returns extra time to add to this node's election rounds, up to a quarter of `roundMs`. It comes from a hash (FNV-1a)
+ * of the node id, so it differs between nodes. Nodes that start together then don't keep becoming candidates at the
+ * same moment.
  */
 function jitterMs(nodeId: NodeId, roundMs: number): number {
   let hash = 0x811c9dc5;

@@ -3,13 +3,14 @@ import type { AcceptedEntry, Ballot, Entry, Slot } from './types.js';
 
 export interface HeldEntry extends AcceptedEntry {
   readonly sizeBytes: number;
-  /** Identifies the disk write that stores the entry, to tell when the entry has been flushed. */
+  /** The sequence number of the disk write that stores this entry. The entry is durable once that write is flushed. */
   readonly token: number;
 }
 
 /**
- * The in-memory part of an acceptor's log: all entries above the applied slot, and a cache of applied entries for peers
- * that lag slightly. A missing slot below `firstSlot` isn't empty; it just isn't in memory.
+ * The in-memory part of a replica's Paxos log. It holds every entry that is not yet applied. It also caches recently
+ * applied entries, to send them to peers that lag slightly. Slots below `firstSlot` are not in memory, but may still
+ * have entries on disk.
  */
 export class EntryLog {
   private readonly held = new SlidingWindow<HeldEntry>();
@@ -19,7 +20,10 @@ export class EntryLog {
   private appliedBytes = 0;
   private pendingBytes = 0;
 
-  /** `knownChosenSlot` is above `appliedSlot` only if the checkpoint was lost. No entries are held up to that slot. */
+  /**
+   * Creates an empty in-memory log that starts after `knownChosenSlot`, the last slot known to be chosen. That slot
+   * normally equals `appliedSlot`. It is higher only if the replica has lost its checkpoint.
+   */
   constructor(appliedSlot: Slot, knownChosenSlot: Slot = appliedSlot) {
     this.appliedThrough = appliedSlot;
     this.lowest = knownChosenSlot + 1;
@@ -40,7 +44,7 @@ export class EntryLog {
     return this.appliedBytes;
   }
 
-  /** Total size of the entries above the applied slot, which can't be evicted. */
+  /** The total size of the entries that are not yet applied. These entries must stay in memory. */
   get unappliedBytes(): number {
     return this.pendingBytes;
   }
@@ -49,7 +53,7 @@ export class EntryLog {
     return this.held.get(slot);
   }
 
-  /** Stores an entry in memory, replacing the slot's previous entry. Slots below the cache are ignored. */
+  /** Stores an entry in memory, replacing the slot's previous entry. Does nothing for a slot below `firstSlot`. */
   put(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes: number, token: number): void {
     if (slot < this.lowest) return;
     const addedBytes = sizeBytes - (this.held.get(slot)?.sizeBytes ?? 0);
@@ -59,7 +63,7 @@ export class EntryLog {
     if (slot > this.highest) this.highest = slot;
   }
 
-  /** Moves an applied slot into the cache, from which it may be evicted once it is durable. */
+  /** Records that the slot was applied. Its entry now counts as cached, so `evict` may drop it once it is on disk. */
   noteApplied(slot: Slot): void {
     this.appliedThrough = slot;
     const sizeBytes = this.held.get(slot)?.sizeBytes ?? 0;
@@ -67,7 +71,10 @@ export class EntryLog {
     this.pendingBytes -= sizeBytes;
   }
 
-  /** Drops the oldest applied and durable entries until the cache fits. */
+  /**
+   * Drops the oldest applied entries until they take at most `maxCachedBytes`. Stops at an entry that is not on disk
+   * yet.
+   */
   evict(maxCachedBytes: number, durableToken: number): void {
     while (this.appliedBytes > maxCachedBytes && this.lowest <= this.appliedThrough) {
       const oldest = this.held.get(this.lowest);
@@ -89,8 +96,8 @@ export class EntryLog {
   }
 
   /**
-   * Drops the entries through `slot` after a snapshot replaced them. They were accepted, but may not be the chosen
-   * values.
+   * Drops the entries up to and including `slot`, because an installed snapshot now covers those slots. The entries
+   * can't stay in the cache: this replica accepted them, but other values may have been chosen for their slots.
    */
   restartAbove(slot: Slot): void {
     for (const { slot: old, sizeBytes } of [...this.held.values()]) {

@@ -6,12 +6,12 @@ import type { Leading } from './components.js';
 import type { MemberSet, NodeId } from './types.js';
 
 /**
- * Exchanges member sets with peers. The node with the newer set sends it, so a node that was offline finds the current
- * members.
+ * Keeps peers informed of who the cluster's members are. Whichever node has the newer member list sends it to the
+ * other, so a node that was offline learns the current members.
  *
- * If a crash made a node forget that a new member set was chosen, the node would have to ask the previous members
- * again. So each node records on disk that the set was chosen. Removed members are still needed until a quorum of the
- * new members has recorded this.
+ * Each node also records on disk that a membership change was chosen. Without that record, a node that restarts would
+ * have to ask the previous members whether the change was chosen. Removed members must therefore keep running until a
+ * quorum of the new members has written the record.
  */
 export class MembershipSync {
   /** For this node and each peer, the version of the member set that the node uses and has recorded on disk. */
@@ -35,8 +35,8 @@ export class MembershipSync {
   }
 
   /**
-   * True once a quorum of the current members has persisted that their set is chosen. Removed members' disks are then
-   * no longer needed.
+   * True once a quorum of the current members has recorded on disk that the latest membership change was chosen. From
+   * then on, the cluster no longer needs the data of the members that the change removed.
    */
   get isSettled(): boolean {
     const { membership, nodeId } = this.env;
@@ -47,7 +47,10 @@ export class MembershipSync {
     return members.filter((member) => versionOf(member) >= version).length >= phase1Quorum;
   }
 
-  /** Records on disk that the current member set is chosen. Called after each input, but writes only after a change. */
+  /**
+   * Records on disk that the latest membership change is chosen. Does nothing if that is already recorded, so it is
+   * cheap to call after every event.
+   */
   settle(): void {
     const { membership, outbox, mayWrite } = this.env;
     const { version } = membership;
@@ -65,7 +68,10 @@ export class MembershipSync {
     if (!mayPropose || !leading.phase2.proposeMembers(set)) refuse('busy');
   }
 
-  /** Sends the latest member set. The invite key is left out, because the receiver may not be a member. */
+  /**
+   * Sends the latest list of members to a node. The receiver may not be a member, so the secret key for join tokens is
+   * left out.
+   */
   sendMembers(to: NodeId): void {
     const { version, members } = this.env.membership.set;
     this.env.outbox.send(to, { type: 'members', set: { version, members }, isSettled: this.isSettled });
@@ -77,7 +83,10 @@ export class MembershipSync {
     if (version < this.env.membership.set.version) this.sendMembers(from);
   }
 
-  /** Handles a peer's member set. Returns 'removed' if this node is no longer a member and no longer needed. */
+  /**
+   * Handles a list of members that a peer sent. Returns 'removed' if this node is no longer a member and the remaining
+   * members no longer need its data.
+   */
   onMembers(from: NodeId, { set, isSettled }: MembersBody): 'removed' | undefined {
     const { membership, outbox } = this.env;
     if (set.version < membership.set.version) this.sendMembers(from);

@@ -28,7 +28,7 @@ export function unsignedFromWire(value: string | number, field: string): number 
 const COUNTER_BITS = 48n;
 const COUNTER_END = 2 ** 48;
 const GENERATION_END = 2 ** 16;
-/** Below this generation a token is a safe integer, and no BigInt is needed. */
+/** A fencing token whose generation is below this value fits in a safe JavaScript integer, so it needs no BigInt. */
 const SAFE_GENERATION_END = 2 ** 5;
 
 /** Formats a fencing token as a single decimal number. */

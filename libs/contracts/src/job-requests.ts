@@ -69,22 +69,23 @@ export function submitJobsFromWire(
 }
 
 /**
- * Reads a submission in chunks, because validating ten thousand jobs at once would block for too long. Each chunk is a
- * request that holds some of the specs.
+ * Validates a job submission piece by piece, because validating ten thousand jobs at once would block the event loop
+ * for too long. Call `add` with each chunk of the job specs, and then `finish`.
  */
 export class SubmissionReader {
   private readonly violations = new Violations();
   private readonly specs: JobSpec[] = [];
-  /** The number of specs received, including those beyond the limit, which are not read. */
+  /** The number of job specs received. Specs beyond the limit per submission are counted here, but not parsed. */
   private count = 0;
   /**
-   * `sizeBytes` is the exact stored size of the first `measured` specs. `boundBytes` is an upper bound for the rest.
+   * The exact encoded size of the first `measured` job specs. The remaining specs have only been estimated, and
+   * `boundBytes` is an upper bound on their size.
    */
   private sizeBytes = 0;
   private measured = 0;
   private boundBytes = 0;
   private lastBoundBytes = 0;
-  /** This field and the next three are taken from whichever chunk sets them. */
+  /** The submission's idempotency key. Any chunk of the submission may set it, and likewise the next three fields. */
   idempotencyKey = '';
   idempotencyKeyLifetimeMs = '0';
   submitter = '';
@@ -111,7 +112,10 @@ export class SubmissionReader {
     if (last !== undefined && this.count <= SUBMIT_MAX_JOBS) this.take(last);
   }
 
-  /** Adds a spec. Exact sizes are computed in batches, and only when the cheap upper bound exceeds the size limit. */
+  /**
+   * Adds a job spec and tracks the submission's size. Measuring the exact size is slow, so this adds up a cheap upper
+   * bound. Exact sizes are measured only when that bound exceeds the size limit.
+   */
   private take(spec: JobSpec): void {
     if (spec !== this.specs.at(-1)) this.lastBoundBytes = specBytesBound(spec);
     this.specs.push(spec);
@@ -125,7 +129,10 @@ export class SubmissionReader {
     this.boundBytes = 0;
   }
 
-  /** Throws `invalidRequest` with all violations. */
+  /**
+   * Returns the command that submits all jobs read so far. Throws `invalidRequest`, listing every problem that was
+   * found.
+   */
   finish(): SubmitJobs {
     const { violations, specs, count } = this;
     if (count === 0) violations.add('', 'specs', 'is empty: give at least one');
@@ -222,7 +229,7 @@ export function readChange(
   return { priority, queue: queue === '' ? undefined : queue };
 }
 
-/** Job revisions start at 1, so 0 means "any revision" and becomes undefined. */
+/** Reads the request's `if_revision` field. Returns undefined for 0, which means that any job revision is accepted. */
 function readRevision(value: unknown, violations: Violations): number | undefined {
   const revision = violations.unsigned('', 'if_revision', value);
   return revision === 0 ? undefined : revision;
@@ -242,8 +249,9 @@ export interface ListJobsQuery {
   /** If true, each job is reduced to the fields that a table shows. */
   readonly summary: boolean;
   /**
-   * Lists jobs with ids below this one, newest first. Undefined starts at the newest job. When the filter has a
-   * `parent`, this holds the child index to continue from.
+   * Where the page starts: only jobs with ids below this one are listed, newest first. If undefined, the list starts at
+   * the newest job. When the children of one job are listed (`filter.parent`), this is instead the index of the child
+   * to continue from.
    */
   readonly beforeJobId: string | undefined;
 }
@@ -287,7 +295,9 @@ export interface WatchEventsQuery {
   readonly queue?: string;
   readonly schedule?: string;
   readonly parent?: string;
-  /** Changes within this interval are merged. If absent, every event is sent. */
+  /**
+   * If set, changes that happen within this many milliseconds are reported together. If absent, every event is sent.
+   */
   readonly everyMs?: number;
 }
 
@@ -328,7 +338,10 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
 
 export interface JobLogsQuery {
   readonly jobId: string;
-  /** Undefined selects the last attempt or, when following, the current attempt and all later ones. */
+  /**
+   * The number of the attempt whose output is read. If undefined, the latest attempt is read, and with `follow` all
+   * later attempts too.
+   */
   readonly attempt: number | undefined;
   readonly follow: boolean;
   readonly stdoutPosition: number;
@@ -337,7 +350,7 @@ export interface JobLogsQuery {
   readonly whole: boolean;
   /** If true, the job is slowed down to this reader's pace so that no output is dropped. */
   readonly lossless: boolean;
-  /** If true, everything but the tail of each stream may be omitted. */
+  /** If true, the caller needs only the last part of stdout and stderr, so earlier output may be left out. */
   readonly endsOnly?: boolean;
 }
 

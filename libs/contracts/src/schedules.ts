@@ -34,8 +34,9 @@ import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-// Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`
-// with all violations. A timing is only split into fields here; the code that computes firing times validates it.
+// Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
+// listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
+// its run times.
 
 const readCatchUp = enumValue(enumCodec(ENUM_NAMES.CatchUpPolicy), 'latest');
 const readOverlap = enumValue(overlapPolicies, undefined);
@@ -209,7 +210,10 @@ export interface CalendarQuery {
   readonly fromMs: number;
   /** The end of the period, exclusive. */
   readonly toMs: number;
-  /** An empty string selects all schedules whose ids sort after `afterScheduleId`. */
+  /**
+   * The id of the one schedule to return. If it is empty, all schedules whose ids sort after `afterScheduleId` are
+   * returned.
+   */
   readonly scheduleId: string;
   readonly afterScheduleId: string;
 }
@@ -249,8 +253,9 @@ export function listSchedulesFromWire(request: { readonly pageSize: number; read
 }
 
 /**
- * Converts a schedule for API responses. `timing` is undefined if this version can't parse the schedule's timing.
- * `jobs` is undefined in listings, which omit the schedule's job ids and its history of runs.
+ * Converts a schedule to its API form. `timing` is undefined if this Synod version can't parse the schedule's cron
+ * expression or interval. `jobs` is undefined when many schedules are listed, and the result then omits the schedule's
+ * job ids and past runs.
  */
 export function scheduleToWire(
   record: ScheduleRecord,

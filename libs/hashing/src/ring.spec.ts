@@ -73,7 +73,8 @@ describe('ring', () => {
   });
 
   it('answers alike before it has a table of owners, with one, and after a change', () => {
-    // Use more points than keys, because the table is built only after as many lookups as there are points.
+    // The ring builds its lookup table only after as many lookups as it has points. This ring has 3,840 points, so the
+    // first pass over the 3,000 keys runs without the table.
     const ring = new Ring({ virtualNodes: 128 }, manyNodes(30));
     const keys = Array.from({ length: 3_000 }, (_, at) => `k${at}`);
     const hasTable = () => (ring as unknown as { readonly table: object }).table !== NO_TABLE;
@@ -102,7 +103,8 @@ describe('ring', () => {
     const ring = new Ring({ virtualNodes: 16 }, manyNodes(20));
     const present = new Set(manyNodes(20).map(({ nodeId }) => nodeId));
     for (let at = 0; at < 120; at += 1) {
-      // Shrink to a few nodes, so that the number of buckets changes too.
+      // Add and remove nodes so that the ring's size varies widely. That also changes the number of buckets in its
+      // lookup table.
       const nodeId = `w${(at * 7) % (at < 60 ? 20 : 90)}`;
       if (present.delete(nodeId)) ring.remove(nodeId);
       else {

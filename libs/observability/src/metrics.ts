@@ -109,12 +109,13 @@ function observedGauge(
     labelNames: [...labelNames],
     collect() {
       this.reset();
-      // Resetting a gauge without labels leaves a value of 0, so remove that too.
+      // For a gauge without labels, `reset` leaves a value of 0. Remove it, so that the gauge is absent if `read`
+      // returns nothing.
       if (labelNames.length === 0) this.remove();
       let shown = 0;
       for (const { value, labels } of read()) {
-        // The limit applies to each scrape separately. It keeps the first values, regardless of what the last scrape
-        // showed.
+        // Export only the first `maxSeries` values of this scrape. Series from earlier scrapes don't count towards the
+        // limit.
         if (shown >= maxSeries) break;
         shown += 1;
         if (labels === undefined) this.set(value);

@@ -48,7 +48,10 @@ describe('health and reflection', () => {
   });
 });
 
-/** The reflection service with raw bytes: enough to see that it answers. */
+/**
+ * Defines gRPC's reflection service with raw bytes as its messages. The test only checks that the service answers, so
+ * it needs no schema.
+ */
 function reflectionDefinition(): ServiceDefinition {
   const same = (bytes: Buffer) => bytes;
   return {

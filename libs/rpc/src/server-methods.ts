@@ -49,8 +49,8 @@ function describeFailure(error: unknown, method: string, settings: MethodSetting
 }
 
 /**
- * The status for a handler whose own call to a peer got no answer. Its distinct reason tells the caller that this
- * server is still up.
+ * Returns the error status for a call that failed because this server got no answer from another server. It has its own
+ * reason code, so that the client doesn't conclude that this server is down.
  */
 function peerUnreachable({ facts }: RpcError): StatusDescription {
   const message = `Another server that was asked for this gave no answer, try again: ${facts.message}`;
@@ -61,7 +61,9 @@ function thenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function';
 }
 
-/** Runs the guard and, if it admits the call, the handler. Either may be synchronous or asynchronous. */
+/**
+ * Runs the access check and then, if the check allows the call, the handler. Either may be synchronous or asynchronous.
+ */
 function run<Result>(
   context: CallContext,
   { guard }: MethodSettings,

@@ -4,7 +4,8 @@ import type { Reservations } from './reservations.js';
 import type { SpeedView } from './worker-speeds.js';
 
 /**
- * Builds the per-worker arrays for a plan. A worker's load is its active attempts plus the assignments proposed for it.
+ * Builds the arrays, indexed by worker, that the planner uses to assign jobs. A worker's load counts its active
+ * attempts, plus the assignments to it that are proposed but not yet committed.
  */
 export function loadsOf(
   workers: readonly WorkerRecord[],
@@ -36,7 +37,8 @@ export function loadsOf(
 }
 
 /**
- * Counts each queue's attempts and reservations per worker. A queue is counted the first time that a plan asks for it.
+ * For each queue, counts the jobs on each worker, including assignments that are not yet committed. A queue's counts
+ * are computed only when the planner first asks for them.
  */
 export class QueueLoads {
   private readonly byQueue = new Map<string, Int32Array>();

@@ -13,8 +13,8 @@ beforeAll(() => {
 afterAll(removeDirectories);
 
 /**
- * Runs the child from batch `from` until it has acknowledged `batches` more, and kills it. Returns the last
- * acknowledged batch.
+ * Starts a child process that appends batches to the log, beginning with batch number `from`. Kills it once it has
+ * acknowledged `batches` batches. Returns the number of the last acknowledged batch.
  */
 async function appendAndKill(directory: string, seed: number, from: number, batches: number): Promise<number> {
   const child = startChild(program, ['appendForever', directory, String(seed), String(from)]);

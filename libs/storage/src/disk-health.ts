@@ -4,9 +4,9 @@ const MEBIBYTE = 2 ** 20;
 
 export interface DiskHealthOptions {
   /**
-   * Free bytes below which the disk is `low`. LMDB reports a full disk only by failing a commit, which is fatal, so
-   * this must cover all writes between two checks, plus room for deleting. Default: 512 MiB or 10 % of the disk,
-   * whichever is less.
+   * The number of free bytes below which the disk counts as `low`. Default: 512 MiB or 10 % of the disk, whichever is
+   * less. LMDB notices a full disk only when a commit fails, and that kills the process. So this margin must cover
+   * everything written between two checks of the disk, plus the space needed to delete data.
    */
   readonly lowBytes?: number;
   /**
@@ -17,8 +17,9 @@ export interface DiskHealthOptions {
 }
 
 /**
- * At `low`, a node avoids leading and writes only what it must. At `full`, it writes nothing, because a failed commit
- * would kill it. The space below the `full` watermark is kept for restarting and for deleting.
+ * How much free space a disk has left. At `low`, a node avoids being the leader and makes only essential writes. At
+ * `full`, it writes nothing, because a failed write would kill the process. The space that still remains at `full` is
+ * reserved for restarting and for deleting data.
  */
 export type DiskLevel = 'ok' | 'low' | 'full';
 

@@ -28,8 +28,9 @@ const HEAD_KEY = Buffer.from('head');
 const PRUNED_AT_ONCE = 1_000;
 
 /**
- * The store's LMDB trees. `blocks` holds the job records. `jobs` is the index by job id, and `terms` is the search
- * index. `writes` holds a summary of each write, for pruning. `head` holds a single record with the store's totals.
+ * The names of the store's LMDB databases. `blocks` holds the records of finished jobs. `jobs` is the index by job id.
+ * `terms` is the search index. `writes` holds a summary of each batch of records that was stored, so that old batches
+ * can be deleted. `head` holds one record with the store's totals.
  */
 type TreeName = 'blocks' | 'jobs' | 'terms' | 'writes' | 'head';
 
@@ -39,8 +40,8 @@ interface Head {
   readonly throughSlot: number;
   readonly missing?: MissingBlocks | undefined;
   /**
-   * All jobs stored up to this slot are in the search index. Older versions, which have no search index, leave this
-   * field unchanged.
+   * The search index covers all jobs that were stored up to this log slot. An older Synod version stores jobs without
+   * indexing them, and doesn't advance this field. So indexing resumes here after an upgrade.
    */
   readonly indexedThroughSlot?: number;
 }
@@ -69,8 +70,8 @@ export function openHistoryStore(path: string): HistoryStore {
 
 class LmdbHistoryStore implements HistoryStore {
   /**
-   * The last queued transaction. Transactions run one at a time, because each updates the totals that the previous one
-   * wrote.
+   * Resolves when the last queued transaction is done. Transactions must run one at a time, because each one reads and
+   * updates the store's totals.
    */
   #lastStep: Promise<unknown> = Promise.resolve();
   #isClosed = false;
@@ -154,8 +155,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
-    // Start at the last fully indexed slot. Later jobs may have been written by an older version without a search
-    // index.
+    // Resume at the slot up to which the search index is complete. Jobs after that slot may be missing from the index,
+    // because older Synod versions store jobs without indexing them.
     let from = blockKey({ slot: Math.min(this.head.indexedThroughSlot ?? 0, this.head.throughSlot), part: 0 });
     const { trees } = this.environment;
     while (!this.#isIndexed && !this.#isClosed) {
@@ -164,7 +165,7 @@ class LmdbHistoryStore implements HistoryStore {
       await this.#step(() => {
         const end = some.next === undefined ? { indexedThroughSlot: wholeThroughSlot(this.head) } : {};
         const change = (sink: WriteSink): void => {
-          // Skip writes that were pruned in the meantime.
+          // Skip batches of records that were deleted for their age while their search terms were being computed.
           for (const { key, written, terms } of some.writes.filter((it) => trees.writes.doesExist(it.key))) {
             this.#putTerms(sink, terms, key);
             sink.put(trees.writes, key, toJson({ ...written, terms: namesOf(terms) }));
@@ -219,8 +220,9 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /**
-   * Selects the oldest writes to delete so that the history fits its retention limits, but no more than fit in one
-   * transaction. Also returns the key of the first write to keep.
+   * Selects what to delete so that the history fits its retention limits. Records are deleted in the batches ("writes")
+   * in which they were stored, oldest first. It selects no more than one transaction should delete. The result also has
+   * the key of the first batch to keep.
    */
   #surplus({ maxJobs, finishedBeforeMs, keptFromSlot }: HistoryBounds): Surplus {
     const held = keptFromSlot === undefined ? undefined : this.#writeAt(keptFromSlot);
@@ -240,7 +242,10 @@ class LmdbHistoryStore implements HistoryStore {
     return { writes, jobs, end: undefined };
   }
 
-  /** Returns the key of the earliest write that may contain blocks from `slot` on. */
+  /**
+   * Returns the key of the earliest stored batch of records that may contain jobs that finished at or after log slot
+   * `slot`.
+   */
   #writeAt(slot: number): Buffer {
     const start = blockKey({ slot, part: 0 });
     for (const key of this.environment.trees.writes.getKeys({ start, reverse: true, limit: 1 }))
@@ -259,8 +264,9 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /**
-   * Yields the rows of the job index from `highest` down to `lowest`. A row lists the jobs of one write that were
-   * submitted in a range of slots. Among rows for the same range, the newest write comes first.
+   * Yields the entries of the index by job id, from row number `highest` down to `lowest`. A row number stands for a
+   * range of log slots in which jobs were submitted. Each stored batch of records has its own entry for a row, and the
+   * newest batch's entry comes first.
    */
   *#rows(highest: number, lowest: number): Generator<{ row: number; entries: Buffer }> {
     this.#assertOpen();
@@ -305,11 +311,11 @@ class LmdbHistoryStore implements HistoryStore {
 interface Surplus {
   readonly writes: readonly ({ readonly key: Buffer } & Required<Pick<Written, 'rows' | 'terms'>>)[];
   readonly jobs: number;
-  /** The key of the first write to keep; undefined if all are removed. */
+  /** The key of the oldest stored batch of records that is kept. Undefined if all batches are deleted. */
   readonly end: Buffer | undefined;
 }
 
-/** Returns the last slot up to which no block is missing. */
+/** Returns the last log slot up to which the history has no gaps. */
 function wholeThroughSlot({ throughSlot, missing }: Head): number {
   return missing === undefined ? throughSlot : Math.max(0, missing.from.slot - 1);
 }

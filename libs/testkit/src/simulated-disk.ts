@@ -11,9 +11,9 @@ export interface DiskFaults {
 export const PERFECT_DISK: DiskFaults = Object.freeze({ minFlushMs: 0.2, maxFlushMs: 0.6, failRate: 0 });
 
 /**
- * How a flush fails. `lost`: nothing is stored. `stored`: everything is stored despite the reported failure.
- * `thenSucceeds`: nothing is stored, but later flushes succeed (P16). After `lost` or `stored`, the disk completes no
- * more flushes until `crash`.
+ * The ways in which a simulated flush can fail. With `lost`, nothing is stored. With `stored`, everything is stored
+ * although a failure is reported. After either of these, the disk completes no more flushes until `crash` is called.
+ * With `thenSucceeds`, nothing is stored, but later flushes succeed (pitfall P16 in docs/internals/mutants.md).
  */
 export type FlushFailure = 'lost' | 'stored' | 'thenSucceeds';
 
@@ -51,11 +51,11 @@ export interface SimulatedDiskModules<W> {
 }
 
 /**
- * A disk that flushes batches one at a time, each after a random delay. `store` is called only when a batch is durable,
- * so whatever the caller stores there is what survives a crash.
+ * A simulated disk that flushes batches of writes one at a time, each after a random delay. The `store` callback is
+ * called when a batch becomes durable, so whatever it saves is what survives a crash.
  *
- * A lying disk stores and acknowledges a batch before it is durable. A process crash doesn't reveal this, because the
- * operating system keeps writing, but a power cut does.
+ * After a call to `lie`, the disk stores and acknowledges batches before they are durable. Such batches survive a
+ * process crash, because the operating system still writes them. A power cut loses them.
  */
 export class SimulatedDisk<W> {
   readonly counts: DiskCounts = {
@@ -130,8 +130,8 @@ export class SimulatedDisk<W> {
   }
 
   /**
-   * Simulates a process crash. Pending writes are lost, but acknowledged writes stay, even on a lying disk. The disk
-   * works normally afterwards.
+   * Simulates a process crash. Writes that were not yet acknowledged are lost. Acknowledged writes stay, even those
+   * that were acknowledged before they were durable. The disk works normally afterwards.
    */
   crash(): void {
     this.generation += 1;
@@ -204,7 +204,8 @@ export class SimulatedDisk<W> {
   private keep(writes: readonly W[]): void {
     const takeBack = this.modules.store(writes);
     if (this.lieMs === undefined) {
-      // A real flush, unlike an early acknowledgement, also makes all earlier batches durable.
+      // This batch was really flushed, which also makes all earlier batches durable. A power cut can no longer undo
+      // them.
       this.volatile.length = 0;
       return;
     }

@@ -108,8 +108,9 @@ function kindOf(type: string): FieldShape['kind'] {
 }
 
 /**
- * Returns the proto comment of a message, an enum, `Message.field`, `Enum.VALUE` or `Service.Method`, or an empty
- * string if there is no comment. `Enum.UNSPECIFIED` stands for an enum's zero value.
+ * Returns the comment that the proto files have for `path`, or an empty string if there is none. `path` is the name of
+ * a message or an enum, or has the form `Message.field`, `Enum.VALUE` or `Service.Method`. Use `Enum.UNSPECIFIED` for
+ * an enum's zero value.
  */
 export function commentOf(path: string): string {
   return comments[path] ?? '';

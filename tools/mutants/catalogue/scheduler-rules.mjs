@@ -1,4 +1,5 @@
-// P21: bugs in delays, deadlines and retries. P22: bugs in queue limits.
+// Deliberate bugs (mutants) in job delays, deadlines and retries, with ids that start with P21, and in queue limits,
+// with ids that start with P22.
 import { edit, mutant } from '../mutant.mjs';
 import { testsNamed, tests } from '../places.mjs';
 

@@ -1,4 +1,5 @@
-// P14, P15, P16, P17: bugs in handling corrupt records and disks that fill up, fail or hang.
+// Deliberate bugs (mutants) in the handling of corrupt records, and of disks that fill up, fail or hang. Their ids
+// start with P14 to P17, the bug categories listed in docs/internals/mutants.md.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 

@@ -1,4 +1,5 @@
-// Entry point that simulates the consensus core alone. It is bundled with a mutant applied.
+// The entry point with which mutation testing simulates the consensus library alone. It is bundled with one deliberate
+// bug inserted.
 import { Checker } from '../../../apps/simulator/src/consensus/cluster/checker.ts';
 import { DurabilityChecker } from '../../../apps/simulator/src/consensus/cluster/durability.ts';
 import { consensusWorld } from '../../../apps/simulator/src/consensus/world.ts';

@@ -1,4 +1,5 @@
-// Entry point that simulates the scheduler with workflows, arrays and resources. It is bundled with a mutant applied.
+// The entry point with which mutation testing simulates the scheduler with workflows, arrays and resources. It is
+// bundled with one deliberate bug inserted.
 import { workflowsWorld } from '../../../apps/simulator/src/scheduler/workflows-world.ts';
 import { runSeeds } from './run-seeds.mjs';
 

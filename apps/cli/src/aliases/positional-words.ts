@@ -9,8 +9,8 @@ export interface PositionalWord {
 }
 
 /**
- * Returns the positional words. Stops at `--`, and at an unknown long flag, because the next word could be that flag's
- * value.
+ * Returns the words of the command line that are neither flags nor flag values. It stops at `--`. It also stops at an
+ * unknown long flag, because it can't tell whether the next word is that flag's value.
  */
 export function positionalWords(root: Command, argv: readonly string[]): PositionalWord[] {
   const words: PositionalWord[] = [];
@@ -37,7 +37,10 @@ function optionsCalled(root: Command, flag: string): Option[] {
     .filter(({ short, long }) => short === flag || long === flag || long === canonical);
 }
 
-/** Whether the next word is the option's value. Optional values are always durations, so they start with a digit. */
+/**
+ * Whether the `next` word is this option's value. If the value is optional, the word must start with a digit, because
+ * every optional value in this CLI is a duration.
+ */
 function takes({ required, optional }: Option, next: string): boolean {
   return required || (optional && /^\d/.test(next));
 }

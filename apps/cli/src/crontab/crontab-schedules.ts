@@ -18,7 +18,7 @@ export interface ImportedSchedule {
   readonly nextMs: number | undefined;
   /** The notification that sends email when the job fails. */
   readonly mailTo?: MailTo | undefined;
-  /** The on-failure job that an earlier import created to send email. */
+  /** The job that sends an email when the schedule's job fails, if an earlier import of this crontab set one up. */
   readonly oldMail?: JobSpec | undefined;
   /**
    * Describes each setting that a user changed on the schedule since the last import. This import keeps those changes.
@@ -99,8 +99,8 @@ function scheduleOf(
 }
 
 /**
- * Detects an id conflict. Returns the id that this line would get by default, if a manually created schedule with a
- * different command already has that id. Importing the line would then overwrite that schedule or run beside it.
+ * Checks whether the default schedule id for this crontab line is taken by a manually created schedule with a different
+ * command. Returns that id if so. Importing the line would then either overwrite that schedule or run beside it.
  */
 function takenId({ command }: CrontabEntry, { known, prefix }: ImportOptions): string | undefined {
   const id = freeId(prefix, nameOf(command), () => false);
@@ -109,8 +109,8 @@ function takenId({ command }: CrontabEntry, { known, prefix }: ImportOptions): s
 }
 
 /**
- * Finds a schedule with this import's prefix and the same command, but without the import's labels. This happens when a
- * user replaces an imported schedule with `schedule create`.
+ * Finds a schedule that a user created by hand to replace an imported one. Its id has the import's prefix and it runs
+ * the same command, but it lacks the labels that an import adds.
  */
 function foreignOf(command: string, { known, prefix, olderPrefix }: ImportOptions): Schedule | undefined {
   return known.find(

@@ -93,8 +93,8 @@ function clientLine(error: SynodClientError, command: Command | undefined): stri
       ? `no coordinator reachable at ${tried}`
       : `the cluster does not serve (asked ${tried}): ${causeLine(error)}; look at it with: synod cluster status`;
   }
-  // An `unimplemented` error without a reason comes from a server that isn't a coordinator, or from a different
-  // version.
+  // Two kinds of server answer `unimplemented` without a Synod reason code: one that is not a coordinator, and a
+  // coordinator of a different version.
   if (isNotCoordinator(error))
     return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), of this version or a later one`;
   if (violations.length > 0) return violationsText(violations, (field) => flagName(command, field));

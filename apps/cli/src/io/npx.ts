@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Calls `onKilled` once if the npx that started this process dies from SIGKILL, which npx can't forward. Npx runs the
- * program through a shell, so its direct child is either this process or its parent. Does nothing without /proc or npx.
- * Returns a function that stops the polling.
+ * Calls `onKilled` once if this process was started by npx and npx dies. Npx forwards other signals, but can't forward
+ * SIGKILL, so this polls for its death. Npx may be this process's parent or, with a shell in between, its grandparent.
+ * Does nothing if npx didn't start this process, or if there is no /proc. Returns a function that stops the polling.
  */
 export function whenNpxIsKilled(onKilled: () => void): () => void {
   const child = [process.pid, process.ppid].find((pid) => isNpm(parentOf(pid)));
@@ -15,7 +15,8 @@ export function whenNpxIsKilled(onKilled: () => void): () => void {
   const timer = setInterval(() => {
     if (parentOf(child) === npx) return;
     clearInterval(timer);
-    // Let a pending signal be handled first, because its handler may stop the polling.
+    // Npx may have forwarded a signal just before it exited. Let that signal's handler run first, because it may stop
+    // this polling.
     setImmediate(() => polling && onKilled());
   }, POLL_INTERVAL_MS);
   return () => {

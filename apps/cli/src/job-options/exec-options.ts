@@ -6,8 +6,8 @@ import { limitsOf } from './limit-options.js';
 import { refuseSecretPayload, secretFiles } from './secret-options.js';
 
 /**
- * Matches a single argument that contains whitespace, and so is probably a shell line. Paths are exempt, because they
- * may contain spaces.
+ * Matches a command name that is probably a whole shell line, because it contains whitespace. It doesn't match a name
+ * that starts with `/`, `./` or `../`, because a path may contain spaces.
  */
 const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
 

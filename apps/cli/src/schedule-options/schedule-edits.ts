@@ -75,7 +75,8 @@ function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offse
 function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): JobSpec {
   const { exec, http, handler, workflow, retry: retryBefore, placementOptions, ...kept } = before;
   const policy = retryPolicy({ ...retryBefore, ...retry });
-  // Changing the policy clears the placement options, because the cluster refuses options of a different policy.
+  // If the placement policy changes, drop the old `placementOptions`. The cluster refuses options that belong to
+  // another policy.
   const isPlacementChanged = options.placement !== undefined && options.placement !== before.placement;
   return {
     ...(merged({ ...kept, ...(isPlacementChanged ? {} : filled({ placementOptions })) }, options) as JobOptions),
@@ -104,8 +105,9 @@ function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlag
 }
 
 /**
- * Merges mappings key by key, and replaces other values whole. `onFailure` is a job of its own, so it is replaced too.
- * Lists of secret names are combined, so that a secret stays secret.
+ * Merges the edited settings (`given`) into the existing ones. Objects are merged key by key, and other values are
+ * replaced. There are two exceptions. The `onFailure` job is replaced as a whole. Lists of secret names are combined,
+ * so that an edit never exposes a value that was secret.
  */
 function merged(before: unknown, given: unknown): unknown {
   if (!isMapping(before) || !isMapping(given)) return given;

@@ -3,8 +3,8 @@ import { kebabCase } from '@synod/config';
 import type { Command } from 'commander';
 
 /**
- * The names that flags and job files use for API fields, where they differ. An empty string drops that level of the
- * path.
+ * Maps API field names to the names that users see in flags and job files, where the two differ. A field that maps to
+ * an empty string is left out of the displayed path.
  */
 const NAMES: Readonly<Record<string, string>> = {
   spec: '',

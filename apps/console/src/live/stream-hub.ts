@@ -9,7 +9,10 @@ const RECONNECT_MS = 1_000;
 /** A stream that is silent for this long is considered broken. Coordinators send a keepalive comment every 15 s. */
 const SILENCE_MS = 40_000;
 
-/** How long to use a slower, cheaper event stream after a flood of events. */
+/**
+ * After a flood of events, the console asks for updates every 5 s instead of every 500 ms. This is how long it keeps
+ * doing so.
+ */
 const FLOOD_MS = 15_000;
 
 export interface StreamUpdate {
@@ -93,7 +96,8 @@ async function readEvents(
       signal: stop.signal,
     });
     if (!ok || body === null) return;
-    // Anything may have changed while disconnected, so report every topic. This is why no cursor is needed.
+    // Events may have been missed while the stream was disconnected. Report every topic as changed, so that the tabs
+    // reload all their data. The stream therefore never needs to resume from an earlier position.
     onTopics(TOPICS);
     const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     const topicsOf = topicReader();

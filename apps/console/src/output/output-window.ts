@@ -51,7 +51,10 @@ export function queryFrom(place: OutputPosition | undefined, direction: Directio
   };
 }
 
-/** Creates a window from one response. `isAtEdge` means that the read began at the very end or start of the output. */
+/**
+ * Converts one server response to a range of output lines. `isAtEdge` is true if the request read backwards from the
+ * very end of the output, or forwards from its very start.
+ */
 export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean): OutputWindow {
   const place = (field: 'from' | 'to' | 'sizeBytes') => ({
     stdout: Number(answer.stdout?.[field] ?? 0),
@@ -67,7 +70,9 @@ export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean)
   };
 }
 
-/** Returns the window extended by a response that was read from its first or last position. */
+/**
+ * Returns the loaded lines with one more page added: before them if `direction` is `earlier`, and otherwise after them.
+ */
 export function extended(before: OutputWindow, answer: Lines, direction: Direction): OutputWindow {
   const added = windowOf(answer, direction, false);
   const isLater = direction === 'later';
@@ -82,7 +87,8 @@ export function extended(before: OutputWindow, answer: Lines, direction: Directi
       hasEarlier: before.hasEarlier || dropped,
       isTruncated: before.isTruncated || added.isTruncated,
     };
-  // Keep `hasEnded` unchanged: only a forward read can confirm that the window contains the last line.
+  // Earlier lines were added, so keep the old `hasEnded`. Only a request for later lines can tell that the output has
+  // ended.
   return { ...added, stretches, hasLater: before.hasLater || dropped, hasEnded: before.hasEnded };
 }
 

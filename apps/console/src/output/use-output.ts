@@ -54,7 +54,8 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
   const follow = (before: OutputWindow) =>
     run(async (ask) => {
       const answer = await ask(edgeOf(before, 'later'), 'later');
-      // Output is arriving faster than a page per poll, so skip ahead to the end.
+      // More than a page of output arrived since the last poll. Jump to the last page instead of falling further
+      // behind.
       if (answer.more && view.search === '') return windowOf(await ask(undefined, 'earlier'), 'earlier', true);
       return extended(before, answer, 'later');
     });

@@ -3,7 +3,7 @@ import { LatencyHistogram } from '../common/latency.js';
 import type { Failure, RunReport, World } from '../common/world.js';
 import type { Simulators } from './simulators.js';
 
-/** The coverage targets for a campaign of 1,000 runs or more. A campaign that misses them fails. */
+/** How much a batch of 1,000 or more simulation runs must exercise. A batch that misses these targets fails. */
 export const ACCEPTANCE = {
   runs: 1_000,
   faultsOfEachKind: 100,
@@ -13,7 +13,8 @@ export const ACCEPTANCE = {
 } as const;
 
 /**
- * A campaign of at least this many runs must see every fault and event once. Smaller ones may miss rare ones by chance.
+ * A batch of at least this many simulation runs fails unless every kind of fault and event occurred at least once. A
+ * smaller batch is exempt, because it may miss a rare one by chance.
  */
 export const RUNS_TO_REACH_ALL = 200;
 
@@ -43,10 +44,10 @@ export interface CampaignReport {
   readonly mustReach: Readonly<Record<string, number>>;
   /** The coverage targets that the campaign missed. Always empty below `RUNS_TO_REACH_ALL` runs. */
   readonly shortfalls: readonly string[];
-  /** The seeds that were run twice. `differingSeeds` lists those whose two digests differed. */
+  /** The seeds that were simulated twice to check determinism. `differingSeeds` lists those whose two runs differed. */
   readonly repeatedSeeds: readonly number[];
   readonly differingSeeds: readonly number[];
-  /** A digest of all runs in seed order, so it doesn't depend on the number of parallel jobs. */
+  /** A hash of all runs' results. They are hashed in seed order, so it doesn't depend on how many ran in parallel. */
   readonly digest: string;
   readonly passed: boolean;
 }
@@ -57,7 +58,10 @@ export interface CampaignOptions {
   /** How many seeds are run twice to check determinism. The command line always asks for at least 1. */
   readonly repeats: number;
   readonly stopAtFirstFailure: boolean;
-  /** Whether the coverage targets in `ACCEPTANCE` apply. Default true; false when flags restrict the plans. */
+  /**
+   * Whether the runs must meet the coverage targets in `ACCEPTANCE`. Default true. It is false when command-line flags
+   * restrict what is simulated.
+   */
   readonly mustReach?: boolean;
   /** Called when a run finishes. Runs can finish in any order. */
   readonly onRun?: (report: RunReport) => void;

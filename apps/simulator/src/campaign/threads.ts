@@ -21,8 +21,9 @@ export interface ThreadOptions extends ThreadData {
   /** The script that each worker thread runs. It must call `runThread` when it isn't the main thread. */
   readonly file: string;
   /**
-   * A run that uses more processor time than this counts as stuck, and its thread is replaced. The process's time is
-   * divided evenly among the threads, which is imprecise, so the limit is far above what any run needs.
+   * The CPU time after which a simulation run counts as stuck, and its thread is replaced. A thread's CPU time is only
+   * estimated, as an equal share of the whole process's time. The limit should therefore be far above what any run
+   * needs.
    */
   readonly limitMs?: number;
   readonly checkIntervalMs?: number;

@@ -18,7 +18,7 @@ import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
 import { WorkflowChecker } from './workflow-checker.js';
 
-/** What the checker knows about a job. It learns this from the log entries, each seen once and in order. */
+/** What the checker knows about a job from the log entries that it has seen so far. */
 export interface KnownJob {
   readonly jobId: string;
   readonly spec: JobSpec;
@@ -42,7 +42,10 @@ interface Slot {
 
 export interface CheckerView {
   readonly nowMs: () => number;
-  /** When this worker's guard last resumed after it or its machine was paused. Infinity while it is paused. */
+  /**
+   * When this worker's guard (the process that runs and kills its jobs) last resumed from a pause. Infinity while it is
+   * paused.
+   */
   readonly guardResumedAtMs: (workerId: string) => number;
   readonly capacity: (workerId: string) => number;
   readonly isFrozen: (workerId: string) => boolean;
@@ -51,7 +54,10 @@ export interface CheckerView {
   readonly learned: (applied: AppliedEntry) => void;
 }
 
-/** How long a resumed guard has to kill the attempts whose leases expired while it was paused. */
+/**
+ * The time allowed for a worker's guard process, after it resumes from a pause, to kill jobs whose leases expired
+ * meanwhile.
+ */
 const RESUME_GRACE_MS = 150;
 
 /**
@@ -68,7 +74,7 @@ export class SchedulerChecker {
   private readonly slots = new Map<number, Slot>();
   private readonly appliedBy = new Map<string, number>();
   private readonly byToken = new Map<string, JobProcess>();
-  /** The running processes of each job. `liveAt` counts the running processes on each worker. */
+  /** The running processes of each job, by job id. */
   private readonly live = new Map<string, Set<JobProcess>>();
   private readonly liveAt = new Map<string, number>();
   liveProcesses = 0;
@@ -146,8 +152,8 @@ export class SchedulerChecker {
   }
 
   /**
-   * Checks that the leader that acknowledged a heartbeat had not been replaced when the heartbeat was sent (invariant
-   * P8).
+   * Checks that a heartbeat was not acknowledged by a deposed leader (pitfall P8 in docs/internals/mutants.md). No
+   * newer leader may have been serving when the worker sent the heartbeat.
    */
   heard(workerId: string, sentAtMs: number, leader: Ballot): void {
     const newer = this.served.find(({ ballot, atMs }) => atMs < sentAtMs && compareBallots(ballot, leader) > 0);
@@ -183,8 +189,9 @@ export class SchedulerChecker {
     const { mode } = job.spec;
     const newest = job.processes.at(-1);
     if (mode !== 'atLeastOnce' && newest !== undefined) {
-      // Exception: a guard that was paused just before launching an attempt still launches it on resume, although its
-      // token is outdated by then. The guard kills that attempt at once.
+      // Each process of a job must start with a higher fencing token than the previous one. There is one exception. If
+      // the worker's guard process was paused just before a launch, it launches on resume with a token that is now
+      // outdated, and then kills the process at once.
       const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustResumed(workerId);
       this.expect(rises, 'fencing tokens rise', () => `${at()} after ${newest.fencingToken}`);
     }
@@ -214,13 +221,14 @@ export class SchedulerChecker {
   }
 
   /**
-   * Checks that a job has at most one live process. Processes whose guard or machine was paused are exempt, because
-   * only fencing can stop them; such overlaps are counted as events.
+   * Checks that a job has at most one live process. A process on a paused worker doesn't count, because nothing on that
+   * worker can kill it; only its outdated fencing token makes it harmless. Such an overlap is recorded in the run's
+   * statistics.
    */
   private checkHolders(jobId: string, holders: ReadonlySet<JobProcess>): void {
     const now = this.view.nowMs();
-    // The start time is compared with `<=`, because a launch delayed by the guard's pause happens exactly at the
-    // resume.
+    // A process is also excused for a short time after its worker resumes, if it started before the resume. The
+    // comparison is `<=` because a launch that the pause delayed happens exactly at the resume.
     const excused = ({ workerId, startedAtMs }: JobProcess): boolean => {
       const resumedAtMs = this.view.guardResumedAtMs(workerId);
       return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + RESUME_GRACE_MS);
@@ -251,7 +259,8 @@ export class SchedulerChecker {
     this.view.learned(applied);
     const specs = new Map<string, JobSpec>();
     const current = new Map<string, string | undefined>();
-    // A duplicate command gets its cached reply from the client session, and changes nothing.
+    // A command can appear in the log twice. The state machine answers the duplicate with the stored reply and changes
+    // nothing.
     const isNew = envelopes.map(({ origin }) =>
       this.isNew(`${origin.nodeId}/${origin.incarnation}/${origin.sequence}`),
     );
@@ -388,7 +397,10 @@ export class SchedulerChecker {
     job.reopened += 1;
   }
 
-  /** Checks that a job's final state is justified by its execution mode and by what happened to its processes. */
+  /**
+   * Checks that a finished job's state is allowed, given the job's mode (such as `atMostOnce`) and how its processes
+   * ended.
+   */
   private finished(job: KnownJob, state: string): void {
     const { spec, lostAttempts, jobId, processes } = job;
     const at = (): string => `${jobId} (${spec.mode}) ${state} after ${lostAttempts} losses`;

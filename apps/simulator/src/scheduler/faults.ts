@@ -18,7 +18,10 @@ export interface SchedulerFaultModules {
   readonly crash: (node: SimulatedCoordinator) => void;
 }
 
-/** How long an agent needs to kill a dead guard's processes. No new fault targets the machine during that time. */
+/**
+ * The time that a worker agent needs to kill the job processes left by its crashed guard process. No new fault is
+ * injected on that machine meanwhile.
+ */
 const ORPHAN_CLEANUP_MS = 1_500;
 
 /** How long a leader stays cut off from its peers after it resumes from a pause. */
@@ -26,7 +29,10 @@ const ISOLATED_AFTER_RESUME_MS = 400;
 
 type Repair = () => void;
 
-/** Injects the plan's faults. Each has its own random seed (`salt`), so removing one doesn't change the others. */
+/**
+ * Injects the faults that the simulation's plan lists. Each fault has its own random seed, so removing one fault from
+ * the plan doesn't change what the others do.
+ */
 export class SchedulerFaults {
   private readonly repairs = new Set<Repair>();
   private readonly busy = new Map<string, number>();
@@ -158,8 +164,8 @@ export class SchedulerFaults {
   }
 
   /**
-   * Picks a worker that has no active machine fault. Such faults must not overlap: if a guard and its agent died
-   * together, nothing in the simulation could kill their processes.
+   * Picks a random worker that has no fault in progress. Two faults on one worker could kill both its agent and its
+   * guard process, and nothing in the simulation would then be left to kill its jobs.
    */
   private pickWorker(random: SeededRandom): WorkerMachine | undefined {
     const now = this.modules.time.nowMs;
@@ -237,9 +243,10 @@ export class SchedulerFaults {
   }
 
   /**
-   * Pauses the leader, so that another member takes over. On resume, the old leader finds heartbeats that were sent
-   * after the takeover, and must not acknowledge them (invariant P8). With `alsoCut` it stays cut off from its peers a
-   * little longer, so it doesn't learn of the new leader.
+   * Pauses the leader, so that another member takes over. When the old leader resumes, it finds worker heartbeats that
+   * arrived after the takeover, and it must not acknowledge them (pitfall P8 in docs/internals/mutants.md). With
+   * `alsoCut`, it also stays cut off from its peers for a moment after resuming, so it can't learn of the new leader
+   * first.
    */
   private leaderStopped(leader: SimulatedCoordinator, alsoCut: boolean): Repair | undefined {
     const resume = stopped(leader);

@@ -8,7 +8,8 @@ export interface ScheduleClientModules {
   /** Resolves after this delay on the clients' clock. */
   readonly wait: (delayMs: number) => Promise<void>;
   /**
-   * Sends a request, retrying until it gets a response if `repeat` is set. The errors in `allowed` count as responses.
+   * Sends a request to the cluster. If `repeat` is set, it retries until it gets a response. An error whose reason is
+   * listed in `allowed` counts as a response.
    */
   readonly call: <Method extends ScheduleMethod>(
     method: Method,
@@ -19,7 +20,10 @@ export interface ScheduleClientModules {
   readonly isStopped: () => boolean;
 }
 
-/** Longer than a coordinator keeps processing a command after its caller has disconnected. */
+/**
+ * How long to wait until a timed-out request can no longer take effect. A coordinator gives up on such a request sooner
+ * than this.
+ */
 const FORGOTTEN_MS = 4_000;
 
 /** A simulated client that creates schedules and occasionally changes them. */
@@ -37,8 +41,8 @@ export class ScheduleClients {
       await wait(random.between(500, 2_500));
       if (restless && !isStopped()) await this.change(random.pick(SCHEDULE_IDS));
     }
-    // A request that timed out may still arrive and resume a schedule. Wait until none can, and only then pause the
-    // schedules.
+    // Finish by pausing all schedules. Wait first, because an earlier request that timed out could still arrive and
+    // resume one.
     await wait(FORGOTTEN_MS);
     for (const scheduleId of SCHEDULE_IDS) await this.pause(scheduleId);
     this.quiet = true;

@@ -22,7 +22,10 @@ export interface Listener {
 }
 
 const RETRANSMISSION_MS = 200;
-/** Keepalive timeouts of the client and the server. Each is the ping interval plus the ping timeout from `libs/rpc`. */
+/**
+ * How long a call survives without an answer to its keepalive pings: first for the client, then for the server. Each
+ * value is the ping interval plus the ping timeout in `libs/rpc`.
+ */
 const KEEPALIVE_MS = [6_000, 10_000] as const;
 const KEEPALIVE_CHECK_INTERVAL_MS = 500;
 
@@ -88,7 +91,10 @@ export class Streams {
     return client;
   }
 
-  /** Closes a dead process's calls. Peers are notified, as by the kernel, unless the whole machine went down. */
+  /**
+   * Closes the calls of a process that died. If its machine is still up, the other ends are notified, as the kernel
+   * would do.
+   */
   processDied(process: SimulatedProcess, machineIsUp: boolean): void {
     for (const ends of this.calls) {
       for (const end of ends) {

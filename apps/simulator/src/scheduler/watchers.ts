@@ -26,9 +26,9 @@ const WATCHERS = 2;
 const AGAIN_MS = 100;
 
 /**
- * Clients that watch all events from the start, and resume by cursor on another coordinator when their stream breaks.
- * They check against the log that they receive each event once, in order. If a coordinator has discarded old events,
- * they skip to its oldest cursor.
+ * Simulated clients that watch all job events from the start. When a client's stream breaks, it resumes from its last
+ * position on another coordinator. Each client checks against the log that it receives every event once and in order.
+ * If the coordinator has already discarded the next events, the client skips to the oldest event that is left.
  */
 export class Watchers {
   private readonly expected: Expected[] = [];

@@ -4,7 +4,10 @@ import type { Spool, SpoolEntry } from '@synod/storage';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { SimulatedProcess } from './process.js';
 
-/** The disk of one worker machine: the attempts' files, the agent's attempt records (spool) and its restart number. */
+/**
+ * The simulated disk of one worker machine. It holds the attempts' files, the agent's records of its attempts, and the
+ * agent's restart count.
+ */
 export class WorkerFiles {
   readonly directory: ReturnType<typeof dataDirectory>;
   incarnation = 0;

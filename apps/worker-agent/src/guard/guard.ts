@@ -30,20 +30,25 @@ export interface FinalReport {
   readonly target: ReportTarget;
   /** Attempts that were lost, typically killed because the agent died. */
   readonly ended: readonly AttemptSnapshot[];
-  /** Attempts that ended with an outcome other than lost, and whose result the agent had not yet stored. */
+  /** Attempts that ran to an outcome, such as success or failure, which the agent had not stored before it died. */
   readonly results: readonly AttemptSnapshot[];
 }
 
 export interface GuardOptions {
   readonly directory: DataDirectory;
-  /** How long the guard waits for a restarted agent. Default 2,000. A lower value lets jobs run elsewhere sooner. */
+  /**
+   * How long attempts keep running after the agent dies, so that a restarted agent can take them over. Default 2,000
+   * ms. A lower value lets the jobs run elsewhere sooner.
+   */
   readonly orphanGraceMs: number;
 }
 
 export interface GuardModules extends AttemptModules {
   /** Sends the requests of `http` attempts. If absent, those attempts fail. */
   readonly requests?: Requester;
-  /** Enforces leases even while the guard is frozen or dead. */
+  /**
+   * A separate watchdog that kills attempts whose lease has expired, even while this guard process is frozen or dead.
+   */
   readonly leases?: LeaseWatch;
   report(report: FinalReport, signal: AbortSignal): Promise<void>;
   /** Called when the guard has nothing left to do. */
@@ -56,7 +61,10 @@ interface Agent {
   readonly incarnation: number;
 }
 
-/** The longest delay between lease checks. Timers pause while the host is suspended, but leases keep running out. */
+/**
+ * The longest time between two checks for expired leases. One long timer would not be enough: timers stop while the
+ * host is suspended, but the leases still expire.
+ */
 const MAX_LAPSE_DELAY_MS = 500;
 
 const LAPSED: StopOrder = { outcome: 'lost', message: 'its worker lease lapsed', immediate: true };
@@ -124,8 +132,9 @@ export class Guard {
   }
 
   /**
-   * Tells the attempts that the guard received a stop signal, as when a service manager stops the whole unit. The guard
-   * itself keeps running until its agent is done.
+   * Tells the running attempts that this process received a stop signal. That happens when a service manager such as
+   * systemd signals all of the service's processes. This process doesn't exit on the signal; it keeps running until the
+   * agent is done.
    */
   unitStops(signal: NodeJS.Signals): void {
     for (const attempt of this.#live()) attempt.unitStops?.(signal);
@@ -169,7 +178,8 @@ export class Guard {
     const files = attemptDirectory(this.options.directory, order.key);
     const listener = {
       started: (process: AttemptProcess) => this.#started(process),
-      // The watchdog may have killed the command while the guard was frozen. If so, report a lapsed lease.
+      // The attempt's process was killed. The lease watchdog may have done that while this guard was frozen. Check for
+      // expired leases now, so that the attempt is then reported as lost.
       killed: () => this.#endLapsed(this.modules.clock.monotonicMs()),
       ended: (key: string, ending: AttemptEnding) => this.#ended(key, ending),
     };
@@ -180,7 +190,8 @@ export class Guard {
         : new GuardedRequest({ ...order, request }, files, this.modules, listener);
     this.#heard(heardAtMs);
     this.#attempts.set(order.key, attempt);
-    // If the guard was frozen, the lease may have lapsed while the order sat in the socket. Then it never starts.
+    // If this guard was frozen, the new attempt's lease may have expired before its start order was read. Check now, so
+    // that such an attempt never starts.
     this.#endLapsed(this.modules.clock.monotonicMs());
     for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
     void attempt.run();
@@ -202,8 +213,9 @@ export class Guard {
   }
 
   #heard(atMs: number): void {
-    // Expire leases before extending them. A lapsed lease stays lapsed, even if the guard was frozen and notices only
-    // now, because the cluster may already have reassigned the work.
+    // Kill the attempts whose leases have expired before extending any lease. An expired lease must never be revived,
+    // because the cluster may already have given the job to another worker. This matters if this guard was frozen and
+    // missed the expiry.
     this.#endLapsed(Math.max(atMs, this.modules.clock.monotonicMs()));
     this.#heardAtMs = Math.max(this.#heardAtMs, atMs);
     this.#endLapsed(this.modules.clock.monotonicMs());
@@ -215,8 +227,8 @@ export class Guard {
   }
 
   /**
-   * The lease that the watchdog should enforce. Empty if the attempt has no lease, or is an HTTP request and so has no
-   * process.
+   * Returns the attempt's lease for the watchdog, which kills the attempt's process when the lease expires. Returns an
+   * empty list if the attempt has no lease, or is an HTTP request and so has no process.
    */
   #leaseOf(attempt: GuardedWork): WatchedLease[] {
     const { key, leaseMs, request } = attempt.order;

@@ -8,10 +8,16 @@ import { isSameProcess, signalGroup } from '../platform/process-table.js';
 
 const POLL_MS = 20;
 
-/** Five seconds of polling: enough for the kernel to kill any process that isn't blocked on a device. */
+/**
+ * How many times to check whether killed processes are gone. That makes five seconds, which is enough unless a process
+ * is blocked on a device.
+ */
 const MAX_POLLS = 250;
 
-/** An attempt whose guard died. `process` is null if the guard had not recorded its process on disk. */
+/**
+ * An attempt whose supervising guard process has died. `process` is null if the guard died before it saved the
+ * attempt's pid.
+ */
 export interface Orphan {
   readonly key: string;
   readonly process: AttemptProcess | null;
@@ -23,8 +29,8 @@ export interface OrphanModules {
 }
 
 /**
- * Kills the processes that a dead guard left behind, including daemons, and resolves when they are gone. Pids get
- * reused, so a recorded pid is trusted only if the process's identity matches too.
+ * Kills the job processes that a dead guard process left behind, including daemons, and resolves when they are gone.
+ * Pids get reused, so a saved pid is trusted only if that process's start time matches the saved one too.
  */
 export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModules): Promise<void> {
   for (let poll = 0; poll < MAX_POLLS; poll++) {
@@ -46,8 +52,8 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
   });
-  // Spare this agent's own children. If a job started this agent, the new guard has inherited that job's marker
-  // variable and looks like one of its processes.
+  // Don't kill this agent's own children, such as its new guard process. A job's processes are recognized by an
+  // environment variable. If this agent was itself started by that job, its children have inherited the variable.
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
   return groups.size > 0;

@@ -10,7 +10,10 @@ export interface HostHealthModules {
   /** Returns why the attempts directory can't be written to, or undefined if it can. */
   readonly shortage: () => string | undefined;
   readonly hasGuard: () => boolean;
-  /** Asks the guard to run a no-op command, whose ending goes to {@link HostHealth.tried}. Safe to repeat. */
+  /**
+   * Asks the guard process to run a no-op command, to test whether jobs can start. The outcome is passed to {@link
+   * HostHealth.tried}. Calling it again is harmless.
+   */
   readonly tryStart: () => void;
   /** Called with the reason when the host becomes unable to run jobs, and with undefined when it recovers. */
   readonly onChange: (problem: string | undefined) => void;
@@ -22,16 +25,16 @@ const CHECK_INTERVAL_MS = 500;
 const FRESH_MS = 50;
 
 /**
- * Tracks whether this host can run jobs. It becomes unhealthy when its disk is full or it has no guard (both checked
- * twice a second), or when an attempt fails to start for lack of processes, memory or files. It becomes healthy again
- * when the guard has run a no-op command the same way it runs any job.
+ * Tracks whether this host can run jobs. Twice a second it checks that the disk has space and that the guard (the
+ * process that launches jobs) is running. The host becomes unhealthy if either check fails, or if a job can't start for
+ * lack of processes, memory or files. It becomes healthy again once the guard has managed to run a no-op test command.
  */
 export class HostHealth {
   #problem: string | undefined;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * Whether the previous check found a guard. One miss is tolerated, because a dead guard is replaced before the next
-   * check.
+   * Whether the guard process was running at the previous check. The host counts as unhealthy only if the guard is
+   * missing twice in a row, because a dead guard is normally restarted between two checks.
    */
   #hadGuard = true;
   #cancelChecks: CancelTimer | undefined;
@@ -68,7 +71,7 @@ export class HostHealth {
     this.modules.onChange(problem);
   }
 
-  /** Handles the ending of the no-op trial command. */
+  /** Handles the outcome of the no-op command that tests whether this host can run jobs again. */
   tried({ outcome, message }: Pick<AttemptEnding, 'outcome' | 'message'>): void {
     if (this.#problem === undefined) return;
     const problem = outcome === 'lost' ? message : this.modules.shortage();
@@ -86,7 +89,7 @@ export class HostHealth {
   }
 }
 
-/** Enough space for the directories and small files of a few attempts. */
+/** The least free disk space at which the host accepts jobs: enough for the small files of a few attempts. */
 const MIN_FREE_BYTES = 2 ** 20;
 const MIN_FREE_FILES = 100;
 
@@ -105,8 +108,9 @@ export function shortageIn(directory: string): string | undefined {
 }
 
 /**
- * The attempt key of the no-op command that tests whether the host can run jobs. The cluster doesn't know this attempt,
- * so if it outlives its agent, the cluster tells the next agent to drop it.
+ * The attempt key of the no-op command that tests whether this host can run jobs. No special cleanup is needed if the
+ * agent dies during the test. The next agent reports the attempt, and the cluster, which doesn't know it, tells that
+ * agent to drop it.
  */
 export const TRIAL_KEY = 'trial.1';
 

@@ -29,9 +29,9 @@ export interface Requester {
 }
 
 /**
- * Runs one `http` attempt inside the guard, so that the same rules apply as to a command: a lapsed lease, a
- * cancellation or a dead agent closes the connection at once. The server may still act on what it has already received;
- * only the fencing token protects against that.
+ * Runs one attempt of an HTTP job. It runs in the guard process, which also supervises command jobs, and is stopped for
+ * the same reasons: an expired lease, a cancellation or a dead agent. Stopping closes the connection at once. The
+ * server may still act on a request that it has already received, unless it checks the fencing token.
  */
 export class GuardedRequest implements GuardedWork {
   readonly #abort = new AbortController();

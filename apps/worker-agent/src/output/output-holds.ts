@@ -11,27 +11,31 @@ export interface Reached {
 }
 
 /**
- * Name prefix of the hold files in an attempt's directory. A hold file records a reader's position, so that unread
- * output isn't deleted. It expires unless renewed.
+ * The name prefix of the files that record how far each reader has read an attempt's output. While such a file exists
+ * in the attempt's directory, output that its reader has not read is not deleted. The file expires unless it is
+ * rewritten regularly.
  */
 const PREFIX = 'reader.';
 const RENEW_INTERVAL_MS = 1_000;
 /**
- * A reader's claim on unread output expires this long after its last renewal. That is enough to reconnect through
- * another coordinator.
+ * How long a reader's position file protects unread output from deletion after the file was last written. It is long
+ * enough for the reader to reconnect through another coordinator.
  */
 const HOLD_TTL_MS = 10_000;
 /** How long unread output is kept for a reader that has stopped reading. */
 const MAX_STALL_MS = 600_000;
-/** The file with the reader's position is rewritten when the reader has advanced this far, or has caught up. */
+/** A reader's position is saved to its file each time the reader has advanced by this many bytes. */
 const STEP_BYTES = 1024 * 1024;
 
-/** Publishes a lossless reader's position in a file, so that the guard doesn't drop output before it is read. */
+/**
+ * Saves a reader's position in a job's output to a file. The guard process, which deletes old output, reads that file
+ * and keeps everything that the reader has not read yet.
+ */
 export class OutputHold {
   readonly #path: string;
   readonly #cancel: CancelTimer;
   #reached: Reached = { stdout: 0, stderr: 0 };
-  /** The sum of both stream positions, as last written to the file. */
+  /** The reader's stdout offset plus its stderr offset, as last saved to the position file. */
   #writtenBytes = -Infinity;
   #renewals = 0;
 
@@ -57,8 +61,8 @@ export class OutputHold {
   }
 
   /**
-   * Stops renewing the file with the reader's position. The file stays valid for a while, in case the reader
-   * reconnects.
+   * Stops rewriting the reader's position file. The file still protects the unread output until it expires, in case the
+   * reader reconnects.
    */
   close(): void {
     this.#cancel();
@@ -78,7 +82,10 @@ export class OutputHold {
   }
 }
 
-/** The slowest position in each stream among the readers that want every byte. Undefined if there is no such reader. */
+/**
+ * Returns the offsets in stdout and stderr from which output must be kept, because some reader has not read it yet.
+ * Returns undefined if no reader has asked for output to be kept.
+ */
 export function heldFrom(root: string, nowMs: number): Reached | undefined {
   const readers = readersIn(root).flatMap((name) => {
     const path = join(root, name);

@@ -2,8 +2,9 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { errnoOf } from './platform.js';
 
 /**
- * Identifies a process despite pid reuse, by the boot id and its start time in clock ticks. It is empty without /proc.
- * An empty identity matches nothing, so no process is ever signalled on a guess.
+ * Tells a process apart from a later one with the same pid. It consists of the machine's boot id and the process's
+ * start time. On a system without /proc it is empty. An empty identity matches no process, so the wrong process is
+ * never signalled.
  */
 export type ProcessIdentity = string;
 

@@ -2,22 +2,25 @@ import { SECRET_MASK } from '@synod/jobs';
 
 const MASK = Buffer.from(SECRET_MASK);
 const NOTHING: Buffer = Buffer.alloc(0);
-/** Shorter secrets aren't masked: they occur in output by chance, and the masks would reveal them. */
+/**
+ * The length below which a secret is not masked. A shorter text occurs in ordinary output by chance, and readers could
+ * guess the secret from where the masks appear.
+ */
 const MIN_BYTES = 4;
 
 /**
- * Replaces secret values in a byte stream with a mask, even across chunk boundaries. It holds back only bytes that
- * could start a secret. Overlapping secrets get one mask. The search is Knuth-Morris-Pratt, which takes linear time, so
- * no output can slow down the guard.
+ * Replaces secret values in a byte stream with a placeholder, even if a secret is split across chunks. Bytes at the end
+ * of a chunk are delayed only if they could be the start of a secret. Overlapping secrets become one placeholder. The
+ * search (Knuth-Morris-Pratt) takes linear time, so a job can't slow it down with crafted output.
  */
 export class Masker {
   readonly #searches: readonly Search[];
   #held = NOTHING;
-  /** One flag for each held byte: 1 if the byte is part of a secret. */
+  /** One flag for each byte of `#held`, the bytes not yet passed on: 1 if the byte is part of a secret. */
   #covered = NOTHING;
   #inMask = false;
 
-  /** Whitespace around each value is ignored. */
+  /** `values` are the secrets to mask. Leading and trailing whitespace is not treated as part of a secret. */
   constructor(values: readonly Buffer[]) {
     this.#searches = values
       .map(trimmed)

@@ -5,7 +5,7 @@ import type { StartOrder } from '../guard/guard-protocol.js';
 import { errnoOf } from '../platform/platform.js';
 import { GuardError, isShortage } from '../guard/errors.js';
 
-/** Half of Linux's size limit for an environment variable. */
+/** The largest allowed secret file: half of Linux's size limit for an environment variable. */
 const MAX_SECRET_BYTES = 64 * 1024;
 
 export interface AttemptSecrets {
@@ -15,7 +15,10 @@ export interface AttemptSecrets {
   readonly hidden: readonly Buffer[];
 }
 
-/** Reads the secret files for each attempt, so that replacing a file rotates its secret. Throws `secretUnusable`. */
+/**
+ * Reads an attempt's secret files. They are read anew for every attempt, so replacing a file changes the secret for
+ * later attempts. Throws `secretUnusable` if a file can't be used.
+ */
 export async function readSecrets({ secretFiles = {}, hidden = [] }: StartOrder): Promise<AttemptSecrets> {
   const read: [string, string][] = [];
   for (const [name, path] of Object.entries(secretFiles)) read.push([name, await readSecret(path)]);

@@ -117,18 +117,23 @@ export class FakeCoordinator {
   clusterId = 'cluster-1';
   coordinatorId = 'c1';
   acknowledges = true;
-  /** Set to false to act like the first releases, which can't undo a drain. */
+  /**
+   * Set to false to imitate early Synod releases, in which a draining agent can't declare itself ready for jobs again.
+   */
   knowsReady = true;
   outdated: { jobId: string; attempt: number; fencingToken: string }[] = [];
   newestIncarnation = 0;
   /** The leader's ballot, which is sent in heartbeat responses. If undefined, no heartbeat is confirmed. */
   leader: { round: number; priority: number; nodeId: string } | undefined = { round: 5, priority: 1, nodeId: 'c1' };
   /**
-   * An agent sends its first heartbeat at once, and leaves a coordinator that has not answered for three intervals. The default is
-   * long, so that a test process that stalls keeps its sessions. Tests of leases set a short interval.
+   * The heartbeat interval that agents are told to use. An agent abandons a coordinator that hasn't answered for three
+   * intervals. So the default is long, and a stalled test process doesn't lose its sessions. Tests of leases set a
+   * short interval.
    */
   heartbeatIntervalMs = HANG_LIMIT_MS;
-  /** What {@link assign} repeats on each new session. */
+  /**
+   * One function for each {@link assign} call so far. Each sends its job assignment again whenever a new session opens.
+   */
   readonly standingAssignments: ((session: FakeSession) => void)[] = [];
   readsLogs = true;
   heartbeats = 0;
@@ -211,7 +216,7 @@ export class FakeCoordinator {
     if (current?.hello !== undefined && !current.over) current.assign(...assignment);
   }
 
-  /** Session number `index` (from 0), once its Hello came. */
+  /** Waits until the agent has opened session number `index` (counting from 0) and sent its Hello message. */
   session(index: number): Promise<FakeSession> {
     return eventually(`session ${index} opens`, () => {
       const session = this.sessions[index];

@@ -41,9 +41,9 @@ export function createDataDirectory(directory: DataDirectory): void {
 }
 
 /**
- * Returns the path of the guard's socket. It is in the data directory, or in a private temporary directory if that path
- * would be too long. Agent and guard both compute it; the fallback path is also written to `guard/socket` for
- * operators.
+ * Returns the path of the Unix socket through which the agent talks to its guard process. The socket is normally in the
+ * data directory. If that path is too long for a socket, a private temporary directory is used, and the path is written
+ * to the file `guard/socket` so that operators can find it.
  */
 export function guardSocketPath(directory: DataDirectory, temporary: string = tmpdir()): string {
   const preferred = join(directory.guard, 'guard.sock');
@@ -79,7 +79,10 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
   };
 }
 
-/** Writes a JSON file atomically, even if the process dies. It doesn't flush: a host crash loses the attempt anyway. */
+/**
+ * Writes a JSON file atomically, so that a process crash never leaves half a file. The file is not flushed to disk: it
+ * describes a running attempt, and a host crash ends that attempt anyway.
+ */
 export function writeJsonFile(path: string, value: unknown): void {
   const temporary = join(dirname(path), `.${process.pid}.tmp`);
   writeFileSync(temporary, JSON.stringify(value), { mode: 0o600 });

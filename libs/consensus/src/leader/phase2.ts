@@ -9,21 +9,25 @@ import type { Ballot, Entry, MemberSet, NodeId, Slot, SlotEntry } from '../types
 import { FollowerProgress } from './follower-progress.js';
 import type { ProposalQueue } from './proposal-queue.js';
 
-/** A slot that this leader proposed at its ballot; kept until it is applied here. */
+/** A log slot for which this leader has proposed an entry. It is tracked until this node applies the entry. */
 interface OpenSlot {
   readonly slot: Slot;
   readonly entry: Entry;
   readonly sizeBytes: number;
   readonly proposalIds: readonly number[] | undefined;
-  /** Bit mask of the voters and learners that have flushed the entry at this ballot. */
+  /**
+   * A bit mask with one bit per member, voting or not. A bit is set once that member has flushed this proposal to disk.
+   */
   answered: number;
-  /** How many voters have flushed the entry. Learners don't count towards a quorum. */
+  /** How many voting members have flushed the entry to disk. Learners (members without a vote) are not counted. */
   voters: number;
   chosen: boolean;
   sentAtMs: number;
 }
 
-/** A range of the leader's own accepts that waits for one flush. */
+/**
+ * A range of slots that the leader has written to its own disk. Its votes for them count once that write is flushed.
+ */
 interface OwnFlush {
   readonly token: number;
   readonly fromSlot: Slot;
@@ -31,17 +35,19 @@ interface OwnFlush {
 }
 
 /**
- * Runs phase 2 as a pipeline, at one ballot. Proposes the entries recovered in phase 1, then the queued proposals.
- * Streams accepts to each follower within its window, and counts votes to find the chosen slots. The leader's own vote
- * counts only after its own flush (P1).
+ * Runs Paxos phase 2 for one leader and ballot, with many slots in flight at once. It first re-proposes the entries
+ * that phase 1 found from earlier leaders, and then proposes queued commands. It sends accept messages to each
+ * follower, and counts the votes to find out which slots are chosen. The leader's own vote counts only after the leader
+ * has flushed the entry to its disk (pitfall P1 in docs/internals/mutants.md).
  *
- * Group commit: while `maxFlushesInFlight` local flushes are running, proposals queue up and become the next entry.
+ * While `maxFlushesInFlight` local flushes are running, new commands wait in the queue. They are then batched into one
+ * log entry (group commit).
  */
 export class Phase2 {
   followers: readonly FollowerProgress[] = [];
   /**
-   * The last slot recovered in phase 1. Once it is applied, this leader has every write that earlier leaders
-   * acknowledged.
+   * The last slot that this leader must re-propose after Paxos phase 1. Once that slot is applied, this leader's state
+   * includes every write that earlier leaders acknowledged.
    */
   recoveredThroughSlot: Slot = 0;
   private recovered: readonly SlotEntry[] = [];
@@ -51,8 +57,8 @@ export class Phase2 {
   private nextSlot: Slot;
   private unchosenBytes = 0;
   /**
-   * True once a membership change is proposed. No later slot is proposed until the new members have promised this
-   * ballot.
+   * True once this leader has proposed a membership change. It then proposes nothing more until the new members have
+   * promised its ballot in a new Paxos phase 1.
    */
   private isEnding = false;
 
@@ -67,13 +73,15 @@ export class Phase2 {
   }
 
   /**
-   * Starts proposing, once the current members have completed phase 1. The entries recovered in phase 1 go first, then
-   * new entries. Every slot that this leader proposed earlier must already be chosen.
+   * Starts proposing entries. Called once the current members have completed Paxos phase 1. The `recovered` entries,
+   * which phase 1 found from earlier leaders, are proposed before any new ones. Every slot that this leader proposed
+   * before this call must already be chosen.
    */
   begin(recovered: readonly SlotEntry[]): void {
     const firstSlot = this.acceptor.chosenThroughSlot + 1;
     assert(firstSlot === this.nextSlot, 'members change between two slots', () => `${firstSlot} of ${this.nextSlot}`);
-    // Propose at least a no-op at this ballot. Otherwise reads and `serving` would wait for the next client write.
+    // If phase 1 found no entries, propose a no-op. A leader serves reads only after it has applied an entry of its own
+    // ballot, and without the no-op that would have to wait for the next client write.
     this.recovered = recovered.length > 0 ? recovered : [{ slot: firstSlot, entry: NOOP }];
     this.recoveredIndex = 0;
     this.recoveredThroughSlot = firstSlot + this.recovered.length - 1;
@@ -84,14 +92,14 @@ export class Phase2 {
     );
   }
 
-  /** True once the proposed member set is chosen. */
+  /** True if this leader has proposed a membership change and that change is now chosen. */
   get hasEnded(): boolean {
     return this.isEnding && this.openSlots === 0;
   }
 
   /**
-   * Proposes a new member set. Returns false if one is already proposed, recovered entries are still waiting to be
-   * proposed, or the window is full.
+   * Proposes a membership change. Returns false if another change is already proposed, if entries from earlier leaders
+   * still have to be re-proposed, or if too many proposals are in flight.
    */
   proposeMembers(set: MemberSet): boolean {
     if (this.isEnding || this.recoveredIndex < this.recovered.length) return false;
@@ -136,7 +144,7 @@ export class Phase2 {
     for (const follower of this.followers) this.stream(follower);
   }
 
-  /** Counts the leader's own votes for the slots that it has flushed. */
+  /** Called after a local disk flush. Counts the leader's own vote for each slot that is now on its disk. */
   onFlushed(): void {
     for (;;) {
       const flush = this.ownFlushes.peek();
@@ -149,7 +157,10 @@ export class Phase2 {
     }
   }
 
-  /** Phase 2b of a follower. Only accepts at this leader's ballot reach this point (P5). */
+  /**
+   * Counts a follower's votes (Paxos phase 2b). The caller has already dropped votes for any ballot but this leader's
+   * (pitfall P5 in docs/internals/mutants.md).
+   */
   onAccepted(from: NodeId, { slots }: AcceptedBody): void {
     const follower = this.followerOf(from);
     if (follower === undefined) return;
@@ -161,9 +172,10 @@ export class Phase2 {
   }
 
   /**
-   * Resumes sending accepts to a follower that had timed out or disconnected, and has now sent a status report. Slots
-   * that it already voted for aren't resent. If the follower is so far behind that it would drop the accepts, sending
-   * stays paused until it has fetched more of the log (P19).
+   * Resumes sending accept messages to a follower that had timed out or disconnected, and has now reported its status.
+   * Slots that the follower already voted for aren't resent. A follower drops accept messages that are too far ahead of
+   * its own log. So if it is that far behind, sending stays paused until it has fetched more of the log (pitfall P19 in
+   * docs/internals/mutants.md).
    */
   onSignOfLife(from: NodeId, followerChosenThroughSlot: Slot): void {
     const follower = this.followerOf(from);
@@ -173,8 +185,9 @@ export class Phase2 {
   }
 
   /**
-   * True if every proposed slot is chosen, the follower has flushed them all, and it has been told that they are
-   * chosen. `followerChosenThroughSlot` is the value that the follower last reported.
+   * True if the follower is fully up to date: every proposed slot is chosen, the follower has flushed all of them, and
+   * it has been told that they are chosen. `followerChosenThroughSlot` is the slot up to which the follower last
+   * reported its log as chosen.
    */
   hasEverything(nodeId: NodeId, followerChosenThroughSlot: Slot): boolean {
     const follower = this.followerOf(nodeId);
@@ -188,7 +201,7 @@ export class Phase2 {
     this.followerOf(peer)?.stall();
   }
 
-  /** Advances `chosenThroughSlot`, in order, over the slots that a quorum has flushed. */
+  /** Marks slots as chosen in log order, up to the first slot that a quorum has not flushed yet. */
   advance(): void {
     for (;;) {
       const next = this.open.get(this.acceptor.chosenThroughSlot + 1);
@@ -198,7 +211,10 @@ export class Phase2 {
     }
   }
 
-  /** Sends `chosen` to up-to-date followers when the pipeline is idle, because no accept will carry the news. */
+  /**
+   * Tells up-to-date followers which slots are chosen, if no proposal is in flight. Normally the next accept message
+   * carries that information, but an idle leader sends no accept messages.
+   */
   announceChosen(): void {
     if (this.openSlots > 0) return;
     const chosenThroughSlot = this.acceptor.chosenThroughSlot;
@@ -210,7 +226,7 @@ export class Phase2 {
     }
   }
 
-  /** Resends lost accepts, and stalls followers that don't answer. */
+  /** Resends accept messages that got no reply. Pauses sending to any follower that has been silent for too long. */
   onTick(): void {
     const { nowMs, options, counters } = this.env;
     for (const follower of this.followers) {
@@ -231,7 +247,10 @@ export class Phase2 {
     return applied?.proposalIds;
   }
 
-  /** The proposals in unapplied slots. Their outcome is unknown if this replica loses leadership. */
+  /**
+   * The ids of the proposals that are in the log but not yet applied. If this node loses leadership now, it can't tell
+   * whether they will be chosen.
+   */
   unappliedProposalIds(): number[] {
     return [...this.open.values()].flatMap(({ proposalIds }) => proposalIds ?? []);
   }
@@ -275,7 +294,7 @@ export class Phase2 {
     if (open.voters >= this.env.membership.phase2Quorum) open.chosen = true;
   }
 
-  /** Sends accepts from the follower's cursor while its window has room. */
+  /** Sends the follower the entries that it hasn't been sent yet, until too many of them await its reply. */
   private stream(follower: FollowerProgress): void {
     const { maxOpenSlots, maxOpenBytes, maxTransferBytes } = this.env.options;
     while (!follower.stalled && follower.nextSlot < this.nextSlot) {
@@ -287,7 +306,8 @@ export class Phase2 {
         if (held !== undefined && bytes > 0 && bytes + held.sizeBytes > maxTransferBytes) break;
         const slot = follower.nextSlot;
         follower.nextSlot += 1;
-        // Skip evicted slots, which the follower has to fetch, and slots that it voted for before the stream restarted.
+        // Skip an entry that is no longer in memory: the follower has to fetch that one itself. Also skip an entry that
+        // the follower has already voted for.
         if (held === undefined || this.hasAnswered(slot, follower)) continue;
         entries.push({ slot, entry: held.entry });
         bytes += held.sizeBytes;
@@ -320,9 +340,10 @@ export class Phase2 {
   }
 
   /**
-   * Sends an accept. The message reports slots as chosen only if they were already sent to this follower. Otherwise the
-   * follower would fetch entries that are about to be streamed to it. A follower that lost messages learns of the
-   * remaining chosen slots from the replies to its election polls.
+   * Sends entries to a follower in an accept message. The message also says up to which slot the log is chosen. That
+   * slot is capped at the last one sent to this follower. Without the cap, the follower would see a gap and fetch
+   * entries that are about to be sent to it anyway. If the cap hides chosen slots from a follower that lost messages,
+   * the follower learns of them when it next polls the leader.
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);

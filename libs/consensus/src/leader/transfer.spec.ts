@@ -40,7 +40,8 @@ describe('transfer, the leader', () => {
     expect(solo.status.queuedProposals).toBe(0);
     solo.flush();
     solo.receive('c2', { type: 'accepted', ballot: own, slots: [3] });
-    // All slots are chosen with the vote of c2, but c3 hasn't flushed them.
+    // The votes of c2 got all slots chosen. But c3, the target, hasn't flushed them yet, so leadership must not be
+    // handed over.
     expect(solo.status.openSlots).toBe(0);
     expect(solo.sent('handOver')).toEqual([]);
     solo.receive('c3', { type: 'accepted', ballot: own, slots: [2, 3] });

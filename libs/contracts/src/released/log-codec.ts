@@ -2,11 +2,14 @@ import { COMMAND_VERSION, isCommandType } from '@synod/jobs';
 import type { CommandEnvelope } from '@synod/jobs';
 import { damagedCommand, unknownCommand } from '../log-damage.js';
 
-/** The first release's log format, in which an envelope is a JSON object with named fields. */
+/**
+ * The version number of the first release's log format, which stores each command as a JSON object with named fields.
+ */
 export const RELEASED_FORMAT_VERSION = 1;
 
 /**
- * Only the body's type is validated. The rest is trusted, because a release wrote it and the log's checksums passed.
+ * Decodes a command in the first release's log format. Only the command's type is validated. The other fields are
+ * trusted, because Synod wrote them and the log's checksums have been verified.
  */
 export function decodeReleasedCommand(envelope: unknown, stampMs: number): CommandEnvelope {
   const { version, origin, body } = (envelope ?? {}) as Partial<CommandEnvelope>;

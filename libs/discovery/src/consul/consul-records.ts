@@ -13,8 +13,9 @@ export function serviceName(prefix: string, kind: NodeKind): string {
 }
 
 /**
- * The Consul service id for a node, such as `synod-worker:w1:7`. It ends with the incarnation (restart number), so that
- * two processes with the same node id get separate checks and can't keep each other's registration alive.
+ * Returns the Consul service id for a node, such as `synod-worker:w1:7`. The last part is the node's restart number. An
+ * old and a new process with the same node id thus get separate health checks, and neither keeps the other's
+ * registration alive.
  */
 export function serviceId(prefix: string, kind: NodeKind, nodeId: string, incarnation: number): string {
   return `${serviceName(prefix, kind)}:${nodeId}:${incarnation}`;

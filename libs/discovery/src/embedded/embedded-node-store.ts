@@ -11,8 +11,8 @@ import type { NodeRenewal, ReplicatedNodes } from './replicated-nodes.js';
 const STORE = 'embedded';
 
 /**
- * How often the leader checks for expired nodes, and how often followers relay renewals to it. This bounds the delay of
- * both.
+ * How often the leader checks for expired node registrations. Followers forward the renewals that they received to the
+ * leader at the same interval.
  */
 export const SWEEP_INTERVAL_MS = 250;
 
@@ -122,7 +122,7 @@ class EmbeddedDriver implements StoreDriver {
       await this.end({ type: 'deregisterNode', nodeId, incarnation, cause: 'expired' });
       this.context.modules.logger.info({ nodeId, incarnation, ttlMs }, 'node expired: not renewed for its ttl');
     } catch (error) {
-      // The next sweep retries, on this leader or its successor.
+      // Removing the expired node failed. The next periodic check tries again, on whichever coordinator then leads.
       this.context.modules.logger.debug({ nodeId, error: asDiscoveryError(STORE, error) }, 'expiry not proposed');
     } finally {
       this.expiring.delete(nodeId);

@@ -1,12 +1,15 @@
 const ORDER_RADIX = 32;
-/** Eleven base-32 digits are 55 bits, enough for every safe integer. */
+/**
+ * The width of the page number in a checkpoint key. Eleven base-32 digits are 55 bits, enough for every safe integer.
+ */
 const ORDER_DIGITS = 11;
 
 /** The key of the checkpoint record that holds the state's global counters. */
 export const COUNTERS_KEY = 'c';
 
 /**
- * Returns the key of a checkpoint page: a letter for the kind of row, and the page number padded to sort numerically.
+ * Returns the storage key of one page of records in a checkpoint. The key is a letter for the kind of record, then the
+ * page number. The number is zero-padded, so that keys sort in numeric order.
  */
 export function checkpointKey(letter: string, number: number): string {
   return `${letter}/${number.toString(ORDER_RADIX).padStart(ORDER_DIGITS, '0')}`;

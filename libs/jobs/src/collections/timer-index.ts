@@ -17,8 +17,9 @@ export interface Timed {
 }
 
 /**
- * Pending timers, ordered by due time, then by kind, then by `firesBefore`. The index is derived from the due times in
- * the records, so it is neither checkpointed nor hashed, and a restore rebuilds it.
+ * The pending timers of the state machine, ordered by due time, then by kind, then by `firesBefore`. Each due time is
+ * also stored in its record, such as a job. So this index is not saved in checkpoints or hashed, and is rebuilt after a
+ * restore.
  *
  * The index is a binary heap of the records themselves, and each record stores its heap position. Setting, moving or
  * clearing a timer takes O(log n) and allocates nothing.

@@ -72,7 +72,10 @@ function replaced(value: unknown, [name, ...rest]: readonly string[], by: unknow
   return copy;
 }
 
-/** Reads a column, or returns undefined if it is reported as damaged. Any other error fails the test. */
+/**
+ * Decodes `count` values from their stored form. Returns undefined if the data is reported as damaged. Any other error
+ * fails the test.
+ */
 function tryRead(shape: Shape<unknown>, column: unknown, count: number): readonly unknown[] | undefined {
   try {
     return readAll(shape, JSON.parse(JSON.stringify(column)), count);
@@ -101,7 +104,8 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
     fc.assert(
       fc.property(anyOf(shape), anyOf(shape), (left, right) => {
         const isSame = JSON.stringify(shape.write([left])) === JSON.stringify(shape.write([right]));
-        // Equal values may list their keys in a different order, which changes only their JSON text.
+        // Values with the same JSON must be equal. The reverse need not hold, because equal values may order their keys
+        // differently.
         if (isSame) expect(shape.equal(left, right)).toBe(true);
         expect(hashOf(shape, left) === hashOf(shape, right)).toBe(shape.equal(left, right));
       }),
@@ -137,7 +141,8 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
           written.length,
         );
         if (read === undefined) found += 1;
-        // A damaged column that still decodes must give valid values, which can be written again.
+        // If the damaged data still decodes, the decoded values must be valid: they must survive being encoded and
+        // decoded again.
         else expect(readAll(shape, stored(shape, read), read.length)).toEqual(read);
       }),
       // The seed is fixed because the assertion below depends on which cases are drawn.

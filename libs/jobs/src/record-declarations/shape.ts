@@ -2,20 +2,24 @@ import { JobsError } from '../state-machine/jobs-error.js';
 import type { HashLanes } from './hash-lanes.js';
 
 /**
- * The single declaration of a kind of value. It determines the value's type ({@link ValueOf}), its encoding in the log,
- * in checkpoints and in history, its validation when read, its hash and its equality. `cells.ts` has the simple shapes,
- * and `records.ts` the composite ones.
+ * Describes one type of stored value. From this one declaration come the value's TypeScript type ({@link ValueOf}), its
+ * encoding, its validation, its hash and its equality. The log, checkpoints and the job history all use that encoding.
+ * `cells.ts` has the shapes of simple values, and `records.ts` those of composite values.
  *
- * Values are written by column: for many jobs, first all queues, then all labels, and so on. If all values in a column
- * are equal, only one is written, and it is read back as one shared object. A thousand identical jobs therefore take
- * the space of one, in the log and in memory.
+ * A list of records is encoded field by field. For a list of jobs, first come all their queue names, then all their
+ * labels, and so on. The values of one field are called a column. If all values in a column are equal, only one is
+ * written, and it is read back as one shared object. A thousand identical jobs therefore take the space of one, in the
+ * log and in memory.
  */
 export interface Shape<Value> {
-  /** Encodes one or more values as a column of plain JSON data. */
+  /** Encodes a list of one or more values as a single piece of JSON data, called a column. */
   write(values: readonly Value[]): unknown;
-  /** Decodes a column into `count` values, or into a single value that applies to all rows. Throws `recordDamaged`. */
+  /**
+   * Decodes what `write` produced from `count` values. If those were all equal, it may return just one. Throws
+   * `recordDamaged` if the data is invalid.
+   */
   read(column: unknown, count: number): readonly Value[];
-  /** Feeds the value into a hash. Different values of one shape never produce the same input. */
+  /** Feeds the value into a running hash. Two different values of this type never feed it the same data. */
   mix(lanes: HashLanes, value: Value): void;
   equal(left: Value, right: Value): boolean;
 }
@@ -27,10 +31,13 @@ export interface OptionalShape<Value> extends Shape<Value | undefined> {
 
 export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : never;
 
-/** Encodes a column without values. Also stands in for a column that an older program did not write. */
+/**
+ * The marker that is stored for a field that none of the encoded records has. It is also assumed for a field that an
+ * older Synod version did not write.
+ */
 export const ABSENT = 0;
 
-/** Encodes a single value as a column. */
+/** Encodes a single value, as a list of one. */
 export function writeOne<Value>(shape: Shape<Value>, value: Value): unknown {
   return shape.write([value]);
 }
@@ -39,7 +46,7 @@ export function readOne<Value>(shape: Shape<Value>, column: unknown): Value {
   return shape.read(column, 1)[0] as Value;
 }
 
-/** Decodes a column into exactly `count` values. Several of them may be the same object. */
+/** Decodes what `shape.write` produced into exactly `count` values. Equal values may be the same object. */
 export function readAll<Value>(shape: Shape<Value>, column: unknown, count: number): readonly Value[] {
   return spread(shape.read(column, count), count);
 }

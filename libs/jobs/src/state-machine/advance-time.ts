@@ -12,9 +12,9 @@ import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
 export const MAX_TIMERS_PER_COMMAND = 1_000;
 
 /**
- * Fires the timers that are due at the command's timestamp, earliest first. Also processes one chunk of a large
- * submission that was uploaded in chunks. If more is due than fits into one command, the reply asks the leader for
- * another command.
+ * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a
+ * large submission is waiting to become jobs, it also processes one batch of that submission. The work per command is
+ * limited, so the reply tells the leader whether to send another `advanceTime` at once.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
@@ -27,8 +27,9 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
     fired += 1;
     assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   }
-  // Large submissions create their jobs one chunk per command. The leader normally pauses between chunks so that other
-  // commands can run. Ask it to continue at once only if the chunks are piling up.
+  // Each `advanceTime` command creates only one batch of a large submission's jobs. The leader normally pauses between
+  // these commands, so that other commands can run. If many jobs are waiting to be created, ask the leader to skip that
+  // pause.
   const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
   return {
     type: 'timeAdvanced',

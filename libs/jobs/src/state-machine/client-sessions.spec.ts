@@ -81,7 +81,8 @@ describe('client session', () => {
       { type: 'submitJobs', specs: [aSpec(), aSpec()], idempotencyKey: 'k' },
     ];
     const envelopes = bodies.map((body) => driver.envelope(body));
-    // Apply all commands in one entry, so that no reply is acknowledged in between.
+    // Apply all commands in one log entry, and acknowledge no reply. Every reply then stays stored for the duplicates
+    // below.
     const first = driver.apply(...envelopes.map((it) => ({ ...it, origin: { ...it.origin, acknowledgedBelow: 1 } })));
     const again = driver.apply(...envelopes.map((it) => ({ ...it, origin: { ...it.origin, acknowledgedBelow: 1 } })));
     expect(again.replies).toEqual(first.replies);
@@ -146,7 +147,7 @@ describe('client session', () => {
     driver.apply(...Array.from({ length: MAX_CLIENT_SESSIONS }, (_, at) => empty(`n${at}`, 1)));
     driver.apply(empty('n0', 2));
     driver.apply(empty('new', 1));
-    // n0 was used again, so it stays. Among equally old sessions, the one with the smallest id is evicted.
+    // The session of n0 was used a second time, so it was not the one evicted to make room for `new`.
     expect(send(driver, 3, 1, 'n0').type).toBe('jobsSubmitted');
     expect(driver.machine.stateHash()).toBe(driver.replayed().stateHash());
   });

@@ -27,7 +27,8 @@ describe('feature levels', () => {
     const other = new Driver();
     driver.command(setLevel(4));
     other.command(setLevel(3));
-    // The stored replies to `setLevel` differ too. Another command discards them, so that only the levels differ.
+    // Each state also stores the reply to its last command, and those replies differ. Apply one more command to both,
+    // so that the feature level is the only difference left.
     for (const each of [driver, other]) each.submitOne();
     expect(driver.machine.stateHash()).not.toBe(other.machine.stateHash());
     const records = recordsOf(checkpointOf(driver.machine.records()));

@@ -3,9 +3,9 @@ import { stateHashOf } from './state-hash.js';
 import type { Row, RowKind } from '../checkpoints/rows.js';
 
 /**
- * The sum of the hashes of all rows, which are the state's records: jobs, workers and so on. Addition is commutative,
- * so equal states have equal sums however they were reached. An update only touches the changed rows: it subtracts each
- * row's old hash and adds the new one.
+ * A hash of the whole state, kept as the sum of the hashes of its rows (jobs, workers and other records). The order of
+ * addition doesn't matter, so equal states have equal sums however they were reached. When a row changes, its old hash
+ * is subtracted and its new hash is added.
  */
 export class HashSum {
   private a = 0;
@@ -18,7 +18,10 @@ export class HashSum {
     this.replace(row, a, b);
   }
 
-  /** Adds the row's hash to the sum without storing the hash in the row. */
+  /**
+   * Adds the row's hash to the sum. Unlike `add`, it leaves the row's stored hash alone, so it suits recomputing a sum
+   * from scratch.
+   */
   mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
     const { a, b } = this.hashOf(kind, kind.valueOf(row));
     this.a = (this.a + a) | 0;

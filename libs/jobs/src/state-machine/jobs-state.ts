@@ -42,7 +42,7 @@ import { WorkerTable } from '../features/workers/worker-table.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
-  /** Stored so that checkpoints of different slots are never confused, even if only no-op entries lie between them. */
+  /** The last applied log slot. It tells two checkpoints apart even if the entries between them changed nothing. */
   slot: count,
   groupId: count,
   generation: count,
@@ -50,7 +50,10 @@ export const stateCounters = record({
   tokenCounter: count,
   orderCounter: count,
   featureLevel: count,
-  /** Succeeded and cancelled jobs that have left the state since feature level 4. */
+  /**
+   * How many succeeded jobs have been removed from the state. The next field counts cancelled jobs. Counting starts at
+   * feature level 4.
+   */
   leftSucceeded: count,
   leftCancelled: count,
 });
@@ -104,14 +107,15 @@ export class JobsState {
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
   readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 
-  /** The last applied slot. In an empty state this is `options.base`. */
+  /** The last applied log slot. It starts at `options.base`, the slot after which this cluster's log begins. */
   appliedSlot: number;
   timeMs = 0;
   /** The feature level in force. A command can raise it, and it never falls. */
   featureLevel = FIRST_FEATURE_LEVEL;
   private tokenCounter: number;
   /**
-   * A global counter that orders job finishes, worker departures, node registrations, and queue and schedule revisions.
+   * A counter that only rises. It numbers events whose order matters: a job finishing, a worker leaving, a node
+   * registering. It also supplies the revision numbers of queues and schedules.
    */
   private orderCounter = 0;
   /** The slot at which the counters were last written to a checkpoint. */
@@ -132,27 +136,40 @@ export class JobsState {
     this.keys = new IdempotencyKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, rows.keys);
   }
 
-  /** Set after a restore from a backup, while the cluster may not start jobs. */
+  /**
+   * Defined while a cluster that was restored from a backup is paused. Such a cluster starts no jobs until an operator
+   * releases it.
+   */
   get hold(): Hold | undefined {
     return this.held.hold;
   }
 
-  /** The number of unfinished jobs, including jobs of large submissions that are accepted but not yet created. */
+  /**
+   * The number of unfinished jobs. A large submission creates its jobs in batches, and the jobs that it has yet to
+   * create count too.
+   */
   get unfinishedCount(): number {
     return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
   }
 
-  /** When the next timer, or the next chunk of a large submission, is due. Undefined if nothing is pending. */
+  /**
+   * The earliest time at which a timer fires or a large submission creates its next batch of jobs. Undefined if neither
+   * is pending.
+   */
   get nextDueMs(): number | undefined {
     const timerMs = this.timers.nextDueMs;
     const sliceMs = this.staged.nextDueMs;
     return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
   }
 
-  /** Reuses this state for a new group with other coordinators, whose log starts after slot `base`. */
+  /**
+   * Prepares this state to be the starting state of a restored or recovered cluster, whose log starts after slot
+   * `base`.
+   */
   beginNewGroup(base: number): void {
-    // The previous group may have issued revision numbers after this state was saved. To avoid reusing them, skip one
-    // number for each log entry that it may have written.
+    // The old cluster may have kept running after this state was saved, and issued more revision numbers from this
+    // counter. To avoid reusing them, advance the counter by one for each log entry that the old cluster may have
+    // written.
     this.orderCounter += base - this.appliedSlot;
     this.appliedSlot = base;
     this.tokenCounter = Math.max(this.tokenCounter, base);
@@ -165,7 +182,7 @@ export class JobsState {
     return this.tokenCounter;
   }
 
-  /** Returns a token above all earlier ones, so that no two assignments share a token. */
+  /** Returns a new fencing token that is higher than all earlier ones, so that no two assignments share a token. */
   mintFencingToken(): FencingToken {
     this.tokenCounter += 1;
     return { generation: this.options.generation, counter: this.tokenCounter };
@@ -177,17 +194,20 @@ export class JobsState {
   }
 
   /**
-   * Returns a changed queue's next revision. From `REVISIONS_RISE_LEVEL`, revisions come from the global counter. Below
-   * that feature level, each queue has its own counter, which restarts when the queue is reset.
+   * Returns the new revision number for a queue whose settings have changed. From feature level 7, the number comes
+   * from a counter that all queues share, so it never repeats. Below level 7, it is the queue's old `revision` plus
+   * one, and it starts over when the queue is reset.
    */
   private revisionAfter(revision: number): number {
     return this.featureLevel < REVISIONS_RISE_LEVEL ? revision + 1 : this.nextOrder();
   }
 
   /**
-   * Raises the global counter to the highest queue revision, before queues switch from their own counters to the global
-   * one. A queue may have had a higher revision before it was reset. That revision is unknown, but is unlikely to
-   * exceed the global counter, which also rises with every finished job.
+   * Raises `orderCounter` to the highest revision of any queue. Called when the cluster reaches feature level 7, where
+   * queues start taking their revisions from `orderCounter`. This keeps a queue's revision from going down.
+   *
+   * A queue that was reset may once have had a still higher revision, which is no longer known. That revision is
+   * unlikely to exceed `orderCounter`, because the counter also rises with every finished job.
    */
   passOwnRevisions(): void {
     for (const { revision } of this.queues.setupRecords()) this.orderCounter = Math.max(this.orderCounter, revision);
@@ -214,7 +234,9 @@ export class JobsState {
     if (this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL) this.jobs.letSettledLeave();
   }
 
-  /** Counts jobs by state. The succeeded and cancelled counts include jobs that have left the active state. */
+  /**
+   * Counts jobs by job state. The succeeded and cancelled counts include jobs that were already removed from memory.
+   */
   jobCounts(): Readonly<Record<JobState, number>> {
     const counts = this.jobs.counts();
     const { succeeded, cancelled } = this.jobs.left;

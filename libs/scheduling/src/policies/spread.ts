@@ -6,14 +6,17 @@ import type { PlacedJob, PlacementStrategy } from './strategy.js';
 type Rank = readonly [ofLabel: number, ofWorker: number, relativeLoad: number, turn: number];
 
 /**
- * Chooses the worker where the job's queue has the fewest attempts. Workers are compared first by group (the value of a
- * label such as the zone, if one is given), then individually, then by load. Losing one zone or worker thus affects as
- * few of the queue's attempts as possible. Workers without the label form a group of their own.
+ * A placement policy that spreads a queue's jobs, so that losing one zone or worker affects as few of them as possible.
+ * If a label such as `zone` is given, workers are grouped by its value, and those without the label form one more
+ * group. The policy picks the group that runs the fewest of the queue's jobs, and then the worker in it that runs the
+ * fewest. Ties go to the least loaded worker.
  */
 export class Spread implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
-  /** By worker index: the number of the worker's label group, starting from 0. */
+  /**
+   * For each worker index, the number of the worker's group. Workers with the same value of the label share a group.
+   */
   private groups = new Int32Array(0);
   private groupCount = 1;
 
@@ -31,7 +34,8 @@ export class Spread implements PlacementStrategy {
     const { round, fitting, groups } = this;
     if (round === undefined) return undefined;
     const inQueue = round.queueLoads(queue);
-    // Full workers count towards their group, too.
+    // Count the queue's attempts in each group of workers, including those on workers that have no room for another
+    // job.
     const inGroup = new Float64Array(this.groupCount);
     for (const workerIndex of fitting) {
       const group = groups[workerIndex] as number;

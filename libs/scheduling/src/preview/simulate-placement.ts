@@ -7,20 +7,23 @@ import { ringWeight, WorkerRing } from '../worker-ring.js';
 import { hypotheticalView } from './hypothetical-view.js';
 import type { HypotheticalClass } from './hypothetical-view.js';
 
-/** The change to simulate. */
+/** A hypothetical change to a queue's workers or placement policy, whose effect is to be previewed. */
 export interface PlacementChange {
   readonly queue: string;
   /** Workers that would join. */
   readonly add: readonly WorkerRecord[];
   /** The ids of the workers that would leave. */
   readonly remove: ReadonlySet<string>;
-  /** A placement to apply to all of the queue's jobs. Undefined keeps each job's own. */
+  /** The placement policy to assume for all of the queue's jobs. If undefined, each job keeps its own policy. */
   readonly placement: Placement | undefined;
 }
 
 export interface KeyMove {
   readonly key: string;
-  /** The key's owner before (`from`) and after (`to`) the change. Undefined if no worker can take the key. */
+  /**
+   * The worker that the placement key hashes to before the change. `to` is the worker after it. Undefined if no worker
+   * fits.
+   */
   readonly from: string | undefined;
   readonly to: string | undefined;
 }
@@ -28,29 +31,32 @@ export interface KeyMove {
 export interface WorkerEffect {
   readonly worker: WorkerRecord;
   readonly change: 'stays' | 'joins' | 'leaves';
-  /** The fraction of all possible keys that the worker owns, before and after the change. */
+  /** The fraction of all possible placement keys that hash to this worker, before and after the change. */
   readonly shareBefore: number;
   readonly shareAfter: number;
-  /** How many of the queue's ready jobs the next plan would give this worker, before and after the change. */
+  /** How many of the queue's ready jobs the scheduler would assign to this worker, before and after the change. */
   readonly jobsBefore: number;
   readonly jobsAfter: number;
 }
 
 export interface SimulatedPlacement {
-  /** The number of placement keys among the queue's ready and active jobs, and how many of them would change owner. */
+  /**
+   * The number of distinct placement keys among the queue's ready and running jobs. `movedKeys` counts those that would
+   * go to a different worker.
+   */
   readonly keys: number;
   readonly movedKeys: number;
-  /** The first `MAX_SHOWN_MOVES` keys that would change owner, sorted by key. */
+  /** The placement keys that would go to a different worker, sorted by key. At most `MAX_SHOWN_MOVES` are listed. */
   readonly moves: readonly KeyMove[];
   /**
-   * The fraction of all possible keys that would change owner. `leastShare` is the minimum that ideal hashing would
-   * move.
+   * The fraction of all possible placement keys that would go to a different worker. For comparison, `leastShare` is
+   * the fraction that an ideal hash function would move.
    */
   readonly movedShare: number;
   readonly leastShare: number;
   /**
-   * The number of ready jobs simulated. The next three fields count how many of them are placed before the change, are
-   * placed after it, and get a different worker.
+   * The number of ready jobs in the simulation. `placedBefore` counts those that get a worker before the change, and
+   * `placedAfter` those that get one after it. `movedJobs` counts those whose worker differs.
    */
   readonly jobs: number;
   readonly placedBefore: number;
@@ -65,7 +71,7 @@ export interface SimulatedPlacement {
 /** The most ready jobs that one simulation considers, oldest first. */
 export const MAX_SIMULATED_JOBS = 10_000;
 export const MAX_SHOWN_MOVES = 1_000;
-/** The number of sample keys used to estimate shares of the whole key space. */
+/** How many sample keys are hashed to estimate which fraction of all placement keys each worker gets. */
 const SAMPLE_KEYS = 20_000;
 
 type QueueView = Pick<
@@ -74,7 +80,8 @@ type QueueView = Pick<
 >;
 
 /**
- * Computes which keys and jobs a change would move, by running the real planner on an imaginary state. Changes nothing.
+ * Previews a change to a queue's workers or placement policy: which placement keys and jobs would go to a different
+ * worker. It runs the real job planner on a hypothetical state, and changes nothing.
  */
 export function simulatePlacement(
   view: QueueView,
@@ -171,7 +178,10 @@ function changed(workers: readonly WorkerRecord[], { add, remove }: PlacementCha
   return [...staying, ...add].sort((left, right) => (left.workerId < right.workerId ? -1 : 1));
 }
 
-/** The hash ring of all workers, and the active workers that can run the queue's jobs. */
+/**
+ * What decides which worker gets a placement key: the hash ring of all workers, and the workers that can run the
+ * queue's jobs.
+ */
 interface Owners {
   readonly ring: Ring;
   readonly fitting: ReadonlyMap<string, WorkerRecord>;
@@ -223,7 +233,10 @@ function sampleShares([one, other]: readonly [Owners, Owners]): Shares {
   return { moved, before, after };
 }
 
-/** The smallest fraction of keys that must move: the total share that some workers gain, which the others lose. */
+/**
+ * Returns the fraction of placement keys that even an ideal hash function would move. Each worker's fair share of the
+ * keys follows from its capacity, and the result is the sum of all increases in those shares.
+ */
 function leastShare([before, after]: readonly [Owners, Owners]): number {
   const shareIn = (owners: Owners) => {
     const total = sum([...owners.fitting.values()].map(({ capacity }) => ringWeight(capacity)));

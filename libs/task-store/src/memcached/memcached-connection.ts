@@ -4,7 +4,7 @@ import type { HostAndPort } from '@synod/base';
 
 type Waiter = (value: Buffer | undefined) => void;
 
-/** The default read timeout. Beyond it, asking the store behind the cache is faster. */
+/** The default timeout for a read from the cache. After this long, it is faster to read from the database instead. */
 const PATIENCE_MS = 100;
 /** How long a failed server is skipped before it is probed again. */
 const RETRY_PAUSE_MS = 1_000;
@@ -56,7 +56,10 @@ export class MemcachedConnection {
     clearTimeout(this.retryTimer);
   }
 
-  /** Sends data. Returns false if the server is being skipped or its send buffer is full. */
+  /**
+   * Sends data to the server. Returns false, without sending, during the pause after a failure or if the send buffer is
+   * full.
+   */
   private write(data: string | Buffer): boolean {
     if (this.retryTimer !== undefined) return false;
     this.socket ??= this.open();
@@ -104,7 +107,8 @@ export class MemcachedConnection {
     this.socket = undefined;
     this.problem = problem;
     clearTimeout(this.retryTimer);
-    // Probe after the pause. Otherwise a coordinator that never reads the cache would report it unreachable forever.
+    // After the pause, send a dummy read to test the server. Only a reply clears `problem`, so a coordinator that makes
+    // no reads of its own would otherwise report the cache as unreachable forever.
     this.retryTimer = setTimeout(() => {
       this.retryTimer = undefined;
       void this.get('synod:probe');

@@ -24,9 +24,9 @@ export interface RedisTaskStoreOptions {
   readonly name: string;
   /** How long after a job finishes Redis expires its record. */
   readonly keptForMs: number;
-  /** Default 64 MiB. */
+  /** The size limit for one stored blob, such as a job's output. Default 64 MiB. */
   readonly maxBlobBytes?: number;
-  /** Default 1 MiB. */
+  /** The size limit for one job record. Default 1 MiB. */
   readonly maxRecordBytes?: number;
 }
 

@@ -9,8 +9,8 @@ import type { RpcContext } from '../rpc-context.js';
 const MAX_TARGET_CHARACTERS = 64;
 
 /**
- * Adds an audit event for a request that is not itself a command, such as a backup. The event goes through the
- * replicated log, which also verifies that the caller's token is still valid.
+ * Adds an audit log event for a request that doesn't change the replicated state, such as a backup. The event is
+ * proposed as a command. Applying that command also checks that the caller's token is still valid.
  */
 export async function noteRequest(
   { view, propose }: Pick<RpcContext, 'view' | 'propose'>,
@@ -18,7 +18,7 @@ export async function noteRequest(
   request: string,
   target = '',
 ): Promise<void> {
-  // The coordinator that first received the call has already added the event.
+  // Another coordinator forwarded this call, and has already added the audit event.
   if (isRelayed(call)) return;
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
   const reply = propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);

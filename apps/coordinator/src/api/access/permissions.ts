@@ -8,20 +8,21 @@ export interface Permission {
   /** The cluster processes that may call the method. They authenticate with their certificate or the cluster key. */
   readonly processes?: readonly ProcessRole[];
   /**
-   * The method is meant for the cluster's own processes. Other callers are denied even if tokens aren't required,
-   * provided that the cluster can authenticate its processes.
+   * Marks a method that only the cluster's own processes should call. If the cluster can authenticate its processes, it
+   * denies unauthenticated callers of this method, even while other methods need no token.
    */
   readonly inner?: true;
   /** The method needs no token. */
   readonly public?: true;
   /**
-   * Also accepts tokens that are limited to some queues. The handler must enforce the limit, or reveal nothing about
-   * any queue.
+   * If set, the method also accepts tokens that are restricted to certain queues. Its handler must then enforce that
+   * restriction itself, or reveal nothing about any queue.
    */
   readonly byQueue?: true;
   /**
-   * The call makes a single change to the state, and its token is checked again when that change is applied. Calls
-   * without this flag, such as reads and streams, are instead cut off when their token expires or is revoked.
+   * Marks a method that makes a single change to the replicated state. The caller's token is checked again when that
+   * change is applied. Other methods, such as reads and streams, are instead aborted when the token expires or is
+   * revoked.
    */
   readonly isChange?: true;
 }
@@ -38,12 +39,15 @@ export const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const
 export const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;
 export const ADMIN = { roles: ['admin'], isChange: true } as const;
 export const WORK = { roles: ['worker', 'admin'], byQueue: true, processes: ['agent'], inner: true } as const;
-/** For calls that a coordinator relays on behalf of a caller that it has already authorized. */
+/** Lets coordinators call a method. A coordinator does so to forward a client's call that it has already authorized. */
 export const RELAYED = { processes: ['coordinator'] } as const;
 export const MEMBERS = { ...RELAYED, roles: [], inner: true } as const;
 export const NODES = { processes: ['coordinator', 'agent', 'registry'] } as const;
 
-/** The client methods that a token may call. Pass undefined if the cluster requires no tokens. */
+/**
+ * Lists the client API methods that a token may call. If `token` is undefined, because the cluster requires none, lists
+ * them all.
+ */
 export function methodsFor(
   token: Pick<TokenRecord, 'role' | 'queues'> | undefined,
   permissions: Permissions,

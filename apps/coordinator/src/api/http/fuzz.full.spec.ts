@@ -9,7 +9,10 @@ import type { OpenApiDocument } from './document.js';
 import { PROBLEM_TYPE } from './problems.js';
 import { SSE_TYPE } from './sse.js';
 
-/** For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test coordinator -- fuzz` */
+/**
+ * How many random requests to send. For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test
+ * coordinator -- fuzz`
+ */
 const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
 /** The default seed is fixed, because the test requires the requests to reach every operation. */
 const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
@@ -60,10 +63,13 @@ class ResponseChecker {
   }
 }
 
-/** How often each streaming operation was abandoned without an answer. */
+/** For each streaming API operation, how many requests the test has aborted because no response came in time. */
 const abandoned = new Map<string, number>();
 
-/** How long to wait for a stream to begin. Until an operation has answered once, each abandoned request doubles the wait. */
+/**
+ * How long to wait for a streaming API operation to respond. The test needs at least one response from every operation.
+ * So until the first response, the wait doubles after each request that timed out.
+ */
 function streamTimeoutMs(operationId: string, checker: ResponseChecker): number {
   if (checker.seen.has(operationId)) return STREAM_TIMEOUT_MS;
   return Math.min(HANG_LIMIT_MS, STREAM_TIMEOUT_MS * 2 ** (abandoned.get(operationId) ?? 0));

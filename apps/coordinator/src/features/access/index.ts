@@ -59,8 +59,8 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
 }
 
 /**
- * If the cluster was created with tokens required, writes that access mode to the replicated state, so that backups
- * include it. Returns the milliseconds until it should run again.
+ * If the cluster was created with tokens required, copies that setting into the replicated state, so that backups
+ * include it. Returns the number of milliseconds until this function should be called again.
  */
 function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
   if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;

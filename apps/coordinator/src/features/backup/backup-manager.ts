@@ -39,8 +39,8 @@ export interface LocalBackupStatus {
 }
 
 /**
- * How often to check whether a backup is due. A new leader also waits this long before its first backup, so that the
- * previous leader has aborted its own.
+ * How often to check whether a backup is due. A new leader also waits this long before its first backup. That gives the
+ * previous leader time to abort any backup that it was making.
  */
 export const CHECK_INTERVAL_MS = 5_000;
 export const RETRY_MS = 5 * 60_000;
@@ -54,11 +54,12 @@ type Code = 'leadChanged' | 'backupTimedOut' | 'backupOverdue' | 'copyIncomplete
 export class BackupManagerError extends TypedError<{ readonly code: Code }> {}
 
 /**
- * Runs scheduled backups, one at a time. The leader creates them. If it loses leadership it aborts, and the next leader
- * starts over. Every other member fetches a copy, unless it already finds the file in a shared directory.
+ * Makes scheduled backups, one at a time. Only the leader creates a backup. If it loses leadership, it aborts the
+ * backup and the next leader starts over. Every other member copies the finished backup, unless the file is already in
+ * a directory that they share.
  *
- * The next backup's due time follows from the newest backup that any member knows of, so nothing needs to be replicated
- * or persisted. The first backup is due at once.
+ * The next due time is computed from the newest backup that any member has, so no extra state needs to be replicated or
+ * stored. If there is no backup yet, one is due at once.
  */
 export class BackupManager implements LeaderTask {
   readonly runsWhileHeld = true;
@@ -139,7 +140,10 @@ export class BackupManager implements LeaderTask {
     return newest === undefined ? this.startedAtMs : (this.modules.times.next(newest.madeAtMs) ?? Infinity);
   }
 
-  /** Reports a backup as overdue once the leader has had enough time to either finish it or report a failure. */
+  /**
+   * Records a failure if a due backup has not appeared. It first allows the leader its full backup timeout, plus time
+   * to report.
+   */
   private checkOverdue(newest: StoredBackup | undefined, nowMs: number): void {
     const dueAtMs = this.dueAtMs(newest);
     if (nowMs < dueAtMs + this.modules.timeoutMs + 2 * CHECK_INTERVAL_MS) return;
@@ -191,7 +195,8 @@ export class BackupManager implements LeaderTask {
       this.recordFailure(error);
     } finally {
       cancel();
-      // Wait even for work that hangs after the abort, so that two backups never run at once.
+      // After an abort or a timeout, the backup may still be running. Wait for it, so that two backups never run at
+      // once.
       await working.catch(() => undefined);
     }
   }

@@ -59,9 +59,9 @@ export class BackupReader {
   }
 
   /**
-   * Restores the state and the finished jobs into a newly formatted data directory, and returns the restored state. The
-   * restored cluster starts no jobs until `synod cluster release`. Its log continues after the `base` slot in its
-   * identity. The state is written to disk only if its hash matches the backup's header.
+   * Restores the replicated state and the finished jobs into a newly formatted data directory, and returns the state.
+   * The state is written only if its hash matches the one in the backup's header. The restored cluster's log starts
+   * after slot `log.identity.base`. The cluster starts no jobs until an operator runs `synod cluster release`.
    */
   async restoreInto(
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
@@ -95,9 +95,9 @@ function asUsageError(path: string, error: unknown): unknown {
 }
 
 /**
- * Makes a newly created cluster start from this state instead of an empty state. The state is saved as a checkpoint at
- * the cluster's first log slot, `base + 1`. The log is marked as trimmed through that slot, so that a member without
- * the state is sent a snapshot instead of log entries. Reopen the data directory afterwards.
+ * Makes a newly created cluster start from the state in `machine` instead of an empty state. The state is saved as a
+ * checkpoint at the cluster's first log slot. The log is then marked as deleted up to that slot, so that members that
+ * join later are sent a snapshot of the state. The caller must reopen the data directory afterwards.
  */
 export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
@@ -112,8 +112,8 @@ export async function seedGroup(
 }
 
 /**
- * Writes the whole state to disk as the checkpoint. This covers the state machine's list of unsaved changes, so the
- * list is cleared, and later checkpoints write only newer changes.
+ * Writes the whole state to disk as a checkpoint. It also clears the state machine's list of unsaved changes, because
+ * this checkpoint already includes them.
  */
 async function writeCheckpoint(checkpoint: Durable['checkpoint'], machine: JobsStateMachine): Promise<void> {
   machine.takeChanges();

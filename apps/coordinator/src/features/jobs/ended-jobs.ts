@@ -7,7 +7,8 @@ import { findJobFor } from '../../api/access/caller.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
-// Finished jobs eventually leave the state machine. These functions fall back to the history for such jobs.
+// Operations on a job that may have finished. A finished job is eventually moved from the replicated state to the job
+// history on disk. If the state doesn't know a job, these functions look for it in the history.
 
 export interface EndedJobModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
@@ -28,7 +29,10 @@ export async function cancelJob({ propose, findJob }: EndedJobModules, command: 
   return isInHistory || expectReply(reply, 'jobCancelled').alreadyFinal;
 }
 
-/** Retries a job and returns its new revision. A job that has left the state is restored from its history record. */
+/**
+ * Retries a job and returns its new revision. A job that was already moved to the job history is first brought back
+ * from there.
+ */
 export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;

@@ -20,8 +20,8 @@ export interface JobsOptions {
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /**
-   * Reports that one submission on a stream was refused. The stream stays open, so the server doesn't see a failed
-   * call.
+   * Called when one submission on a stream is refused. The gRPC server can't notice such a failure by itself, because
+   * the stream stays open.
    */
   readonly failed: JobRpcModules['failed'];
 }
@@ -65,8 +65,8 @@ export function jobsFeature(
 }
 
 /**
- * Returns clients for the other members, leader first. Requests to list jobs are forwarded to them while this
- * coordinator's history lacks some finished jobs.
+ * Returns clients for the other members, the leader first. While this coordinator lacks the records of some finished
+ * jobs, it forwards requests for job lists to those members.
  */
 function otherJobClients({ members, leadership }: Kernel, transport: JobsOptions['transport']) {
   const { leader } = leadership;

@@ -4,7 +4,9 @@ import type { JsonSchema } from '../../api/http/message-schemas.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
 
-/** The log accepts 4 MiB of jobs per request. This limit leaves room for the same jobs as JSON. */
+/**
+ * The size limit for a submission's HTTP body. The jobs may take 4 MiB in the log, and their JSON form can be larger.
+ */
 const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
 
 const TEXT: JsonSchema = { type: 'string' };

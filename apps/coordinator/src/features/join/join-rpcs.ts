@@ -82,8 +82,9 @@ function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest,
     const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
     return callUnary(transport.clusterClient(other), 'inviteMember', request, options);
   };
-  // A relayed call is normally not relayed again. Here it must be: the call may have been relayed to this coordinator
-  // for its CA key, but only the leader can issue the token that admits a new member.
+  // Pass `false` for "already relayed", so that this call may be forwarded to the leader even if it was forwarded here.
+  // It may have come here because this coordinator has the CA key, but only the leader can issue the token that admits
+  // a new member.
   const inviteToGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
   return inviteWithCertificate({ clock, signer, others, ask, inviteToGroup }, request);
 }

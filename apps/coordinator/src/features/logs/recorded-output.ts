@@ -2,15 +2,18 @@ import type { AttemptRecord } from '@synod/jobs';
 import { failedPrecondition, RpcError, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 
-/** A job record keeps at most this many bytes from the end of each stream. A shorter tail is the whole output. */
+/**
+ * A job record keeps at most this many bytes from the end of stdout, and as many from stderr. If it holds fewer, it
+ * holds that stream's whole output.
+ */
 const MAX_TAIL_BYTES = 4_096;
 
 /**
- * A fallback for when the worker is gone. The attempt's record keeps the last few KiB (the tail) of stdout and stderr,
- * and this yields what they hold after the given offsets.
+ * Yields an attempt's output from its job record, for when the worker that ran it is gone. The record keeps only the
+ * last few KiB of stdout and of stderr. Output before the given offsets, which the caller has already read, is skipped.
  *
- * Returns false if output may be missing. That happens when a stream was partly read and is longer than its tail: the
- * tail's offset is then unknown, so it can't be joined to what was already read.
+ * Returns false if output may be missing. That happens if the caller has read part of a stream and the record holds
+ * only that stream's end. The record doesn't say at which offset that end begins, so the two parts can't be joined.
  */
 export function* recordedTail(
   { attempt, end }: AttemptRecord,

@@ -26,15 +26,21 @@ const UNREACHABLE_AFTER_MS = 10_000;
 const SCHEDULES_PER_PASS = 200;
 
 /**
- * Runs on the leader. Detects the alerts that no log entry triggers, namely late schedules and unavailable members, and
- * proposes them to the log.
+ * Raises the alerts that are caused by time passing rather than by a log entry: a schedule is late, or a member is
+ * unavailable. It runs on the leader, and proposes each alert as a command.
  */
 export class AlertMonitor implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly times = new ScheduleTimes();
-  /** Schedules whose deadline must be recomputed. Undefined means all schedules. */
+  /**
+   * The ids of the schedules for which the time at which they count as late must be recomputed. Undefined means all
+   * schedules.
+   */
   private changed: Set<string> | undefined;
-  /** The deadline of each schedule that can become late. An entry is removed when it is reported as late. */
+  /**
+   * By schedule id, the deadline for the schedule's next successful run. An entry is removed once the schedule is
+   * reported as late.
+   */
   private readonly deadlines = new Map<string, OwedSuccess & { readonly revision: number }>();
   private readonly reportedUnavailable = new Set<string>();
   private leaderSinceMs = 0;
@@ -53,7 +59,8 @@ export class AlertMonitor implements LeaderTask {
   }
 
   applied({ events, replies }: AppliedEntry): void {
-    // Start over, so that a new or changed notification also gets the alerts that are already active.
+    // A notification rule was added or changed. Forget which alerts were already raised, so that ongoing problems are
+    // reported to that rule too.
     if (replies.some((reply) => reply.type === 'notificationChanged' && reply.change !== 'unchanged')) this.reset();
     if (this.changed === undefined) return;
     for (const event of events) {

@@ -14,7 +14,9 @@ export interface NotificationsOptions {
   readonly smtp: NotifySettings['smtp'];
   /** The URL of the console that messages link to, or undefined if there is no console. */
   readonly consoleUrl: () => string | undefined;
-  /** True if scheduled backups have no passphrase. Such backups are not encrypted, and can't hold secret URLs. */
+  /**
+   * True if scheduled backups are written without encryption. Secret notification URLs must not end up in such backups.
+   */
   readonly makesPlainBackups: boolean;
 }
 

@@ -23,8 +23,8 @@ export interface ForwardingModules {
   readonly leader: () => NodeId | undefined;
   readonly proposals: LeaderProposals;
   /**
-   * Confirms the leadership with a quorum, and resolves with the applied slot. `promise` is the Paxos promise that the
-   * requesting follower holds.
+   * Prepares a linearizable read: has a quorum confirm that this node still leads, and resolves with the last applied
+   * log slot. `promise` names the ballot that the follower asking for the read has promised in Paxos.
    */
   readonly read: (promise: HeldPromise | undefined) => Promise<number>;
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
@@ -54,7 +54,8 @@ export async function answerForwarded(
   try {
     const appliedSlot = await modules.read(promiseOf(request));
     if (!heartbeats) return { requestId, readIndexed: { appliedSlot: String(appliedSlot) } };
-    // The quorum confirmed the ballot that this leader had before the await. That says nothing about a newer ballot.
+    // This node may have lost and regained leadership during the await. The quorum confirmed only the old ballot, so
+    // refuse if the ballot has changed.
     if (!equalBallots(modules.ballot(), before)) return { requestId, error: notLeading(modules) };
     return { requestId, heartbeatsConfirmed: { heartbeats: heartbeats.heartbeats, leader: ballotToWire(before) } };
   } catch {
@@ -79,9 +80,9 @@ function compared(
 }
 
 /**
- * Records the worker heartbeats that a follower relayed, as soon as they arrive. They are acknowledged later, once a
- * quorum has confirmed this leader. Disconnects are handled first, because a heartbeat in the same message may show
- * that the worker has reconnected.
+ * Records the worker heartbeats and disconnects that a follower forwarded to the leader. The heartbeats are not
+ * acknowledged here, but later, once a quorum has confirmed that this node still leads. Disconnects are recorded first,
+ * because the same message may hold a newer heartbeat from a worker that has reconnected.
  */
 function recordHeartbeats(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
   for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire))

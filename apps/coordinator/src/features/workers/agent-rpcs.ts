@@ -24,7 +24,10 @@ export interface AgentRpcModules {
   readonly proposeFor: ProposeFor;
 }
 
-/** The most concurrent session streams. A cluster of three can serve 10,000 workers with one coordinator down. */
+/**
+ * The most worker sessions that one coordinator accepts. With this limit, three coordinators can serve 10,000 workers
+ * even while one is down.
+ */
 const MAX_SESSIONS = 10_000;
 const RETRY_AFTER_MS = 1_000;
 
@@ -44,8 +47,9 @@ export function agentRpcs(modules: AgentRpcModules) {
           const wantedIntervalMs = modules.pace.intervalMs;
           tryWrite(stream, { sequence: String(sequence), leader: ballotToWire(ballot), wantedIntervalMs });
         };
-        // Use events rather than an async iterator: with thousands of workers, the iterator's overhead per message
-        // would double the cost. The handler never has to wait.
+        // Read heartbeats through stream events, not an async iterator. With thousands of workers, the iterator's
+        // overhead would double the cost of heartbeats. An iterator's backpressure isn't needed, because this handler
+        // never waits.
         stream.on('data', (request: WireHeartbeatRequest) => {
           try {
             const isOwn = isOwnHeartbeat(request.workerId, call, modules.session.view);
@@ -78,8 +82,8 @@ export function agentRpcs(modules: AgentRpcModules) {
 }
 
 /**
- * Refuses a heartbeat meant for another cluster. Acknowledging it would extend leases that only that cluster may
- * extend.
+ * Refuses a heartbeat from a worker that belongs to another cluster. An acknowledgement would extend the leases of the
+ * worker's jobs, which only its own cluster may do.
  */
 function checkCluster({ clusterId }: WireHeartbeatRequest, own: string): void {
   if (clusterId !== '' && clusterId !== own) throw new RequestRefusedError({ code: 'wrongCluster', clusterId: own });
@@ -115,7 +119,8 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
         await session.receive(request);
       }
     } catch (error) {
-      // End with the error before `sessions.closed` ends the stream normally, so that the worker learns the reason.
+      // Send the error now, so that the worker learns why its session ended. Otherwise `sessions.closed`, below, would
+      // end the stream without an error.
       session.end(error);
     } finally {
       streams -= 1;

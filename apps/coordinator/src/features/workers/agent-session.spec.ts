@@ -63,7 +63,8 @@ describe('agent session', () => {
     expect(coordinator.sessions.outdated).toBeUndefined();
     const refused = watched(coordinator.session(new TestStream()).receive(helloServing('k1', counter + 1)));
     await settled();
-    // The worker is closed without opening a session, because an open session could be assigned jobs.
+    // The refused worker must only be marked offline. No session may be opened for it, because it could then be
+    // assigned jobs.
     expect(coordinator.proposed.map(({ command }) => command.type)).toEqual(['closeWorker']);
     await coordinator.applyNext();
     expect(refused.state).toBe('CLUSTER_OUTDATED');
@@ -192,7 +193,7 @@ describe('agent session', () => {
       const coordinator = new TestCoordinator();
       const { session } = await coordinator.open();
       for (let sequence = 1; sequence < 64; sequence += 1) await session.receive(reports(sequence, []));
-      // Empty messages propose nothing, so they don't block the session.
+      // The empty messages above proposed no command, so they don't count towards the limit of 64 messages in flight.
       const [jobId = ''] = coordinator.state.submit(1);
       coordinator.assign(jobId);
       await settled();
@@ -313,8 +314,8 @@ describe('agent sessions', () => {
     const { fencingToken: last } = coordinator.state.refOf(before);
     const lost = { jobId, attempt: 1, fencingToken: { ...last, counter: last.counter + 1 } };
     const first = coordinator.state.assignment(jobId, 'w1');
-    // The job's revision after the lost attempt isn't known here, so try several. Only the assignment with the right
-    // revision is accepted.
+    // An assignment must name the job's current revision, and the revision after the lost attempt isn't known here. So
+    // propose four candidates. Only the right one is accepted.
     const again = [1, 2, 3, 4].map((later) => ({ ...first, jobRevision: first.jobRevision + later }));
     coordinator.apply(
       { type: 'assignJobs', assignments: [first] },

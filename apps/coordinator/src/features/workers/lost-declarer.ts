@@ -7,30 +7,30 @@ export interface LostDeclarerModules {
   readonly view: JobsView;
   readonly logger: Logger;
   /**
-   * Resolves once a quorum has confirmed this leader in a round that started after the call. Rejects if this node is
-   * not the leader.
+   * Checks that this node is still the leader, by asking a quorum after this call was made. Rejects if it is not the
+   * leader.
    */
   readonly confirm: () => Promise<unknown>;
-  /** Proposes only under the current leadership. The command is never resent or forwarded to another leader. */
+  /** Proposes a command, but only while this node's current term as leader lasts. It is never resent or forwarded. */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** The most attempts in one command. Each takes about 100 bytes, and a log entry holds 4 MiB. */
+/** The most attempts that one command declares lost. Each takes about 100 bytes, and a log entry holds 4 MiB. */
 const MAX_ATTEMPTS_PER_COMMAND = 5_000;
-/** The most commands proposed in one check. The next check handles the rest. */
+/** The most commands that one check for lost workers proposes. Any remaining losses are declared by the next check. */
 const MAX_COMMANDS = 500;
 
 /**
  * Declares attempts and workers lost when their heartbeats have been missing for too long.
  *
- * Running a lost attempt elsewhere is safe only if its worker's lease has expired, that is, if no leader acknowledged a
- * later heartbeat. This leader received none, but it may have been deposed without knowing while its successor
- * acknowledged heartbeats (P8). So after detecting the silence, it has a quorum confirm its leadership, and then checks
- * that the worker is still silent. No other leader can have acknowledged a heartbeat before that confirmation, and any
- * later acknowledgement comes after the lease has expired, however late the declaration is applied.
+ * A lost attempt may run elsewhere only if its worker's lease has expired. Any leader extends that lease by
+ * acknowledging a heartbeat. This node may have been replaced as leader without knowing it, and the new leader may be
+ * acknowledging the worker's heartbeats (pitfall P8 in docs/internals/mutants.md). So when a worker is silent, this
+ * node first has a quorum confirm that it still leads. It then checks that the worker is still silent. At that point
+ * the lease has certainly expired, and a later acknowledgement can't revive it.
  *
- * A worker may also come back in the meantime and get new assignments, which the old declaration must not affect. A
- * declaration is therefore never proposed twice or through another leader.
+ * The worker may later come back and get new assignments, which an old declaration must not affect. A declaration is
+ * therefore never proposed twice, and never forwarded to another leader.
  */
 export class LostDeclarer {
   private busy = false;
@@ -54,7 +54,8 @@ export class LostDeclarer {
       );
       await Promise.all(commandsFor(found).map((command) => this.modules.propose(command)));
     } catch (error) {
-      // This node is no longer the leader, or its log is full. The leader's next check finds the same losses.
+      // Proposing failed because this node no longer leads or its log is full. No retry is needed here: the next check,
+      // on whichever node leads, finds the same lost attempts.
       logger.info({ error }, 'lost attempts were not declared');
     } finally {
       this.busy = false;

@@ -5,9 +5,9 @@ import type { WireSessionResponseInput } from '@synod/wire';
 
 /** The most bytes of assignments in one message: a quarter of the transport's limit. */
 const MAX_ASSIGNMENT_BYTES = 2 * 1024 * 1024;
-/** The most bytes of reports in one command: half of a log entry's limit. */
+/** The most bytes of attempt reports that go into one log command: half of a log entry's size limit. */
 const MAX_REPORT_BYTES = 2 * 1024 * 1024;
-/** The bytes allowed for the field names, ids and numbers of one report in the log. */
+/** The estimated size in the log of an attempt report's fixed parts: its field names, ids and numbers. */
 const REPORT_FRAME_BYTES = 400;
 /** The most bytes that one UTF-16 code unit takes when it is escaped in JSON. */
 const ESCAPED_BYTES = 6;
@@ -21,9 +21,9 @@ export function assignmentMessages(
     const { jobId, attempt, fencingToken, spec, part, gpus } = active;
     return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
   });
-  // Consecutive items of one workflow step share the results of earlier steps as input, so those bytes are counted only
-  // once. If a step's items are split across messages, each message repeats the results. A message can therefore exceed
-  // its estimate by one copy of them.
+  // Estimate the size of each assignment. All tasks of one workflow step get the same input: the results of earlier
+  // steps. A message carries that input once for consecutive tasks, so it is counted only for the first task. If the
+  // tasks are split across messages, each message repeats the input, and can exceed its estimate by that much.
   let last: { readonly spec: JobSpec; readonly input: PartInput | undefined; readonly bytes: number } | undefined;
   const bytesOf = ({ spec, input }: AssignedAttempt): number => {
     const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;

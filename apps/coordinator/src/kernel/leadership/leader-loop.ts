@@ -18,8 +18,8 @@ export type LoopPass = () => number | Promise<number>;
 /** Runs a function repeatedly while this node leads. Its calls, including their asynchronous work, never overlap. */
 export class LeaderLoop {
   /**
-   * Numbers the current leadership, so that work left from an earlier one can be ignored. 0 while this node doesn't
-   * lead.
+   * A number that identifies this node's current term as leader, so that work left over from an earlier term can be
+   * ignored. It is 0 while this node is not the leader.
    */
   private current = 0;
   private leaderships = 0;
@@ -38,8 +38,8 @@ export class LeaderLoop {
   }
 
   /**
-   * Starts the loop, once this node leads and has applied all recovered entries. Returns false if it is already
-   * running.
+   * Starts the loop. Call it once this node is the leader and has applied all entries from earlier leaders. Returns
+   * false if the loop is already running.
    */
   lead(): boolean {
     if (this.leading) return false;
@@ -63,8 +63,8 @@ export class LeaderLoop {
   }
 
   /**
-   * Schedules the next iteration within `waitMs`, by default right after this turn of the event loop. This is cheap if
-   * an iteration is already due by then.
+   * Makes the loop run again within `waitMs`, or by default right after the current turn of the event loop. Does
+   * nothing if a run is in progress or already scheduled by then, so it is cheap to call often.
    */
   wake(waitMs = 0): void {
     if (!this.leading || this.busy) return;

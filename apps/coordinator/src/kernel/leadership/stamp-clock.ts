@@ -12,12 +12,13 @@ export interface StampClockModules {
 }
 
 /**
- * A jump of the wall clock is accepted only after it has lasted this long and a majority has reported a matching time.
+ * How long a jump of the wall clock must last before it is accepted. A majority of the members must also report a time
+ * that matches the new one.
  */
 const CONFIRM_MS = 2_000;
 /**
- * While timestamps are ahead of the real time, they advance at this fraction of normal speed until the real time
- * catches up. Freezing them instead would stall everything that waits for a delay to end.
+ * The speed of the log's timestamps, as a fraction of real time, while they are ahead of the wall clock. Slowing them
+ * lets the wall clock catch up. Stopping them completely would stall every job that waits for a delay to end.
  */
 const SPEED_WHILE_AHEAD = 0.5;
 
@@ -27,36 +28,42 @@ interface Reading {
 }
 
 /**
- * The wall clock that a leader uses to timestamp entries and to decide what is due. It protects against clock jumps.
+ * The wall clock that a leader uses to timestamp log entries and to decide what is due. It protects against clock
+ * jumps.
  *
- * The state's time is the highest stamp so far and never falls. One stamp that is an hour ahead would stall every delay
- * for an hour, under later leaders too. A replica gives up leadership when its clock is off, but noticing that takes a
- * round of polls, and entries are stamped meanwhile.
+ * The replicated state's time is the highest timestamp so far, and never falls. A single timestamp that is an hour
+ * ahead would therefore stall every delayed job for an hour, even under later leaders. A leader with a wrong clock does
+ * step down, but only after its next exchange with its peers, and it timestamps entries until then.
  *
- * So this clock ignores a jump of more than `maxSkewMs` and continues by the monotonic clock. It accepts the new time
- * once a majority of the group has reported that time after the jump, which means that the old time was wrong or the
- * whole group was paused. A stamp is therefore off by at most `maxSkewMs`, unless a majority of the clocks is wrong.
+ * So when the system clock jumps by more than `maxSkewMs`, this clock ignores the jump and keeps counting with the
+ * monotonic clock. It accepts the new time once a majority of the members reports that time too. A timestamp is
+ * therefore wrong by at most `maxSkewMs`, unless a majority of the clocks is wrong.
  *
- * A new leader continues from its predecessor's stamps in the same way. If one of three members is unreachable and the
- * clocks of the other two differ, there is no way to tell which is right, and neither may move the time.
+ * A new leader treats a difference between its own clock and the previous leader's timestamps as such a jump. It keeps
+ * counting from those timestamps until a majority agrees with its own clock.
  */
 export class StampClock implements Clock {
-  /** The last time that `wallMs` returned. While undefined, the wall clock is trusted. */
+  /**
+   * The last time that `wallMs` returned, from which jumps are measured. While it is undefined, the system clock is
+   * accepted as it is.
+   */
   private last: Reading | undefined;
   /** The previous leader's newest timestamp, and the monotonic time at which its entry was applied here. */
   private previousLeader: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
   /**
-   * True while this clock still counts on from the previous leader's last timestamp. It may then differ from the local
-   * clock merely because that leader's entries were applied late here, so the difference is not logged as a warning.
+   * True while a new leader is still counting on from the previous leader's last timestamp. That count starts when the
+   * entry is applied here, which may be late. A difference from the local clock is then expected, so it is not logged
+   * as a warning.
    */
   private isInherited = false;
 
   constructor(private readonly modules: StampClockModules) {}
 
   /**
-   * Records the state's time after another leader's entry was applied. Ignores entries that didn't advance the time.
+   * Called on a follower after it has applied a log entry. Remembers the replicated state's time, so that this node can
+   * continue from that time if it becomes the leader. Does nothing if the time has not advanced.
    */
   followed(timeMs: number): void {
     if (this.leading || timeMs <= (this.previousLeader?.wallMs ?? 0)) return;
@@ -64,8 +71,8 @@ export class StampClock implements Clock {
   }
 
   /**
-   * Must be called before a new leader timestamps any entry. Leader tasks start too late for that, so this class isn't
-   * one.
+   * Tells this clock whether this node is the leader. A new leader must call it before it timestamps any log entry.
+   * That is why this class is not a `LeaderTask`: those are started too late.
    */
   setLeading(leading: boolean): void {
     if (leading === this.leading) return;
@@ -124,7 +131,10 @@ export class StampClock implements Clock {
     return Math.round(wallMs);
   }
 
-  /** Whether a majority, counting this node, has reported a time close to the local wall clock after `sinceMs`. */
+  /**
+   * Whether a majority of the voters, counting this node, agrees with this node's wall clock. Only peers that were
+   * heard from after `sinceMs` count.
+   */
   private isConfirmed(sinceMs: number): boolean {
     const { memberCount, status, maxSkewMs } = this.modules;
     let agree = 1;

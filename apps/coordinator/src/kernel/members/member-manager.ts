@@ -27,12 +27,13 @@ type Change = (members: readonly Member[]) => readonly Member[];
 const CHECK_INTERVAL_MS = 250;
 const RETRY_MS = 20;
 /**
- * A membership change takes only a round trip or two. The timeout is generous, so that a change reported as failed
- * doesn't take effect afterwards.
+ * How long to wait for a membership change to take effect. A change normally takes only a round trip or two. The
+ * timeout is much longer, so that a change is unlikely to take effect after it was reported as failed.
  */
 const CHANGE_TIMEOUT_MS = 10_000;
 /**
- * A joining member gets its vote when it lacks at most this many slots, few enough to catch up before its next reply.
+ * A joining member gets its vote once its log is at most this many slots behind. A gap this small closes almost at
+ * once.
  */
 export const CAUGHT_UP_SLOTS = 200;
 
@@ -107,8 +108,9 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * Explains why a group of these members would have no quorum; empty if it would have one. Only messages received
-   * after this call count, because a member that answered a moment ago may be down by now.
+   * Checks that a majority of the voters among `members` is reachable. Returns an explanation if not, and otherwise an
+   * empty string. A voter counts as reachable only if it is heard from after this call, because one that answered a
+   * moment ago may be down by now.
    */
   private async whyNoQuorum(members: readonly Member[]): Promise<string> {
     const { clock } = this.modules;
@@ -124,8 +126,9 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * Explains why changing to these members would lose finished jobs; empty if it wouldn't. A new member votes long
-   * before it has fetched the history, so the last member with a complete history must stay until then.
+   * Checks that changing to `members` keeps a member that has the records of all finished jobs. Returns an explanation
+   * if not, and otherwise an empty string. The check is needed because a new member gets its vote long before it has
+   * copied those records.
    */
   private async whyHistoryWouldBeLost(members: readonly Member[]): Promise<string> {
     const stays = (id: NodeId): boolean => members.some(({ nodeId }) => nodeId === id);
@@ -200,8 +203,8 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * Returns the next automatic change, if any: promoting learners that have caught up, or recording members' new
-   * addresses.
+   * Returns the next membership change that the leader should make by itself, if any. It either gives the vote to
+   * joining members that have caught up, or records members' new addresses.
    */
   private dueChange(): Change | undefined {
     const { host, roster, logger } = this.modules;
@@ -211,7 +214,7 @@ export class MemberManager implements LeaderTask {
     const ready = members.filter((member) => !member.votes && hasCaughtUp(member.nodeId, status, CAUGHT_UP_SLOTS));
     const gone = new Set(ready.flatMap(({ replaces }) => (replaces === undefined ? [] : [replaces])));
     const voters = members.filter(({ nodeId, votes }) => votes && !gone.has(nodeId)).length + ready.length;
-    // A group of two stops when either member is down, so a single voter waits until it can grow to three.
+    // Don't go from one voter to two: a group of two stops when either is down. Wait until there can be three voters.
     if (ready.length > 0 && (voters !== 2 || members.filter(({ votes }) => votes).length !== 1)) {
       logger.info({ members: idsOf(ready), leaving: [...gone] }, 'coordinators that caught up get their vote');
       return (all) => all.filter(({ nodeId }) => !gone.has(nodeId)).map((member) => voting(member, ready));

@@ -11,8 +11,8 @@ export interface RosterMember {
 }
 
 /**
- * The latest members and addresses that this coordinator knows. Look a member up here for each call, or subscribe with
- * `onChange` to keep long-lived connections current.
+ * The cluster's members and their addresses, as far as this coordinator knows them. Both can change at any time. So
+ * look a member up for each call, or subscribe with `onChange` to keep a long-lived connection up to date.
  */
 export class Roster {
   /** Addresses that are newer than those in the log. `bySelf` is true if the member reported the address itself. */
@@ -66,7 +66,8 @@ export class Roster {
   }
 
   /**
-   * Records an unconfirmed address, which is used until the member reports its own. The member need not be known yet.
+   * Records an address for a member that did not come from the member itself. It is used until the member reports its
+   * own address. `id` may be a member that this coordinator doesn't know yet.
    */
   suggestAddress(id: NodeId, address: string): void {
     this.moved.set(id, { address, bySelf: false });
@@ -100,8 +101,8 @@ export class Roster {
 }
 
 /**
- * Returns the members stored in the log's identity: the founding members, or the set that this coordinator got on
- * joining.
+ * Returns the members that were recorded when this coordinator's data directory was created. They are the cluster's
+ * founding members or, if this coordinator joined later, the members at that time.
  */
 export function membersOf({ joined, initialMembers }: LogIdentity): MemberSet {
   if (joined !== undefined) return joined;

@@ -9,10 +9,15 @@ const REQUEST = { aboveSlot: '10', resumeSnapshotId: '', fromChunk: 0 } as WireF
 
 const CHUNKS = 3;
 
-/** The reading member is not among the peers, so only its open streams can keep the log from being trimmed. */
+/**
+ * A replica status that lists no peers. Log entries are then kept for the fetching member only while its stream is
+ * open.
+ */
 const STATUS_WITHOUT_PEERS = { imageSlot: 20, appliedSlot: 30, peers: [] } as unknown as ReplicaStatus;
 
-/** A server whose snapshot becomes ready when the test decides, and one member that reads the stream. */
+/**
+ * A test fixture: a snapshot server and one member that fetches from it. The test decides when the snapshot is ready.
+ */
 class Bench {
   readonly clock = new VirtualClock();
   readonly received: WireFetchSnapshotResponseInput[] = [];

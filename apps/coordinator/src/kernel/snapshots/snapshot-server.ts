@@ -16,17 +16,23 @@ export interface SnapshotServerModules {
   readonly logger: Logger;
 }
 
-/** The most concurrent transfers. Each one competes with the log for the disk and the network. */
+/**
+ * The most snapshots that are sent at once. Each transfer takes disk and network capacity away from log replication.
+ */
 const MAX_TRANSFERS = 2;
 const RETRY_AFTER_MS = 2_000;
 /**
- * The pause between two chunks. Sending a chunk of about 1 MiB blocks this process for about 3 ms. That can delay the
- * whole group, because this member may be the leader or be needed for every quorum.
+ * The pause between sending two chunks of a snapshot. Sending one chunk (about 1 MiB) blocks this process for about 3
+ * ms. Without pauses the whole cluster could slow down, because this member may be the leader or be needed for a
+ * quorum.
  */
 const CHUNK_INTERVAL_MS = 25;
-/** The interval of keepalives while a snapshot is being created. It is well below the fetcher's timeout. */
+/** How often a keepalive is sent to a member that waits for a snapshot to be created, so that it doesn't time out. */
 const PREPARING_INTERVAL_MS = 2_000;
-/** The longest that log trimming waits for a member to catch up after it requested a snapshot. */
+/**
+ * A member that fetched a snapshot needs the log entries that follow it. They are kept for that member for at most this
+ * long.
+ */
 const MAX_HOLD_MS = 10 * 60_000;
 /** A member counts as caught up when it is at most this many slots behind. */
 const CAUGHT_UP_SLOTS = 2_000;
@@ -37,7 +43,11 @@ interface Hold {
   streams: number;
 }
 
-/** Serves snapshots of the checkpoint to other members, and tracks which log slots they need afterwards (P19). */
+/**
+ * Sends snapshots of this node's checkpoint to members that have fallen behind. It also tracks which log entries those
+ * members need after the snapshot, so that the entries aren't deleted before they have caught up (pitfall P19 in
+ * docs/internals/mutants.md).
+ */
 export class SnapshotServer {
   private readonly holds = new Map<NodeId, Hold>();
   private transfers = 0;
@@ -49,9 +59,9 @@ export class SnapshotServer {
   }
 
   /**
-   * Streams a snapshot to `peer`, reading each chunk only after the previous one was consumed. Throws
-   * SNAPSHOT_UNAVAILABLE if the checkpoint is not above the requested slot, and TOO_MANY_TRANSFERS at the transfer
-   * limit.
+   * Streams a snapshot to `peer`. Each chunk is read from disk only after the previous one was consumed. Throws
+   * SNAPSHOT_UNAVAILABLE if this node has no checkpoint later than `request.aboveSlot`. Throws TOO_MANY_TRANSFERS if
+   * `MAX_TRANSFERS` snapshots are already being sent.
    */
   async *serve(peer: NodeId, request: WireFetchSnapshotRequest): AsyncGenerator<WireFetchSnapshotResponseInput> {
     if (this.transfers >= MAX_TRANSFERS) {
@@ -63,7 +73,8 @@ export class SnapshotServer {
     let snapshot: OutgoingSnapshot | undefined;
     try {
       const aboveSlot = unsignedFromWire(request.aboveSlot, 'above_slot');
-      // Keep the log after the checkpoint from being trimmed while the snapshot is being created.
+      // The peer will need the log entries that follow the checkpoint. Protect them from deletion now, because creating
+      // the snapshot takes a while.
       hold = this.holdFor(peer, this.modules.status()?.imageSlot ?? 0);
       creating = this.modules.source.latest({ aboveSlot, resumeId: request.resumeSnapshotId });
       yield* this.keepalives(creating);
@@ -86,7 +97,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Yields keepalives until `creating` settles, because creating a large snapshot takes longer than the peer's timeout.
+   * Yields keepalive messages until the snapshot has been created, or creating it has failed. Without them, the waiting
+   * peer would time out on a large snapshot.
    */
   private async *keepalives(creating: Promise<unknown>): AsyncGenerator<WireFetchSnapshotResponseInput> {
     const settled = creating.then(
@@ -132,7 +144,10 @@ export class SnapshotServer {
     logger.info({ peer, snapshotId }, 'a member has fetched a snapshot from here');
   }
 
-  /** Returns, for each member that is catching up from a snapshot, the slot after which it needs the log. */
+  /**
+   * Returns one slot for each member that is catching up from a snapshot. The log entries after that slot must be kept
+   * for the member.
+   */
   servedSlots(): readonly Slot[] {
     const status = this.modules.status();
     if (status === undefined) return [];
@@ -143,8 +158,9 @@ export class SnapshotServer {
       const reachedSlot = known?.chosenThroughSlot ?? 0;
       const at = Math.max(hold.slot, reachedSlot);
       const gone = known === undefined || !isReachable(known, nowMs);
-      // Stop keeping the log for a peer that is unreachable, takes too long or has caught up. Judge catching up by the
-      // peer's reported progress, because the log keeps growing while the peer restores the snapshot.
+      // Stop keeping log entries for a peer that is unreachable, has taken too long or has caught up. Having downloaded
+      // the snapshot doesn't mean caught up, because the log keeps growing meanwhile. So use the slot that the peer
+      // reports.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);
       else slots.push(at);
@@ -153,8 +169,8 @@ export class SnapshotServer {
   }
 
   private holdFor(peer: NodeId, slot: Slot): Hold {
-    // A `Hold` keeps the log from being trimmed for one peer. Concurrent streams to that peer share the same object, so
-    // that its count of open streams stays correct.
+    // A `Hold` protects the log entries that one peer needs from deletion. Reuse the peer's existing `Hold`, because it
+    // counts all open snapshot streams to that peer.
     const hold = this.holds.get(peer) ?? { slot, sinceMs: 0, streams: 0 };
     hold.slot = slot;
     hold.sinceMs = this.modules.clock.monotonicMs();

@@ -23,8 +23,8 @@ export interface OutgoingSnapshot {
 /** Provides snapshots for other members. */
 export interface SnapshotSource {
   /**
-   * Returns the snapshot `resumeId` if it still exists, else a snapshot above `aboveSlot`. Undefined if the checkpoint
-   * is not above that slot.
+   * Returns a snapshot to send. That is the snapshot `resumeId` if it still exists, and otherwise one taken later than
+   * log slot `aboveSlot`. Returns undefined if this node's checkpoint is not later than `aboveSlot`.
    */
   latest(wanted: {
     readonly aboveSlot: Slot;

@@ -23,17 +23,20 @@ export interface PeerSenderModules {
   readonly timers: Timers;
   readonly logger: Logger;
   /**
-   * Called once when an established stream breaks or the first connection attempt fails. Failed reconnects are not
-   * reported, because each report starts an election round.
+   * Called when an established stream to the peer breaks, or when the first attempt to connect fails. It is not called
+   * for failed reconnects, because every call starts a round of leader election.
    */
   readonly disconnected: (peer: NodeId) => void;
-  /** Called when the peer belongs to a restored or recovered group that has replaced this node's group. */
+  /**
+   * Called when the peer reports that this node's cluster is obsolete, because a restored or recovered cluster has
+   * replaced it.
+   */
   readonly superseded: (reason: string) => void;
   /** Called with a message that the peer sent back on this stream, because it has no stream of its own to this node. */
   readonly received: (message: Message) => void;
 }
 
-/** The error reason with which a member refuses a stream from a group that its own group has replaced. */
+/** The error reason that tells a connecting node that its cluster was replaced by a restored or recovered one. */
 export const GROUP_SUPERSEDED = 'GROUP_SUPERSEDED';
 /**
  * The most messages queued while the stream is blocked. Further messages are dropped, and the consensus core resends
@@ -46,8 +49,8 @@ const REFUSALS: readonly string[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED'];
 const RECONNECT_DELAY_MS = 100;
 
 /**
- * The outgoing stream to one peer. Paxos tolerates lost and reordered messages, so a full queue or a broken stream
- * simply drops them. What matters is that a broken stream is reported at once.
+ * The outgoing stream of consensus messages to one peer. Messages are dropped if the queue is full or the stream is
+ * broken, which Paxos tolerates. A broken stream is reported at once, so that a lost leader is replaced quickly.
  */
 export class PeerSender {
   private queue: Message[] = [];

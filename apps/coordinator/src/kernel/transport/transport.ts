@@ -17,19 +17,25 @@ import type { ForwardCall } from '../leadership/leader-link.js';
 import type { Roster } from '../members/roster.js';
 import { PeerSender } from './peer-exchange.js';
 
-/** Sends a message to a node that is not in the roster, as a response on the stream that the node opened. */
+/** Sends a message to a node that is not a known member. The message goes back on the stream that the node opened. */
 export type SendReply = (message: Message) => void;
 
 export interface Transport {
   send(message: Message): void;
-  /** Registers an incoming stream from a node as a way to answer it. Returns a function that unregisters the stream. */
+  /**
+   * Registers a stream that node `from` opened, so that messages to that node can be sent back on it. Returns a
+   * function that unregisters the stream.
+   */
   registerStream(from: NodeId, answer: SendReply): () => void;
-  /** Opens a stream to the leader. Undefined if the leader is not in the roster, as when it is removing itself. */
+  /**
+   * Opens a stream for forwarding requests to the leader. Returns undefined if the leader is not a known member, which
+   * happens while it removes itself from the cluster.
+   */
   openForward(leader: NodeId): ForwardCall | undefined;
   jobClient(coordinatorId: NodeId): InstanceType<(typeof services)['JobService']> | undefined;
   /**
-   * Calls GetJobLogs on a member, over a separate connection because the reader may be slow. Undefined for a
-   * non-member.
+   * Streams a job's output from another member. It uses a separate connection, so that a slow reader doesn't delay
+   * other calls. Returns undefined if `from` is not a member.
    */
   jobLogs(
     from: NodeId,
@@ -150,7 +156,10 @@ function clientPools(security: RpcSecurity) {
   };
 }
 
-/** Reports a removed member as unreachable, so that callers treat it like any member that doesn't answer. */
+/**
+ * Throws the error for a call to a removed member. It is an "unreachable" error, so callers treat it like any member
+ * that is down.
+ */
 function noMember(id: NodeId): never {
   throw unavailable('UNREACHABLE', `${id} is no longer a member of this cluster.`);
 }

@@ -23,10 +23,10 @@ export interface LineageModules {
   readonly createGroup: (origin: GroupOrigin) => Group;
 }
 
-/** What a fault supplies when it destroys a group. */
+/** The inputs for a simulated disaster, in which the consensus group is destroyed and replaced by a new one. */
 export interface Disaster {
   readonly random: SeededRandom;
-  /** Repairs all active faults, because the next group starts on fresh machines. */
+  /** Repairs all injected faults that are still active, because the replacement group starts on fresh machines. */
   readonly endFaults: () => void;
 }
 
@@ -41,8 +41,8 @@ interface FormerGroup {
 }
 
 /**
- * The wall-clock time between two recoveries. A new group derives its first slot number from the clock. With an hour
- * between them, the old group's slot numbers never reach those of the new group.
+ * How far the simulated wall clock is moved ahead for each recovery. A recovered group derives its first log slot
+ * number from the clock. An hour's lead puts that number above every slot that the old group used.
  */
 const HOUR_MS = 3_600_000;
 /** The wall-clock time on a machine whose clock battery has died: one minute after the epoch. */
@@ -50,8 +50,9 @@ const DEAD_CLOCK_MS = 60_000;
 const POLL_INTERVAL_MS = 20;
 
 /**
- * Tracks the current group and the groups that it replaced by recovery or restore. Members of the former groups are
- * restarted later. They must be ignored by the current members, and by clients that have seen the current group.
+ * Tracks the current consensus group and the former groups that it replaced, through disaster recovery or a restore
+ * from backup. The simulation later restarts the members of former groups. It checks that they are ignored by the
+ * current members, and by every client that has seen the current group.
  */
 export class Lineage {
   private readonly former: FormerGroup[] = [];
@@ -89,7 +90,8 @@ export class Lineage {
   }
 
   /**
-   * Delivers a packet to every host with the target's name. Groups reuse names, so some recipients are in other groups.
+   * Delivers a packet to every host named `to`. A replacement group can reuse the node names of the group that it
+   * replaced, so the packet may also reach hosts outside the sender's group.
    */
   deliver(from: NodeId, to: NodeId, packet: Packet): void {
     const clusterId = packet.kind === 'core' ? packet.message.header.clusterId : packet.clusterId;
@@ -104,7 +106,10 @@ export class Lineage {
     }
   }
 
-  /** Whether clients accept a reply from this group. They refuse a group once they have seen a later one. */
+  /**
+   * Whether clients accept a reply from this consensus group. They refuse it once they have seen a group that replaced
+   * it.
+   */
   isFollowed({ origin: { clusterId, base } }: Group): boolean {
     try {
       this.followed.follow(clusterId, base);
@@ -117,8 +122,9 @@ export class Lineage {
   }
 
   /**
-   * Picks the survivors for a recovery: voters with their disks, at least one of which has the group's state. Usually
-   * picks a single voter that lags behind. Returns an empty list if the pick has no usable state.
+   * Picks the hosts that survive a disaster, from whose disks the group is then recovered. They are voters, and at
+   * least one of them must hold the replicated state. Usually the result is a single voter whose log is behind. Returns
+   * an empty list if none of the picked voters holds the state.
    */
   survivors(random: SeededRandom): readonly SimulatedHost[] {
     const { latest, voters } = this;
@@ -130,8 +136,8 @@ export class Lineage {
   }
 
   /**
-   * Two voters that accepted different values for a chosen slot, one of them the chosen value, while neither knows that
-   * the slot is chosen. This is the hardest case for a recovery.
+   * Finds the hardest pair of survivors for a disaster recovery: two voters that accepted different values for the same
+   * slot. One of the values was chosen, but neither voter knows that.
    */
   get disagreeingPair(): readonly SimulatedHost[] | undefined {
     const { latest, voters } = this;
@@ -139,7 +145,10 @@ export class Lineage {
     return pairs.find((pair) => pair.some((host) => hasState(latest, host)) && disagree(latest, pair));
   }
 
-  /** Recovers the group from the survivors. All other members are declared permanently lost, but come back later. */
+  /**
+   * Replaces the group with a new one that is built from the survivors' disks. The recovery assumes that all other
+   * members are gone for good, but the simulation restarts them later.
+   */
   recover(survivors: readonly SimulatedHost[], disaster: Disaster): void {
     const { events } = this.modules;
     if (this.isReplacing || survivors.length === 0) return;
@@ -163,7 +172,10 @@ export class Lineage {
     return { of: latest.origin, slot, atMs, machine: host.copyState(), truth: truthAt(latest, slot) };
   }
 
-  /** Restores the group from a backup. Half of the time it restores twice, and the second group must win. */
+  /**
+   * Replaces the group with one restored from a backup. Half of the time, the backup is restored twice in a row, and
+   * the second restored group must then replace the first.
+   */
   restore(backup: Backup, disaster: Disaster): void {
     if (this.isReplacing) return;
     const times = disaster.random.chance(0.5) ? 2 : 1;
@@ -176,8 +188,8 @@ export class Lineage {
   }
 
   /**
-   * True once all former groups have been restarted, and every host in them that can find out that its group was
-   * replaced has shut down.
+   * True once every replaced group has been restarted, and each of its hosts that is able to learn of the replacement
+   * has shut itself down.
    */
   get areSettled(): boolean {
     return this.former.every(
@@ -193,7 +205,7 @@ export class Lineage {
     return running.length === 0 ? '' : `; of former groups: ${running.join('; ')}`;
   }
 
-  /** Checks that no group reuses a cluster id or a slot of an earlier group. */
+  /** Checks that each replacement group has a new cluster id, and starts its log above all slots of earlier groups. */
   expectApart(): void {
     const { all } = this;
     all.forEach(({ origin: { clusterId, base } }, index) => {
@@ -223,7 +235,8 @@ export class Lineage {
     checkOutcome(group, clients);
     const origin = createOrigin(group);
     const next = createGroup(origin);
-    // The survivor whose data directory became the new group can't come back as a member of the old group.
+    // A survivor that became a member of the new group has had its disk converted, so it can't restart in the old
+    // group.
     const isSpent = (host: SimulatedHost): boolean =>
       survivors.includes(host) && next.fleet.get(host.nodeId) !== undefined;
     const remainingHosts = left.filter((host) => !isSpent(host));
@@ -245,8 +258,8 @@ export class Lineage {
   }
 
   /**
-   * Restarts a former group once clients have seen the current group. Until then, clients would be right to accept
-   * replies from the former group.
+   * Restarts the hosts of a group that has been replaced. It waits until clients have seen the replacement group,
+   * because before that, clients have no way to know that the old group's replies are outdated.
    */
   private comeBack(former: FormerGroup): void {
     const { serving } = this.latest.fleet;
@@ -259,8 +272,8 @@ export class Lineage {
   }
 
   /**
-   * Shuts down `from`, a member of a replaced group, as if node `by` of the new group had told it about the
-   * replacement. Does nothing if the link between them is cut.
+   * Simulates a member of a replaced group being told that it was replaced: node `from` shuts down. Node `by` is the
+   * member of the new group that tells it. Does nothing if the network link between the two is cut.
    */
   private shutDownOutdated(clusterId: string, from: NodeId, by: NodeId): void {
     const outdated = this.former.find(({ group }) => group.origin.clusterId === clusterId)?.group.fleet.get(from);
@@ -276,9 +289,10 @@ export class Lineage {
   }
 
   /**
-   * True if a member of a former group is certain to find out that its group was replaced. It must be running, and the
-   * current group must descend from its group. Also, a reachable current member must have the name of one of its peers,
-   * so that its messages arrive there.
+   * True if this host of a replaced group is certain to learn of the replacement, and so must shut down. The host must
+   * be running and able to reach the current group. The current group must have been recovered or restored from the
+   * host's group, directly or indirectly. And a running current member must have the same name as one of the host's old
+   * peers, because the host sends messages only to those names.
    */
   private shouldShutDown({ group, isApart }: FormerGroup, host: SimulatedHost): boolean {
     const { origin, fleet } = this.latest;

@@ -5,7 +5,8 @@ import { latin1 } from './key-value.js';
 /** The messages with which hosts transfer snapshots. They are separate from the core's messages. */
 export type SnapshotBody =
   /**
-   * Requests chunk `nextChunk` of the snapshot at `slot`, or else the first chunk of any snapshot above `aboveSlot`.
+   * Requests chunk number `nextChunk` of the snapshot that was taken at `slot`. If the peer doesn't have that snapshot,
+   * it sends the first chunk of any snapshot later than `aboveSlot`.
    */
   | {
       readonly type: 'ask';

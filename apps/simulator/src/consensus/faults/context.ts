@@ -20,15 +20,21 @@ export interface FaultModules {
   /** Sends a node many commands at once, so that many slots are undecided when it crashes. */
   readonly surge: (host: SimulatedHost) => void;
   /**
-   * If true, a disk that acknowledged writes before they were durable returns from a power cut without those writes,
-   * and nobody detects the loss. Paxos can't tolerate that.
+   * If true, a node rejoins after a power cut even though its disk lost writes that it had acknowledged, and nobody
+   * notices the loss. Paxos is not safe under this fault.
    */
   readonly liarsReturn: boolean;
 }
 
-/** What one injected fault can use. It has its own `random`. `named` is the target node, if the plan specifies one. */
+/**
+ * Everything that the code of one injected fault can use. Each fault gets its own random number generator. `named` is
+ * the node to attack, if the simulation's plan specifies one.
+ */
 export interface FaultContext extends FaultModules, Disaster {
-  /** The hosts of the current group. The checkers and the operator below also belong to that group. */
+  /**
+   * The hosts of the current consensus group. After a disaster recovery, this and the fields below refer to the new
+   * group.
+   */
   readonly hosts: readonly SimulatedHost[];
   readonly checker: Checker;
   readonly operator: MemberOperator;

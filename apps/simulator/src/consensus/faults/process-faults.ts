@@ -39,8 +39,9 @@ export function crash(context: FaultContext, hosts: readonly SimulatedHost[]): (
 }
 
 /**
- * Crashes a node involved in a snapshot transfer: the sender (so that the transfer must resume from another peer), the
- * leader during an install, or the receiver before it has trimmed its log.
+ * Crashes a node during a snapshot transfer. The victim is one of three: the sender, so that the transfer must resume
+ * from another peer; the leader, while a member installs a snapshot; or the receiver, after it has saved the snapshot
+ * but before it has trimmed its log.
  */
 function crashServer(context: FaultContext): (() => void) | undefined {
   const { random, hosts } = context;

@@ -10,8 +10,9 @@ import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/handlers/staged-jobs.js';
 
 /**
- * Commands that start jobs or advance time. After a restore from backup, they are refused until an operator releases
- * the cluster. All other commands stay allowed, so that operators can inspect and fix the state first.
+ * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster
+ * release`. They are the commands that start jobs or advance time. All others are allowed, so that operators can
+ * inspect and fix the state first.
  */
 const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
   'submitJobs',
@@ -30,10 +31,11 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
 }
 
 /**
- * Lets a cluster that was restored from a backup start jobs again. Schedules resume from now.
+ * Ends the pause of a cluster that was restored from a backup, so that it starts jobs again. Schedules resume from now.
  *
- * `atMostOnce` jobs that had not started at the time of the backup fail, because they may have started since. An
- * attempt that was active in the backup continues if its worker still reports it, and is lost otherwise.
+ * An `atMostOnce` job that was still waiting in the backup is marked as failed, because the old cluster may have
+ * started it after the backup. An attempt that was running in the backup continues if its worker still reports it.
+ * Otherwise the attempt is declared lost.
  */
 export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: Release): StoredReply {
   const { hold } = state;
@@ -42,8 +44,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
-  // Create the remaining jobs of large submissions that were already accepted. The old cluster created them after the
-  // backup, so they may have started too.
+  // A large submission creates its jobs in batches, and the backup may have caught one halfway. Create its remaining
+  // jobs now. The old cluster may have started them too, so the `atMostOnce` check below must cover them.
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
@@ -67,8 +69,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
 }
 
 /**
- * Fails `atMostOnce` children that were not yet created, since they may have started after the backup. Returns their
- * number.
+ * Marks the parent's `atMostOnce` child jobs that were still waiting in the backup as failed, because the old cluster
+ * may have started them after the backup. Returns how many were failed.
  */
 function failWaitingChildren(state: JobsState, parent: ParentEntry): number {
   const { parts, spec } = parent;

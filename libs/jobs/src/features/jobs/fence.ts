@@ -5,14 +5,17 @@ export interface FenceCheck {
   /** True if the token belongs to the job's newest attempt and that attempt has not finished. */
   readonly current: boolean;
   /**
-   * The token of the newest attempt, or undefined before the first. A resource may refuse tokens below the highest that
-   * it has seen.
+   * The fencing token of the job's newest attempt. Undefined if the job has had no attempt yet. An external system can
+   * block outdated attempts by refusing any token lower than the highest that it has seen.
    */
   readonly newestToken: FencingToken | undefined;
   readonly jobState: JobState;
 }
 
-/** Checks a token against a job record. The result is linearizable if the record came from a linearizable read. */
+/**
+ * Checks whether a fencing token belongs to the job's running attempt. The answer is only as fresh as the given record,
+ * so get the record with a linearizable read.
+ */
 export function checkFence({ state, attempts }: JobRecord, token: FencingToken): FenceCheck {
   const newest = attempts.at(-1);
   const current =

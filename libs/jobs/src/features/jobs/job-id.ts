@@ -12,13 +12,17 @@ const PREFIX_CODE = 'j'.charCodeAt(0);
 const HALF_SLOT = 2 ** 25;
 
 export const JOB_ID_LENGTH = 17;
-/** The group id takes two digits, or 10 bits. */
+/** The largest consensus group id that fits in a job id, which has two base-32 digits (10 bits) for it. */
 export const MAX_GROUP_ID = 2 ** 10 - 1;
-/** The slot takes ten digits, or 50 bits: enough for three thousand years at 10,000 slots per second. */
+/**
+ * The largest log slot that fits in a job id, which has ten base-32 digits (50 bits) for it. That lasts three thousand
+ * years at 10,000 slots per second.
+ */
 export const MAX_JOB_SLOT = 2 ** 50 - 1;
 /**
- * The index takes four digits, or 20 bits. Submissions use at most half of the range (`maxJobsPerEntry`), leaving the
- * rest for schedules.
+ * The largest index that a job can have among the jobs created by one log entry. A job id has four base-32 digits (20
+ * bits) for it. Submitted jobs use at most half of this range (`maxJobsPerEntry`), which leaves the rest for jobs that
+ * schedules create.
  */
 export const MAX_JOB_INDEX = 2 ** 20 - 1;
 
@@ -30,14 +34,18 @@ export interface JobIdComponents {
   readonly index: number;
 }
 
-/** Builds a job id: `j`, two digits of group, ten of slot and four of index. Within a group, ids sort by creation. */
+/**
+ * Builds a job id: the letter `j`, then in base 32 the consensus group (2 digits), the log slot (10 digits) and the
+ * job's index within that log entry (4 digits). The ids of one group sort in order of creation.
+ */
 export function mintJobId(groupId: number, slot: number, index: number): JobId {
   assert(Number.isInteger(groupId) && groupId >= 0 && groupId <= MAX_GROUP_ID, 'job id: group in range');
   assert(Number.isInteger(slot) && slot >= 0 && slot <= MAX_JOB_SLOT, 'job id: slot in range');
   assert(Number.isInteger(index) && index >= 0 && index <= MAX_JOB_INDEX, 'job id: index in range');
   const high = Math.floor(slot / HALF_SLOT);
   const low = slot % HALF_SLOT;
-  // A single call builds a flat string. With concatenation, V8 would keep a tree of fragments in memory for each id.
+  // Build the id in one call. With concatenation, V8 would store each id as a tree of fragments, which takes more
+  // memory.
   return String.fromCharCode(
     PREFIX_CODE,
     code(groupId >> 5),

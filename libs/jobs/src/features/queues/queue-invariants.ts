@@ -10,15 +10,16 @@ interface Counted {
   readonly queue: string;
   readonly counts: Partial<Record<JobEntry['state'], number>>;
   /**
-   * For each limit key: the number of active jobs, the ready jobs that may be assigned (`open`), and those held back
-   * (`parked`).
+   * The queue's jobs, grouped by the key that the per-key concurrency limit applies to. `active` counts the jobs that
+   * have a worker. `open` lists the ready jobs that may be assigned. `parked` lists the ready jobs that the limit holds
+   * back.
    */
   readonly keys: Map<string, { active: number; open: JobEntry[]; parked: JobEntry[] }>;
 }
 
 /**
- * Checks invariant J11: each queue's counts match its jobs. Also, for each limit key, the assignable jobs are the first
- * ready ones, as many as the per-key limit allows.
+ * Checks invariant J11: each queue's stored counts match its jobs. It also checks the per-key concurrency limit. Among
+ * the ready jobs with the same key, only those first in line may be assignable, and only as many as the limit allows.
  */
 export function checkQueues(state: JobsState): void {
   const counted = countAll(state);

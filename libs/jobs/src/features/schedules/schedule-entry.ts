@@ -44,7 +44,7 @@ export class ScheduleEntry extends Row {
   pauseReason = '';
   changedAtMs = 0;
   principal = '';
-  /** The submitter and file, as reported when the schedule was defined. */
+  /** Who submitted the schedule's definition and from which file, as the client reported it. */
   source: JobSource | undefined = undefined;
   results: ScheduleResults | undefined = undefined;
   decidedThroughMs = 0;

@@ -5,26 +5,32 @@ import type { FiringOrigin } from '../jobs/job.js';
 import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from './schedule.js';
 import type { FiringDecision, FiringOutcome, FiringReason } from './schedule.js';
 
-// Each decision is stored as a fixed number of consecutive array elements. These are the offsets of its fields.
+// Each decision about a schedule's run takes a few consecutive elements of one number array. The following constants
+// are the offsets of a decision's fields within those elements.
 const FROM_MS = 0;
 const THROUGH_MS = 1;
 const COUNT = 2;
 const DECIDED_AT_MS = 3;
-/** The log slot that is part of the created job's id, or 0 if the decision created no job. */
+/** The offset of the field that holds the log slot from the created job's id. The field is 0 if no job was created. */
 const JOB_SLOT = 4;
-/** The other two parts of the job's id, group and index, packed into one number. */
+/** The offset of the field that holds the rest of the created job's id: its group and index, packed into one number. */
 const JOB_REST = 5;
-/** The indexes of origin, outcome and reason in their lists, packed into one byte each. */
+/**
+ * The offset of the field that packs a decision's origin, outcome and reason. Each is an enum index that takes one
+ * byte.
+ */
 const WORDS = 6;
 const LINE = 7;
-/** The number of values that fit into one byte. */
+/** The number of distinct values of one byte. It is the base for packing several enum indexes into one number. */
 const WORD = 256;
 const INDEX = 2 ** 20;
 
 /**
- * A schedule's recent history: whether each due run was started, skipped or missed. It holds at most
- * {@link MAX_KEPT_DECISIONS} decisions, oldest first, and is immutable, so records can share it. Decisions are stored
- * as numbers in one array, because as objects the histories of 20,000 schedules would take 200 MB.
+ * A schedule's recent history. Each entry is a decision: whether a due run was started, skipped or missed. The ledger
+ * keeps the last {@link MAX_KEPT_DECISIONS} decisions, oldest first. It is immutable, so it can be shared without
+ * copying.
+ *
+ * Decisions are stored as plain numbers in one array. As objects, the histories of 20,000 schedules would take 200 MB.
  */
 export class ScheduleLedger {
   static readonly EMPTY = new ScheduleLedger(new Float64Array(0));
@@ -51,8 +57,8 @@ export class ScheduleLedger {
   }
 
   /**
-   * Returns a copy with the decision appended. A decision that created no job is merged into the previous decision if
-   * it continues it, such as one more skipped run after a series of skipped runs.
+   * Returns a copy of this history with `decision` added. Consecutive decisions of the same kind that created no job,
+   * such as a series of skipped runs, are merged into one entry with a count.
    */
   with(decision: FiringDecision): ScheduleLedger {
     const { length } = this;

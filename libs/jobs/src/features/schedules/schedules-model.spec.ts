@@ -4,8 +4,9 @@ import type { JobEvent } from '../../state-machine/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
 import type { CatchUpPolicy, OverlapPolicy } from './schedule.js';
 
-// A black-box check of the schedule rules. Every schedule is due once a second, and the emitted events are checked
-// against that. The rules must hold whichever leader proposes a run, however often, however late and in whatever order.
+// A randomized test of the rules for schedules. Every schedule is due once a second, and the test checks the emitted
+// events against those due times. Simulated leaders propose the runs late, repeatedly and out of order, and the rules
+// must still hold.
 
 const IDS = ['a', 'b'] as const;
 const OVERLAPS: readonly OverlapPolicy[] = [
@@ -24,7 +25,9 @@ const next = (afterMs: number): number => (Math.floor(afterMs / SECOND) + 1) * S
 
 type Step =
   | { readonly do: 'pass'; readonly ms: number }
-  /** A leader computes what is due from what it sees now, and proposes it at once, later, or twice. */
+  /**
+   * A step in which a leader works out which runs of a schedule are due. A separate `propose` step submits them later.
+   */
   | { readonly do: 'look'; readonly leader: number; readonly limit: number }
   | { readonly do: 'propose'; readonly pick: number; readonly keep: boolean }
   | {
@@ -134,7 +137,7 @@ class World {
     if (record === undefined || record.paused) return;
     const nominalMs: number[] = [];
     let at = next(record.decidedThroughMs);
-    // A leader whose clock is ahead proposes too early now and then.
+    // Every fifth time, simulate a leader whose clock is 1.5 s ahead, so that it proposes runs before they are due.
     const nowMs = this.driver.nowMs + (this.looked % 5 === 0 ? 1_500 : 0);
     this.looked += 1;
     for (; at <= nowMs && nominalMs.length < limit; at = next(at)) nominalMs.push(at);
@@ -180,8 +183,8 @@ function checkCoverage(events: readonly JobEvent[], world: World): void {
       if (before !== undefined) expect(fromMs).toBe(before);
       continue;
     }
-    // A decision must start at the first scheduled time after the previous decision, so that no time is lost or
-    // repeated.
+    // Each event covers a range of scheduled times. It must start right after the previous event's range, so that no
+    // scheduled time is lost or handled twice.
     if (before !== undefined) expect(fromMs).toBe(next(before));
     expect(throughMs).toBe(fromMs + (count - 1) * SECOND);
   }

@@ -16,13 +16,16 @@ export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
 }
 
-/** Tracks running parents and passes their children's state changes to them. Derived from the jobs, and not stored. */
+/**
+ * Tracks the running jobs that have child jobs, such as workflows and arrays, and updates them when a child changes
+ * state. This index is rebuilt from the jobs, so it is not part of a checkpoint.
+ */
 export class Parents {
   readonly running = new Map<JobId, ParentEntry>();
-  /** The parents that the current command has changed. `advanceParents` empties the set. */
+  /** The parent jobs that the current command has changed. `advanceParents` processes them and empties the set. */
   readonly changed = new Set<ParentEntry>();
 
-  /** Returns the parent of a child job that has not finished. */
+  /** Returns the parent job of a child job. The child must not have finished yet. */
   of({ parent }: ChildPlace): ParentEntry {
     const found = this.running.get(parent);
     assert(found !== undefined, 'W1 a parent outlives its child jobs', () => parent);
@@ -40,8 +43,9 @@ export class Parents {
   }
 
   /**
-   * Updates the parent when a child job is about to finish. Returns the child's final state, which is `failed` if its
-   * result can't be stored for later steps.
+   * Records in the parent job that one of its child jobs is finishing. Returns the state in which the child must
+   * finish. That is normally `wanted`, but it is `failed` if later workflow steps need the child's result and the
+   * result can't be stored.
    */
   childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);

@@ -243,7 +243,10 @@ describe('closeWorker', () => {
   });
 
   describe('when the worker was lost, and how many jobs moved', () => {
-    /** Runs three jobs on w1, one of them `atMostOnce`. The first job's attempt is lost before the worker is closed. */
+    /**
+     * Starts three jobs on worker w1, one of them `atMostOnce`. Then declares the first job's attempt lost, and takes
+     * the worker offline with the given `cause`.
+     */
     function lost(driver: Driver, cause: CloseWorker['cause']) {
       const modes = ['oneLiveHolder', 'oneLiveHolder', 'atMostOnce'] as const;
       const jobIds = modes.map((mode) => driver.submitOne({ mode }));

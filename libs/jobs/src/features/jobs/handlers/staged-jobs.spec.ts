@@ -17,8 +17,8 @@ function aDriver(options: Partial<JobsOptions> = {}): Driver {
 }
 
 /**
- * Splits the specs into batches and uploads all but the first. Returns the submit command, which carries the first
- * batch.
+ * Prepares a large submission as a coordinator does: splits the job specs into batches, and stores all but the first
+ * batch in the state machine. Returns the command that completes the submission, which carries the first batch.
  */
 function stage(driver: Driver, specs: readonly JobSpec[], stagingId = 's', idempotencyKey = ''): SubmitJobs {
   for (let from = SLICE_JOBS; from < specs.length; from += SLICE_JOBS)

@@ -107,7 +107,8 @@ class Comparison {
     const before = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length;
     const reply = driver.command({ type: 'submitJobs', specs, idempotencyKey: key, ...lifetime });
     const made = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length - before;
-    // Below feature level 4, a key matches any submission with the same number of jobs.
+    // What a repeated submission must match to count as the same one for its idempotency key. Below feature level 4,
+    // only the number of jobs is compared.
     const asked = this.level < 4 ? `${jobs.length}` : JSON.stringify([jobs, followed]);
     const known = this.keys.get(key);
     if (known !== undefined && driver.nowMs < known.untilMs) {
@@ -120,7 +121,7 @@ class Comparison {
       return expect(reply).toEqual({ type: 'jobsSubmitted', jobIds: known.jobIds, replayed: true });
     }
     if (known !== undefined) this.seen.add('forgotten');
-    // All jobs are created, by this one command.
+    // The submission is not a repeat, so this single command must have created all of its jobs.
     expect([made, reply]).toMatchObject([jobs.length, { type: 'jobsSubmitted', replayed: false }]);
     if (reply.type !== 'jobsSubmitted') return;
     this.jobIds.push(...reply.jobIds);

@@ -38,7 +38,7 @@ export class FinishedJobs {
     return this.jobs.size > maxJobs || this.units > maxTextUnits ? this.jobs.first() : undefined;
   }
 
-  /** Oldest first. */
+  /** Iterates over the jobs in the order in which they finished. */
   values(): IterableIterator<JobEntry> {
     return this.jobs.ascending();
   }

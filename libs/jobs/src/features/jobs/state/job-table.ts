@@ -32,16 +32,19 @@ export class JobTable {
   private readonly jobs = new OrderedJobs<JobEntry>();
   /** Failed and expired jobs, which users may want to inspect or retry. */
   private readonly deadLetters = new FinishedJobs();
-  /** Other finished jobs that are kept, for example because a lost attempt may still report. */
+  /**
+   * Succeeded and cancelled jobs that are still kept, for example because a worker that was presumed lost may yet
+   * report on one.
+   */
   private readonly finished = new FinishedJobs();
   /**
-   * True from feature level 4: a finished job that is no longer needed (see `isSettled`) is removed by the log entry
-   * that finishes it.
+   * If true, a finished job that is no longer needed (see `isSettled`) is removed from this table by the same log entry
+   * that finishes it. True from feature level 4.
    */
   private settledLeave = false;
-  /** The jobs that leave the state at the end of the current entry. */
+  /** Finished jobs that will be removed from this table once the current log entry has been applied. */
   private readonly leaving: JobEntry[] = [];
-  /** Counts the succeeded and cancelled jobs that have left the state. */
+  /** How many succeeded jobs and how many cancelled jobs have been removed from this table. */
   left = { succeeded: 0, cancelled: 0 };
   readonly origins = new JobOrigins();
   readonly index = new JobIndex(this.jobs);
@@ -73,7 +76,10 @@ export class JobTable {
     return this.jobs.size - this.finished.size - this.deadLetters.size - this.leaving.length;
   }
 
-  /** The two lists of finished jobs. Each has its own limits. */
+  /**
+   * The finished jobs in this table: failed and expired jobs in `deadLetters`, all others in `finished`. Each list has
+   * its own size limits.
+   */
   get finishedJobs(): { readonly finished: FinishedJobs; readonly deadLetters: FinishedJobs } {
     const { finished, deadLetters } = this;
     return { finished, deadLetters };
@@ -124,15 +130,16 @@ export class JobTable {
   }
 
   /**
-   * Makes a finished job ready again (or running, for a parent). The job keeps its id and so its place in the order.
+   * Reopens a finished job for a retry. The job becomes `ready`, or `running` if it has child jobs. It keeps its id,
+   * and therefore its position among the jobs of its queue.
    */
   reopen(job: JobEntry, timeMs: number): void {
     assert(FINAL_JOB_STATES.has(job.state), 'a job is reopened after it has ended', () => job.jobId);
     const leaves = this.leaving.indexOf(job);
     if (leaves >= 0) this.leaving.splice(leaves, 1);
     else this.finishedOf(job).remove(job);
-    // Reset the fields only after the removal, which must subtract the same text size that was added when the job
-    // finished.
+    // Reset these fields only now, after the job was removed from the list of finished jobs. That list tracks the total
+    // size of its jobs' text, and must subtract the same size that it added for this job.
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
     job.failedAttempts = 0;
@@ -161,7 +168,10 @@ export class JobTable {
     this.touch(job);
   }
 
-  /** Records any change to the job. The revision increases, so assignments that were planned earlier are refused. */
+  /**
+   * Records that the job has changed by raising its revision. An assignment that was planned for an older revision is
+   * then refused.
+   */
   touch(job: JobEntry): void {
     job.revision += 1;
     this.timers.set(job, job.nextDueMs);
@@ -194,8 +204,8 @@ export class JobTable {
   }
 
   /**
-   * Enables the behaviour of feature level 4: finished jobs that are no longer needed are removed from the state at
-   * once. This also applies to jobs that finished earlier.
+   * From now on, removes finished jobs from this table as soon as they are no longer needed (see `isSettled`). Also
+   * removes such jobs that finished earlier. Called when the cluster reaches feature level 4.
    */
   letSettledLeave(): void {
     if (this.settledLeave) return;
@@ -207,13 +217,17 @@ export class JobTable {
     }
   }
 
-  /** Adds a finished job back from its history record. Returns undefined if the id belongs to another group. */
+  /**
+   * Puts a finished job that had been removed back into this table, from its record in the job history. Returns
+   * undefined if another consensus group issued the job's id.
+   */
   bringBack(record: JobRecord, shared: SharedSpec, order: number): JobEntry | undefined {
     const job = this.entryOf({ ...record, finishedOrder: order }, shared);
     if (job === undefined) return undefined;
     this.add(job);
     this.finishedOf(job).add(job);
-    // Clamp at 0, because a job that left before feature level 4 was never counted.
+    // The job is back, so stop counting it as removed. Don't go below 0: removals before feature level 4 were not
+    // counted.
     if (job.state === 'succeeded' || job.state === 'cancelled')
       this.left[job.state] = Math.max(0, this.left[job.state] - 1);
     return job;
@@ -237,8 +251,8 @@ export class JobTable {
   }
 
   /**
-   * Restores a job from a checkpoint; `restoreFinished` orders finished jobs later. Returns undefined for a duplicate
-   * or invalid id.
+   * Adds a job that was read from a checkpoint. Returns undefined if its id is invalid or already in the table. A
+   * finished job must afterwards also be passed to `restoreFinished`.
    */
   restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
@@ -258,9 +272,9 @@ export class JobTable {
   }
 
   /**
-   * Removes the jobs that the current log entry finished and that are no longer needed. Also removes the oldest
-   * finished jobs while there are more than `bounds` allows. Returns the removed jobs in the order in which they
-   * finished.
+   * Removes finished jobs from this table at the end of a log entry, and returns their records in finishing order. It
+   * removes the jobs that have just finished and are no longer needed. It also removes the oldest finished jobs while
+   * there are more than `bounds` allows.
    */
   retire(bounds: FinishedBounds): JobRecord[] {
     const { finished, deadLetters } = this;
@@ -298,18 +312,19 @@ export class JobTable {
     return { ...this.byState };
   }
 
-  /** Oldest first. */
+  /** Iterates over all jobs, oldest first. */
   values(): IterableIterator<JobEntry> {
     return this.jobs.ascending();
   }
 }
 
 /**
- * Whether a finished job can leave the state. It can if it succeeded or was cancelled, has no lost attempt that may
- * still report, and was never retried manually (the same retry might arrive twice).
+ * Whether a finished job can be removed from the state at once. Three conditions must hold. The job succeeded or was
+ * cancelled. None of its attempts was lost, because that attempt's worker may still report a result. And no user ever
+ * retried it, because a duplicate of the retry request may still arrive.
  */
 function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
-  // A failed child job may leave too. Only its parent is kept for users to inspect or retry.
+  // A child job can be removed even if it failed, because users inspect and retry its parent job instead.
   if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }
