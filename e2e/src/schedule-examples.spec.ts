@@ -193,7 +193,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const killedAtMs = Date.now();
     await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
     // Keep the coordinators down until the schedule with the catch-up policy `latest` has ended, and even its last run
-    // is overdue. The outage is then also longer than the catch-up window of the schedule with the policy `window`.
+    // is overdue. The outage then also lasts longer than the catch-up window of the schedule with the policy `window`.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();
