@@ -19,7 +19,10 @@ class Page<Value> {
  */
 export class SlidingWindow<Value extends object> {
   private readonly pages = new Map<number, Page<Value>>();
-  /** The newest page. It is kept even when empty, so that short-lived single values don't each allocate a page. */
+  /**
+   * The number of the newest page. That page is kept even when it is empty. Otherwise, repeatedly adding and removing
+   * one value would allocate a page each time.
+   */
   private lastPage = 0;
   private count = 0;
 

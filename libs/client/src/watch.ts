@@ -54,8 +54,8 @@ export async function* watch(
         await outage.handleFailure(error, coordinator, signal);
         continue;
       }
-      // Give up on the cursor once every coordinator has rejected it as too old. Also give up if the same coordinator
-      // rejects it twice, because the others were then tried in between and couldn't be reached.
+      // Give up on the cursor once every coordinator has rejected it as too old. Coordinators are tried in turn, so a
+      // second rejection from the same one means that all others were unreachable. Give up then too.
       const isLast = outdatedAt.has(coordinator.address) || outdatedAt.size + 1 >= calls.channels.addresses.length;
       outdatedAt.add(coordinator.address);
       if (!isLast) calls.channels.moveOnFrom(coordinator);

@@ -54,7 +54,8 @@ function serverFiles(security: RpcSecurity): TlsFiles {
   const files = tlsFilesOf(security);
   const { ca, own } = files.material;
   if (own === undefined) throw incomplete('tlsCertFile');
-  // A server whose certificate names a role requires certificates from its callers too, and needs a CA to verify them.
+  // A certificate that carries a Synod identity, such as a coordinator's, means mutual TLS. The server then needs a CA
+  // to verify its callers' certificates.
   if (own.identity !== undefined && ca === undefined) throw incomplete('tlsCaFile');
   return files;
 }

@@ -40,9 +40,9 @@ export function rowOf(slot: number): number {
 }
 
 /**
- * Builds the database key of an index row. `row` is the number of the range of slots that the row covers. `first`
- * identifies the write that added the row: it is the key of that write's first block. Keys sort by `row`, then by
- * `first`.
+ * Builds the database key of an index row. Each row covers a fixed range of log slots, and `row` is the index of that
+ * range. Several writes can add a row for the same range, so `first` (the key of the first block written) keeps their
+ * keys apart. Keys sort by `row`, then by `first`.
  */
 export function rowKey(row: number, first: Buffer): Buffer {
   return Buffer.concat([uint64Key(row), first]);

@@ -52,7 +52,8 @@ export class LogReader {
   }
 
   /**
-   * Returns whether the slot is filled, empty or damaged, from the summary of its block and without reading the entry.
+   * Returns whether the slot has an entry (`held`), has none (`hole`), or is damaged (`unknown`). This reads only the
+   * summary of the slot's block, not the entry.
    */
   stateOf(slot: Slot, commitSequence: number): SlotState {
     const state = this.#digest(blockOf(slot), commitSequence)?.stateOf(slot);

@@ -17,8 +17,8 @@ const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 
  */
 const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
 /**
- * Maps a schedule field to the flags that remove it when they are named in `--unset`. A field is listed only if it has
- * several flags, or if its flag has a different name.
+ * Maps a schedule field to the flags that set it. `--unset FLAG` uses this to find the field to remove. A field is
+ * listed only if it has several flags, or if its flag has a different name.
  */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   catchUp: ['--catch-up', '--window'],

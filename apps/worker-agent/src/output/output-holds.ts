@@ -61,8 +61,8 @@ export class OutputHold {
   }
 
   /**
-   * Stops rewriting the reader's position file. The file still protects the unread output until it expires, in case the
-   * reader reconnects.
+   * Stops renewing the file that records how far this reader has read. Until that file expires, the unread output is
+   * not deleted, in case the reader reconnects.
    */
   close(): void {
     this.#cancel();

@@ -4,7 +4,10 @@ import { CronError, nominalTimes, parseTiming } from '@synod/cron';
 import type { CronErrorFacts } from '@synod/cron';
 import type { NominalTimes } from '@synod/base';
 
-/** Returns the scheduled times for the timing in a request. Throws `invalidRequest`, naming the invalid field. */
+/**
+ * Parses a request's cron expression or interval into the times at which it fires. Throws `invalidRequest`, naming the
+ * invalid field.
+ */
 export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
   try {
     return nominalTimes(timing);

@@ -20,8 +20,8 @@ interface Pending {
   /** The number of the batch in which the command was last sent; 0 if it was never sent. */
   batch: number;
   /**
-   * How many times the command was sent. The error `overloaded` promises the caller that the command had no effect. It
-   * can't be used after a resend, because the earlier send may have put the command in the log.
+   * How many times the command was sent. After more than one send, the command must not fail with `overloaded`. That
+   * error promises that the command had no effect, but an earlier send may have put it in the log.
    */
   sends: number;
 }

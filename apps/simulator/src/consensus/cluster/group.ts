@@ -19,7 +19,7 @@ export function foundingOrigin(plan: RunPlan): GroupOrigin {
   return { clusterId: CLUSTER_ID, formerClusterIds: [], base: 0, members, ...nothing };
 }
 
-/** Creates the origin of a one-member group that continues from another group's state. */
+/** Returns the identity and initial state of a new one-member group that continues from another group's state. */
 export function successorOrigin(
   parent: GroupOrigin,
   succession: Succession,

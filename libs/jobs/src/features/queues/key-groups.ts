@@ -11,7 +11,7 @@ export interface ReadyJobs {
   remove(job: JobEntry): void;
 }
 
-/** The ready and active jobs of one key. */
+/** The ready and running jobs of a queue that have the same `limitKey`, and so share a concurrency limit. */
 class KeyGroup {
   /** The number of active attempts with this key. */
   active = 0;
