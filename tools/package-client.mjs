@@ -60,8 +60,8 @@ function entry(name) {
 }
 
 /**
- * Writes one CommonJS bundle for both entry points, and ES modules that re-export its objects, so that `instanceof`
- * works across all of them.
+ * Bundles the client into one CommonJS file that serves both the main and the `testing` entry point. The ES modules
+ * only re-export from that file. So each class exists once, and `instanceof` works however the class was imported.
  */
 async function bundleCode() {
   const { metafile } = await build({
@@ -101,8 +101,8 @@ function exportsOf(file) {
 }
 
 /**
- * Rolls the declarations, except `@internal` ones, into one file. Fails if that file refers to another package or to a
- * wire type.
+ * Merges the client's type declarations into one file, leaving out those marked `@internal`. Fails if that file refers
+ * to another package or to a generated protobuf type.
  */
 function bundleTypes() {
   const emitted = join(staging, 'emitted');

@@ -15,7 +15,7 @@ import type { Row } from './report.js';
 export interface FailoverOptions {
   /** How many times the leader is killed. */
   readonly kills: number;
-  /** How many times the leader is paused with SIGSTOP, and how many times it is partitioned. */
+  /** How many times to run each of two faults: pausing the leader with SIGSTOP, and cutting it off from the network. */
   readonly pauses: number;
 }
 

@@ -8,14 +8,14 @@ export interface Scene {
   readonly cluster: LocalCluster;
   /** The network on which links can be cut, or undefined if the processes use plain loopback. */
   readonly network: FaultyNetwork | undefined;
-  /** Set if the network is built from proxies. */
+  /** The TCP proxies through which the processes talk to each other. Undefined if this run uses no proxies. */
   readonly proxies: ProxyNetwork | undefined;
   /** The small disks that can be filled, keyed by the coordinator whose data each one holds. */
   readonly disks: ReadonlyMap<string, SmallDisk>;
   readonly random: SeededRandom;
 }
 
-/** A capability that the machine or the episode needs in order to inject a fault. */
+/** Something that a fault needs from the test machine or from the setup of the chaos run. */
 export type Requirement = 'network' | 'proxies' | 'strace' | 'smallDisk';
 
 export interface FaultKind {
@@ -24,8 +24,8 @@ export interface FaultKind {
   /** The shortest and longest duration of the fault, in milliseconds. */
   readonly lastsMs: readonly [number, number];
   /**
-   * If true, no other fault is injected while this one is active. An overlap could leave the cluster without the leader
-   * or majority that one of the two faults needs.
+   * If true, no other fault is injected while this one is active. Some faults need a leader or a working majority,
+   * which an overlapping fault could take away.
    */
   readonly alone?: boolean;
   /** Injects the fault. Returns a function that ends it, after which no process is paused, partitioned or down. */

@@ -5,7 +5,7 @@ import type { LocalCluster } from '@synod/e2e';
 import { untilWithin } from '@synod/e2e';
 import type { Submission, Workload } from './workload.js';
 
-/** The result of the checks that run after all faults of an episode have ended. */
+/** The result of the checks at the end of a chaos run, after all injected faults have ended. */
 export interface CheckResult {
   readonly acknowledged: number;
   /** The number of acknowledged jobs that the cluster no longer has. */
@@ -17,8 +17,9 @@ const END_LIMIT_MS = 120_000;
 const CONCURRENCY = 24;
 
 /**
- * Resolves submissions with an unknown outcome, then checks every acknowledged job. The load must have stopped, and all
- * processes must be running.
+ * Checks, at the end of a chaos run, that no job was lost or ran incorrectly. First it resends each submission that got
+ * no answer, with the same idempotency key, to learn its job id. The load must have stopped, and all processes must be
+ * running.
  */
 export async function finalChecks(cluster: LocalCluster, workload: Workload): Promise<CheckResult> {
   const { client } = cluster;
@@ -93,8 +94,8 @@ export function runsOf(handled: ReadonlyMap<string, readonly string[]>, jobs: re
 }
 
 /**
- * Checks the journal that the jobs' commands wrote, with lines of the form `key attempt token start|end`. A job's
- * attempts must not overlap or repeat, and their fencing tokens must increase.
+ * Checks the journal, a file to which each test job appends a line when it starts and when it ends. A line has the form
+ * `key attempt token start|end`. A job's attempts must not overlap or repeat, and their fencing tokens must increase.
  */
 export function journalOf(text: string, submissions: readonly Submission[], jobs: readonly Job[]): string[] {
   const byKey = new Map<string, string[][]>();

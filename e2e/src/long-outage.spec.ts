@@ -14,7 +14,10 @@ import {
 } from './index.js';
 import { outageMs } from './harness/outage.js';
 
-/** Long enough for a job with a short `lostAfterMs` to be declared lost and to run again on another worker. */
+/**
+ * The duration of the simulated outage. It is long enough for a job with a short `lostAfterMs` to be declared lost and
+ * to run again on another worker.
+ */
 const OUTAGE_MS = outageMs(12);
 const TEN_MINUTES_MS = 600_000;
 const SHORTEST_MS = 3_000;
@@ -48,7 +51,8 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     const gate = new Gate(cluster.directory);
     const script = `${gate.waitCommand}; echo lived on`;
     const patient = { lostAfterMs: TEN_MINUTES_MS, exec: { command: 'sh', args: ['-c', script] } };
-    // Submit long-lease jobs until one is assigned to the worker that is about to be frozen.
+    // The test also needs a job that outlasts the freeze of this worker. So submit jobs with a `lostAfterMs` of ten
+    // minutes until one is assigned to this worker.
     const living = await until('a patient job at the same worker', async () => {
       const { jobId } = await cluster.client.submit(patient);
       return (await workerOf(cluster, jobId)) === workerId ? jobId : undefined;
@@ -62,11 +66,13 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     frozen.kill('SIGCONT');
 
     expect(await jobs.finish(['lapses'])).toEqual([['lost', 'succeeded']]);
-    // The old attempt must have stopped before the new attempt began writing. The old attempt's agent was frozen, so
-    // this proves that the agent's helper process (the guard) stops an attempt by itself when its lease expires.
+    // Check that the job's first attempt stopped before its second attempt began. The worker agent of the first attempt
+    // was frozen. So this proves that the agent's helper process (the guard) stops an attempt by itself when heartbeats
+    // cease.
     expect(files.overlaps(['lapses'])).toEqual([]);
     await cluster.workersOnline(2);
-    // After resuming, the worker accepts new jobs. Its job with the long lease finishes without being restarted.
+    // Check that the worker accepts new jobs now that it is no longer frozen. Its job with a `lostAfterMs` of ten
+    // minutes must finish without a restart.
     await until('new work at the worker that was frozen', async () => {
       const { jobId } = await cluster.client.submit({ exec: { command: 'true' } });
       const [attempt] = (await cluster.client.wait(jobId)).attempts;

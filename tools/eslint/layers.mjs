@@ -24,8 +24,8 @@ const SCOPES = {
   cron: ['base'],
   observability: ['base'],
   config: ['base'],
-  // `client` is published on npm and must not depend on core projects. It imports `rpc`, so `rpc` must not depend on
-  // them either.
+  // `client` is published on npm, so it must not depend on the projects of the `core` layer. `client` imports `rpc`, so
+  // the same rule applies to `rpc`.
   rpc: ['base', 'wire'],
   client: ['base', 'wire', 'rpc'],
   certificates: ['base'],
@@ -34,7 +34,7 @@ const SCOPES = {
   console: ['wire'],
 };
 
-/** The additional layer and projects that spec files may import. */
+/** The layer of test helpers. Spec files may import it, in addition to the layers that their project may import. */
 const TESTING_LAYER = 'testing';
 const TESTING_SCOPES = ['testkit', 'conformance', 'certificates'];
 

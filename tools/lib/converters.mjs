@@ -3,21 +3,27 @@
 // fields is twenty times slower.
 import protobuf from 'protobufjs';
 
-/** The messages that the client library reads. Nested messages are included automatically. */
+/**
+ * The protobuf messages for which a decoding function is generated. Messages nested in these are included
+ * automatically.
+ */
 const READ = `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
   GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);
 
-/** The messages that the client library, coordinators and agents write. Nested messages are included automatically. */
+/**
+ * The protobuf messages for which an encoding function is generated. Messages nested in these are included
+ * automatically.
+ */
 const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
   TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
   CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
 
 /**
- * The messages that users both write and read, each with the fields that are always present after reading. Their other
- * fields are omitted when unset. Messages that aren't listed here are always read with all their fields.
+ * Lists the messages whose unset fields are left out of the decoded object, which suits messages that users also write
+ * themselves. The fields named here are always included. A message that isn't listed is decoded with all its fields.
  */
 const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
@@ -34,9 +40,9 @@ const ALWAYS_PRESENT = {
 };
 
 /**
- * Overrides the value that an unset field is read as. Without an entry here, that value is 0, an empty string, or
- * `unknown` for an enum. In a message that is listed in `ALWAYS_PRESENT`, an optional enum field that equals its value
- * here is omitted.
+ * For each listed field, the value to give it when it is unset in a received message. Other unset fields become 0, an
+ * empty string or, for an enum, `unknown`. One special case applies to the messages in `ALWAYS_PRESENT`: an optional
+ * enum field that has the value listed here is left out of the decoded object.
  */
 const UNSET = {
   'Event.jobState': undefined,
@@ -53,7 +59,10 @@ const UNSET = {
   'Worker.scheduling': 'active',
 };
 
-/** Overrides the value that an unset or unrecognized enum field is read as. The default is `unknown`. */
+/**
+ * For each listed enum field, the value to give it when the received value is unset or unrecognized. Other enum fields
+ * become `unknown`.
+ */
 const UNKNOWN = {
   'CronTiming.dst': 'cron',
   'FiringDecision.origin': 'timer',
@@ -71,7 +80,10 @@ const UNKNOWN = {
 const INT64 = new Set(['int64', 'uint64', 'sint64', 'fixed64', 'sfixed64']);
 const SCALARS = { string: 'string', bool: 'boolean', bytes: 'Uint8Array' };
 
-/** Fencing tokens use all 64 bits, which a JavaScript number can't hold, so they stay decimal strings. */
+/**
+ * True if the protobuf field holds a fencing token. Such a token uses all 64 bits, too many for a JavaScript number, so
+ * it is kept as a decimal string.
+ */
 const isToken = ({ name, type }) => type === 'uint64' && /Token$/.test(name);
 
 const snakeCase = (name) => name.replace(/(?<=[a-z0-9])(?=[A-Z])/g, '_').toUpperCase();
@@ -103,7 +115,10 @@ export function typesModule(root, folders) {
   return `${HEADER}\n${lines.join('\n')}\n`;
 }
 
-/** Generates the tables that map each enum's words to its wire names, and the list of fencing token fields. */
+/**
+ * Generates the source of a module with two kinds of constants. For each protobuf enum, a table maps the user-facing
+ * names (`timedOut`) to the protobuf names. A set lists the fields that hold fencing tokens.
+ */
 export function wordsModule(root) {
   const tables = itemsOf(root, protobuf.Enum).map(({ name, values }) => {
     const words = Object.keys(values).slice(1);
@@ -136,8 +151,8 @@ function closure(root, names) {
 }
 
 /**
- * Generates the converters module. A message `M` that is read gets a type `ReadM` and a function `readM`. A message
- * that is written gets a type `GivenM` and a function `writeM`.
+ * Generates the source of the module that converts protobuf messages. Each message `M` listed in `READ` gets a type
+ * `ReadM` and a function `readM`. Each message listed in `WRITTEN` gets a type `GivenM` and a function `writeM`.
  */
 export function convertersModule(root) {
   const read = closure(root, READ);
@@ -188,7 +203,10 @@ const pathOf = (field) => `${field.parent.name}.${field.name}`;
 /** Whether an empty value of this field, such as 0 or an empty string, is read as `undefined`. */
 export const isEmptyUndefined = (field) => pathOf(field) in UNSET && UNSET[pathOf(field)] === undefined;
 
-/** The values that an enum field is read as when its value is unknown or unset. */
+/**
+ * Returns the fallback values that the generated code gives this enum field when its protobuf value is unknown or
+ * unset.
+ */
 export function fallbacksOf(field) {
   const path = pathOf(field);
   const fallbacks = new Set([path in UNKNOWN ? UNKNOWN[path] : 'unknown']);

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 const RESULTS_MODULE = `file://${join(__dirname, '../test/results.mjs')}`;
 
 /**
- * Returns the summary's lines for one stage, followed by the value of `ok`. It runs in a child process, because jest
- * can't load the ES module.
+ * Summarizes the test results of one CI stage. Returns the summary's lines, followed by its `ok` flag. The summarizing
+ * code runs in a child process, because it is an ES module, which jest can't load.
  */
 function summarize(testResults: readonly unknown[], stageSucceeded: boolean): string[] {
   const code = `

@@ -13,8 +13,9 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const POLL_INTERVAL_MS = 50;
 
 /**
- * Marks all processes that this one starts from now on. Returns a function that kills those still running and resolves
- * when they are gone. They are also killed if this process ends without calling it.
+ * Arranges for all processes that this process starts from now on to be cleaned up. Returns a function that kills those
+ * still running, and resolves when they are gone. If that function is never called, they are killed when this process
+ * ends.
  */
 function startReaper() {
   // The random id goes in the environment variable's name, not its value. A test run started by another test run then
@@ -33,7 +34,7 @@ function startReaper() {
   };
 }
 
-/** Returns undefined for a process that has ended or that belongs to another user. */
+/** Reads a process's details from /proc. Returns undefined if the process has ended or belongs to another user. */
 function readProcess(pid) {
   try {
     const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
@@ -55,7 +56,8 @@ function findMarked(marker) {
   const found = new Set(
     processes.filter(({ environment }) => environment.includes(`${marker}=`)).map(({ pid }) => pid),
   );
-  // Iterating over a Set also visits the entries that are added on the way.
+  // Add all descendants of the processes found. One loop is enough, because iterating over a Set also visits the
+  // entries that are added during the loop.
   for (const pid of found) {
     for (const child of processes.filter(({ parentPid }) => parentPid === pid)) found.add(child.pid);
   }

@@ -166,8 +166,8 @@ export const COORDINATOR_OPTIONS = defineOptions({
 });
 
 /**
- * Builds the options for deleting old log entries. Entries are deleted in batches of at least `stepSlots`, which is
- * capped at 5 % of the number of slots to keep.
+ * Builds the options for deleting old entries of the replicated log. Entries are deleted only once at least `stepSlots`
+ * of them can go. `stepSlots` is at most 5 % of `keptSlots`, the number of entries to keep.
  */
 export function trimOptions(options: { readonly logKeptSlots: number; readonly logKeptMib: number }): TrimOptions {
   const { logKeptSlots: keptSlots, logKeptMib } = options;
@@ -210,7 +210,10 @@ export function joining(options: {
   return { join: addresses, token: parseJoinToken(token)?.invitation ?? token, replaces };
 }
 
-/** The validated options for a recovery, or undefined without `--recover`. */
+/**
+ * Returns the validated options of `--recover`, which rebuilds a cluster that has lost its majority. Undefined without
+ * that flag.
+ */
 export function recovering(options: {
   readonly recover: boolean;
   readonly survivor: readonly string[];
@@ -249,9 +252,9 @@ export function initialMembers(texts: readonly string[], id: string): readonly M
 }
 
 /**
- * Validates the listen and advertise addresses. Call it before initializing the data directory. Otherwise a start with
- * a wrong address would leave an initialized directory behind, and the next start with the right address would be
- * refused. Throws RpcSetupError or UsageError.
+ * Validates the listen and advertise addresses. Throws RpcSetupError or UsageError. Call this before initializing the
+ * data directory. Otherwise a start with a wrong address would leave an initialized directory behind, which would block
+ * a second try with the right address.
  */
 export function checkAddresses(
   options: { readonly listen: string; readonly advertise: string | undefined },
@@ -280,7 +283,7 @@ export function httpAddress(options: {
   if (httpListen === 'off') return undefined;
   if (httpListen !== undefined) return formatAddress(parseAddress(httpListen));
   const { host, port } = parseAddress(listen);
-  // Port 0 means "any free port". If the gRPC server uses it, the HTTP server uses it too.
+  // Port 0 means "any free port". If the gRPC port is 0, let the HTTP server pick any free port too.
   if (port === 0) return formatAddress({ host, port });
   if (port + HTTP_PORT_OFFSET <= 65_535) return formatAddress({ host, port: port + HTTP_PORT_OFFSET });
   throw new UsageError(
@@ -290,7 +293,9 @@ export function httpAddress(options: {
 }
 
 /**
- * The HTTP address to advertise. It uses the advertised gRPC host, unless HTTP listens on a different host than gRPC.
+ * Returns the HTTP address that this coordinator gives to others. If HTTP listens on all interfaces or on the same host
+ * as gRPC, that is the advertised gRPC host with the HTTP port. Otherwise it is `bound`, the address on which HTTP
+ * listens.
  */
 export function advertisedHttp(bound: string, listen: string, advertised: string): string {
   const { host, port } = parseAddress(bound);

@@ -6,8 +6,8 @@ import { bootstrap } from './bootstrap.js';
 const guardEntry = join(dirname(process.argv[1] ?? ''), 'guard.cjs');
 
 /**
- * How long a graceful stop may take before the process is ended by force. It is longer than any `--stop-timeout`,
- * because a stopping agent waits beyond that timeout for jobs that must run at most once.
+ * How long a graceful stop may take before the process is ended by force. It is longer than any `--stop-timeout`. Jobs
+ * that must run at most once can't be retried elsewhere, so a stopping agent waits for them even beyond that timeout.
  */
 const STOP_DEADLINE_MS = 24 * 3_600_000;
 

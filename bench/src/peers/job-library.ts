@@ -1,11 +1,14 @@
-/** The address of a library's server, and the folder where its npm package is installed. */
+/**
+ * Where to find a third-party job queue that the benchmark compares with Synod: its server's address, and the folder
+ * with its npm package.
+ */
 export interface Place {
-  /** `host:port` */
+  /** The address of the job queue's server, as `host:port`. */
   readonly address: string;
   readonly packages: string;
 }
 
-/** The submitting side of a job library. */
+/** A client that submits jobs to a third-party job queue, for comparison with Synod. */
 export interface JobSource {
   /** Adds this many jobs in one call, and resolves when the server has confirmed them. */
   add(jobs: number): Promise<unknown>;
@@ -17,7 +20,10 @@ export interface JobSource {
   close(): Promise<unknown>;
 }
 
-/** A job queue library, used in its fastest configuration: with batches, and with as much concurrency as helps. */
+/**
+ * A third-party job queue library that the benchmark compares with Synod. It is used in its fastest configuration: with
+ * batches and high concurrency.
+ */
 export interface JobLibrary {
   submit(place: Place): Promise<JobSource>;
   /** Runs no-op jobs until the process exits. `onEnded` is called with the number of jobs that have just finished. */

@@ -57,7 +57,7 @@ describe('the simulated workload', () => {
     expect(of('consistentHash').warm).toBeGreaterThan(of('leastLoaded').warm);
     expect(of('boundedHash (1.25)').warm).toBeGreaterThan(of('leastLoaded').warm);
     expect(of('boundedHash (1.25)').worstUtilisation).toBeLessThanOrEqual(of('consistentHash').worstUtilisation);
-    // Every policy ran all jobs to completion.
+    // Every placement policy must have completed the same number of jobs.
     expect(new Set([...figures.values()].map(({ jobs }) => jobs)).size).toBe(1);
     for (const { svg } of policyPlots([...figures.values()]))
       expect(svg).toMatch(/^<svg [\s\S]*leastLoaded[\s\S]*<\/svg>\n$/);

@@ -26,7 +26,10 @@ export interface ClusterOptions {
   readonly argsOf?: (id: string) => readonly string[];
   /** Security settings for the test's clients. */
   readonly security?: ClientSecurity;
-  /** Set this if the coordinators' flags require tokens. The test's clients then use an admin token. */
+  /**
+   * Set this to true if the coordinators are configured to require access tokens. The test's clients then use an admin
+   * token.
+   */
   readonly needsTokens?: boolean;
   /** Returns a command prefix for a coordinator, such as `strace` and its flags. */
   readonly coordinatorWrapper?: (id: string, directory: string) => readonly string[];
@@ -36,7 +39,10 @@ export interface ClusterOptions {
   readonly apps?: string;
 }
 
-/** HTTP listens on any free port, because the default port, derived from the gRPC port, may be in use. */
+/**
+ * The HTTP listen address of the test's coordinators. Port 0 picks any free port, because the default HTTP port (the
+ * gRPC port plus 100) may be in use.
+ */
 const HTTP_LISTEN = '127.0.0.1:0';
 /** Under load, a coordinator counts as caught up if it is behind by fewer than this many log entries. */
 const MAX_LAG_SLOTS = 200;
@@ -53,7 +59,10 @@ export class LocalCluster {
   client: SynodClient;
   /** The access token that the cluster's clients send, or empty for none. */
   token = '';
-  /** The folder of built apps that the next process starts from. Undefined means this repository's build. */
+  /**
+   * The folder with the built programs to use for processes started from now on. Undefined means this repository's
+   * build.
+   */
   apps: string | undefined;
   private readonly ownClients = new Map<string, SynodClient>();
   private readonly httpAddresses = new Map<string, string>();
@@ -84,7 +93,8 @@ export class LocalCluster {
     try {
       await cluster.startAll();
     } catch (error) {
-      // Stop the processes here, because the caller can't. Left running, they would keep the test run from exiting.
+      // The start failed, so the caller never gets the cluster and can't stop it. Stop its processes here, or they
+      // would keep the test run from exiting.
       await cluster.stop();
       throw error;
     }
@@ -156,7 +166,10 @@ export class LocalCluster {
     ]);
   }
 
-  /** Starts a coordinator. `how` holds the flags for founding or joining the cluster, which a restart doesn't need. */
+  /**
+   * Starts a coordinator. `how` holds the command-line flags for creating or joining the cluster. Omit `how` for a
+   * restart.
+   */
   async startMember(id: string, how: readonly string[] = []): Promise<AppProcess> {
     const { listen, args } = this.network.place(id);
     return this.launch('coordinator', id, [
@@ -277,7 +290,10 @@ export class LocalCluster {
     });
   }
 
-  /** Waits until all running coordinators have applied the log up to the same entry. Returns their state hashes. */
+  /**
+   * Waits until exactly `count` coordinators are reachable and all have applied the log up to the same entry. Returns
+   * the hash of each one's state.
+   */
   async convergedHashes(count: number): Promise<string[]> {
     return until(`${String(count)} coordinators at one slot`, async () => {
       const { members } = await this.status();

@@ -7,17 +7,17 @@ export interface FreshReadsOptions {
   /** Returns the ids of the jobs acknowledged so far, in order of acknowledgement. */
   readonly acknowledged: () => ArrayLike<string>;
   readonly intervalMs: number;
-  /** Called when a read starts. It may return an extra check of the job, which returns a problem or undefined. */
+  /**
+   * Optionally adds a check to each read. It is called when a read starts, and may return a function that inspects the
+   * job that was read. That function returns a description of a problem, or undefined.
+   */
   readonly expected?: (jobId: string) => ((job: Job) => string | undefined) | undefined;
 }
 
 /** The most reads in flight per coordinator. A hung coordinator would otherwise accumulate them without limit. */
 const MAX_IN_FLIGHT = 64;
 const READ_DEADLINE_MS = 10_000;
-/**
- * The time that separates connection failures from timeouts. A read that fails sooner than this is assumed to have
- * found no connection.
- */
+/** A read that fails in less than this time is assumed to have found no connection, rather than to have timed out. */
 const NO_CONNECTION_MS = 500;
 /**
  * A coordinator counts as down only if it has answered no read for this long. A refused connection isn't enough,
@@ -35,7 +35,7 @@ const RECENT = 500;
  * or hang return no stale data, so they are only counted.
  */
 export class FreshReads {
-  /** One description for each stale read. It must stay empty. */
+  /** A description of each read that returned outdated data. Any entry means that the cluster has a bug. */
   readonly stale: string[] = [];
   /** The number of successful reads, by coordinator address. */
   readonly answered = new Map<string, number>();

@@ -8,19 +8,19 @@ import { until } from './until.js';
 const CLIENTS = 4;
 const SUBMIT_INTERVAL_MS = 20;
 /**
- * The number of submissions, at least, between two reads from the same coordinator. The reads only check for stale data
- * and shouldn't add much load.
+ * The interval between reads from one coordinator is at least this multiple of the interval between submissions. The
+ * reads only check for stale data and shouldn't add much load.
  */
 const SUBMISSIONS_PER_READ = 1.5;
 const READ_INTERVAL_MS = 30;
 /**
- * The most unanswered submissions per client. Without a limit, a busy machine would be overloaded, and a safety test
- * would fail for being slow.
+ * The most submissions that one client may have awaiting an answer. Without a limit, requests would pile up on a busy
+ * test machine, and a test of correctness would fail merely for being slow.
  */
 const MAX_UNANSWERED = 8;
 const CONCURRENT_WAITS = 24;
 
-/** The result of running a load. */
+/** What the checks found after a test's background stream of jobs has stopped. */
 export interface LoadOutcome {
   readonly acknowledged: number;
   /** Submissions that their client gave up on. */
@@ -49,7 +49,7 @@ const running = new Set<LoadUnderTest>();
 export class LoadUnderTest {
   readonly load: SteadyLoad;
   readonly reads: FreshReads;
-  /** When each attempt of the load ran, by this process's monotonic clock. */
+  /** The start time of each job attempt that this load has run, from `performance.now()`. */
   readonly ranAtMs: number[] = [];
   private readonly runs = new Map<string, string[]>();
   private readonly worker: SynodWorker;
@@ -88,7 +88,10 @@ export class LoadUnderTest {
     running.clear();
   }
 
-  /** Starts the load. A test that is itself CPU-heavy should pass a longer `intervalMs`. */
+  /**
+   * Starts submitting a steady stream of jobs to the cluster. A test that needs much CPU time itself should slow the
+   * stream down with `pace.intervalMs`.
+   */
   static async start(cluster: LocalCluster, pace: Pace = {}): Promise<LoadUnderTest> {
     const load = new LoadUnderTest(cluster, pace);
     running.add(load);
@@ -98,20 +101,23 @@ export class LoadUnderTest {
     return load;
   }
 
-  /** Resolves when every client has had a response to a submission sent after this call. */
+  /**
+   * Resolves when the cluster answers again: each of the load's clients has got a response to a job that it submitted
+   * after this call.
+   */
   async servesAgain(): Promise<void> {
     await this.load.firstAnswersSince(performance.now());
   }
 
-  /** Resolves when this many more attempts have run. */
+  /** Resolves when `count` further job attempts have run, counted from this call. */
   async runsMore(count: number): Promise<void> {
     const wanted = this.ranAtMs.length + count;
     await until(`${String(count)} more jobs to run`, () => this.ranAtMs.length >= wanted || undefined);
   }
 
   /**
-   * Stops the load and checks every acknowledged job. `members` is the number of coordinators that must be reachable at
-   * that point. It defaults to all of them.
+   * Stops submitting jobs, and checks every acknowledged job. `members` is the number of coordinators that must be
+   * reachable for the checks. It defaults to all coordinators.
    */
   async finish(members = this.cluster.coordinatorIds().length): Promise<LoadOutcome> {
     await Promise.all([this.load.stop(), this.reads.stop()]);

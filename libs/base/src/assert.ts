@@ -6,7 +6,10 @@ export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 
   constructor(
-    /** Name of the invariant, such as `I2 accepted ballot <= promised`. Stable: tests and operators match on it. */
+    /**
+     * The name of the violated invariant, such as `I2 accepted ballot <= promised`. Don't reword these names: tests and
+     * operators search for them.
+     */
     readonly invariant: string,
     detail?: string,
   ) {

@@ -19,9 +19,9 @@ export interface CertificateRequest extends Identity {
   readonly validForMs: number;
 }
 
-/** P-256, because every TLS library supports it. */
+/** The algorithm of all keys and signatures. It uses the curve P-256, which every TLS library supports. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-/** Certificates are backdated by this much, since another host's clock may be behind. */
+/** A new certificate is valid from this long before its creation, so that a host whose clock is behind accepts it. */
 const CLOCK_SKEW_MS = 3_600_000;
 
 /** Creates a cluster's certificate authority. Anyone who has its key can impersonate any process. */
@@ -29,7 +29,8 @@ export async function createAuthority(validForMs: number): Promise<Certificate> 
   const keys = await newKeys();
   const now = Date.now();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
-    // A unique name lets an old and a new authority coexist in one PEM file.
+    // Give each certificate authority a unique name, so that an old and a new authority can be trusted side by side in
+    // one PEM file.
     name: [{ CN: [`Synod authority ${randomBytes(4).toString('hex')}`] }],
     keys,
     serialNumber: serialNumber(),
@@ -57,7 +58,10 @@ export async function issueCertificate(
   return certificate(await sign(authority, request, keys.publicKey), keys);
 }
 
-/** Like {@link issueCertificate}, for an existing P-256 `publicKey` (PEM) whose private key stays with its owner. */
+/**
+ * Creates a certificate for an existing P-256 `publicKey` (PEM). Unlike {@link issueCertificate}, this generates no
+ * key, so the private key never has to leave its owner.
+ */
 export async function signCertificate(
   authority: Pick<Certificate, 'cert' | 'key'>,
   request: CertificateRequest,

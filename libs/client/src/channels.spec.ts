@@ -39,8 +39,9 @@ describe('channels of many clients', () => {
       }
       channels.close();
     }
-    // On average, each address is the first choice of 100 clients and the second choice of 50 of those counted in
-    // `next`. The thresholds are a fifth of that, so the test fails by chance with a probability of at most 10^-10.
+    // On average, 100 clients start at each address. Of those that start at the first address, 50 fail over to each
+    // other address. The thresholds are a fifth of these averages, so the test fails by chance with a probability of at
+    // most 10^-10.
     for (const address of ADDRESSES) expect(begins.get(address)).toBeGreaterThan(20);
     for (const address of ADDRESSES.slice(1)) expect(next.get(address)).toBeGreaterThan(10);
   });

@@ -4,9 +4,9 @@ import { clientError } from './errors.js';
 import { mayHaveTakenEffect, toClientError } from './faults.js';
 
 /**
- * How long the cluster remembers an idempotency key that this library generated for its own retries. The cluster has a
- * separate size limit for keys that live an hour or less. With this lifetime, the many generated keys can't displace
- * user-supplied keys, which live a day by default.
+ * How long the cluster remembers an idempotency key that this library generated for its own retries. It is one hour
+ * because the cluster stores keys that live an hour or less under a separate size limit. The many generated keys
+ * therefore can't displace users' own keys, which live a day by default.
  */
 export const OWN_KEY_LIFETIME_MS = 3_600_000;
 
@@ -19,7 +19,10 @@ export function keyOf(
   return { idempotencyKey: randomUUID(), idempotencyKeyLifetimeMs: OWN_KEY_LIFETIME_MS };
 }
 
-/** Runs a submission with failover. If it fails but may have been accepted, the error includes the idempotency key. */
+/**
+ * Sends a job submission, retrying on other coordinators if necessary. After a failure with an unknown outcome, the
+ * error includes the idempotency key, so that the caller can resubmit safely.
+ */
 export async function submitUnderKey<Answer>(
   calls: Calls,
   idempotencyKey: string,

@@ -8,13 +8,17 @@ export interface JobProgress extends ProgressMark {
   readonly timeMs: number | undefined;
 }
 
-/** An incomplete line longer than this is not buffered, because it is too long to be a progress line. */
+/**
+ * The longest line of output that can be a progress update. An unfinished line is no longer buffered once it exceeds
+ * this length.
+ */
 const MAX_LINE_CHARACTERS = 4_096;
 
 export interface ProgressOptions {
   readonly signal?: AbortSignal | undefined;
   /**
-   * Ends the stream after the job has written this many bytes without a progress line. By default, there is no limit.
+   * Stop looking for progress updates once the job has written this many bytes of output without one. By default, there
+   * is no limit.
    */
   readonly quietBytes?: number | undefined;
 }

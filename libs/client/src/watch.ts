@@ -13,7 +13,10 @@ export interface WatchStep {
    */
   readonly fromNow: boolean;
   readonly events: readonly JobEvent[];
-  /** The cursor from which to resume the watch after these events. It also skips events that the filter excluded. */
+  /**
+   * The position from which to resume the watch after this batch. It may lie beyond the batch's last event, past events
+   * that the filter excluded.
+   */
   readonly cursor: string;
 }
 
@@ -54,8 +57,9 @@ export async function* watch(
         await outage.handleFailure(error, coordinator, signal);
         continue;
       }
-      // Give up on the cursor once every coordinator has rejected it as too old. Coordinators are tried in turn, so a
-      // second rejection from the same one means that all others were unreachable. Give up then too.
+      // Decide whether any coordinator is left to try with this cursor. None is left if all have rejected the cursor as
+      // too old. A second rejection from the same coordinator also ends the search: coordinators are tried in turn, so
+      // the remaining ones must have been unreachable.
       const isLast = outdatedAt.has(coordinator.address) || outdatedAt.size + 1 >= calls.channels.addresses.length;
       outdatedAt.add(coordinator.address);
       if (!isLast) calls.channels.moveOnFrom(coordinator);

@@ -81,7 +81,10 @@ export class UsageCommand extends Command {
     throw new UsageError({ code, option: named }, `${message.replace(/^error: /, '')}; see ${this.path()} --help`);
   }
 
-  /** Commander also calls this, with `error` set, when a command group is run without a subcommand. */
+  /**
+   * Shows the help. Commander also calls this method, with `error` set, when a required subcommand is missing. That
+   * case throws a usage error instead.
+   */
   override help(context?: { error?: boolean } | ((text: string) => string)): never {
     if (typeof context === 'object' && context.error === true) throw this.commandMissing();
     return super.help(context as { error: boolean });

@@ -161,8 +161,8 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
     await dead.close();
     expect(ids(await gone(watcher, 'dead'))).toEqual(['alive']);
-    // Register a node once and wait until it expires. That lets a whole TTL pass, which the node `alive` survives only
-    // if it keeps being renewed.
+    // Let a whole TTL pass, by registering the node `once` without renewal and waiting until it expires. The node
+    // `alive` outlasts this wait only if its registration keeps being renewed.
     await watcher.renew(node({ nodeId: 'once' }));
     await here(watcher, 'once');
     expect(ids(await gone(watcher, 'once'))).toEqual(['alive']);
@@ -242,7 +242,8 @@ function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => 
     expect(await codeOf(registrant.register(node({ nodeId: 'late' })))).toBe('storeUnavailable');
     await environment().recover();
     await healthy(watcher, true);
-    // The registration that was requested during the outage completes without another call.
+    // One node was registered during the outage. The store must complete that registration by itself, now that the
+    // backend is back.
     await membership(watcher, 'all three', (nodes) => nodes.length === 3);
   });
 

@@ -13,7 +13,8 @@ const found = findServer('redis-server');
 
 let names = 0;
 const open = (url: string, name = `c${String((names += 1))}`): FedTaskStore =>
-  // Keep records for a century, because the conformance suite uses finish times in 1970.
+  // Keep records for a century. The shared test suite uses jobs that finished in 1970, which would otherwise expire at
+  // once.
   openRedisTaskStore({ url, name, keptForMs: 100 * 365 * DAY_MS });
 
 if ('missing' in found) {
@@ -133,7 +134,8 @@ itself('task store (redis) that is fed', () => {
     servers.push(sentinel);
     const store = openAt(`127.0.0.1:${String(sentinel.port)}?sentinel=main`);
     await store.feed(batch(0, 5), '', '5.0');
-    // Wait until the replica has all 8 keys: five records, two lists and the position.
+    // Wait until the Redis replica has all 8 keys: five job records, two lists of jobs, and the marker of how far jobs
+    // have been copied.
     await until(async () => (await replica.ask('DBSIZE')).includes(':8'));
     await until(async () => (await sentinel.ask('INFO sentinel')).includes('slaves=1'));
     await master.kill();

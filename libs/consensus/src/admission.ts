@@ -6,7 +6,10 @@ import type { NodeId } from './types.js';
 
 interface Introduction {
   readonly storageId: string;
-  /** The sequence number of the disk write that records the peer's storage id, to tell when that write is flushed. */
+  /**
+   * The sequence number of the disk write that records the peer's storage id. The write is durable once the outbox's
+   * `durableToken` has reached this number.
+   */
   readonly token: number;
 }
 
@@ -31,7 +34,7 @@ export class Admission {
   constructor(
     private readonly env: Environment,
     private readonly sender: Sender,
-    /** Called when a node that is not a member sends a poll. */
+    /** Called when a node that is not a member sends a poll, the periodic message of the leader election. */
     private readonly onNonMemberPoll: (from: NodeId) => void,
     durablePeers: ReadonlyMap<NodeId, string> = new Map(),
   ) {
@@ -88,11 +91,12 @@ export class Admission {
 
   private identify(from: NodeId, storageId: string, body: MessageBody): Identity {
     const { membership } = this.env;
-    // A new member may reuse a removed member's node id, with a different disk. This replica may have heard of the new
-    // member before its own log contains the membership change. Until then, admit all of that member's messages except
-    // votes.
+    // A new member may reuse a removed member's node id, with a different disk. This replica may be told about the new
+    // member before the membership change reaches its own log. During that gap, admit the new member's messages, but
+    // not its votes.
     if (!VOTES.has(body.type) && membership.names(from, storageId)) return 'known';
-    // If the sender joined after the cluster was created, the membership change in the log recorded its storage id.
+    // The storage id is the unique id of a node's disk. For a member that joined after the cluster was created, the log
+    // records that id, so compare the sender's id with the recorded one.
     const joinedWith = membership.storageIdOf(from);
     if (joinedWith !== undefined) return joinedWith === storageId ? 'known' : 'conflict';
     if (this.isIdentified(from)) return this.known.get(from) === storageId ? 'known' : 'conflict';
@@ -106,8 +110,8 @@ export class Admission {
   }
 
   /**
-   * Tells a node that it is rejected, because it uses a known node id with a different disk (storage id). The rejection
-   * is sent only once this replica's record of the original storage id is flushed.
+   * Tells a node that it is rejected for using a known node id with a different disk (storage id). The rejection is
+   * sent only after this replica has flushed its record of the original disk's id.
    */
   private reject(from: NodeId, storageId: string, body: MessageBody): void {
     if (body.type === 'rejected') return;
@@ -117,15 +121,18 @@ export class Admission {
 }
 
 /**
- * The message types that are admitted even from a node that is not a member. They are the list of members, and the
- * leadership hand-over, which may come from a leader that has just been removed.
+ * The message types that are admitted even from a node that is not a member. `members` carries the list of members.
+ * `handOver` passes on leadership, and may come from a leader that has just been removed.
  */
 const ALLOWED_FROM_ANYONE: ReadonlySet<MessageBody['type']> = new Set(['members', 'handOver']);
 
-/** Messages that count towards a quorum. */
+/** The types of the consensus messages that count as a vote towards a quorum. */
 const VOTES: ReadonlySet<MessageBody['type']> = new Set(['promised', 'accepted', 'confirmed']);
 
-/** False if the message is of a type that only leaders and candidates send, but carries another node's ballot. */
+/**
+ * Checks that a leader or candidate sends only its own Paxos ballot. Returns false if such a message carries another
+ * node's ballot. Other message types always pass.
+ */
 function ownsItsBallot(from: NodeId, body: MessageBody): boolean {
   switch (body.type) {
     case 'prepare':

@@ -8,7 +8,9 @@ interface PendingPersist {
   readonly writes: readonly LogWrite[];
 }
 
-/** The applied state through a slot. The test state machine simply keeps all entries. */
+/**
+ * A checkpoint of the test state machine at a log slot. That machine's state is simply the list of all applied entries.
+ */
 export interface TestCheckpoint {
   readonly slot: Slot;
   readonly entries: readonly Entry[];
@@ -47,8 +49,8 @@ export class TestDisk {
   }
 
   /**
-   * The last slot up to which a node can rebuild its state from this disk when it starts. It loads the checkpoint, and
-   * then replays the following log entries that are chosen and readable.
+   * The last log slot up to which a restarting node can rebuild its state from this disk. The node loads the
+   * checkpoint, and then replays the following log entries that are chosen and readable.
    */
   get replayableThrough(): Slot {
     if (this.image.slot < this.trimmedThroughSlot) return this.image.slot;
@@ -79,7 +81,10 @@ export class TestDisk {
     };
   }
 
-  /** Answers `loadEntries` as a host would, stopping at a damaged or missing record. */
+  /**
+   * Reads log entries from this disk, to answer the replica's `loadEntries` request. Stops at the first damaged or
+   * missing record.
+   */
   entries(
     fromSlot: Slot,
     throughSlot: Slot,

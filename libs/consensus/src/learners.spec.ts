@@ -150,7 +150,8 @@ describe('learners in a cluster', () => {
     cluster.propose(cluster.leader.nodeId, 'y');
     cluster.run(300);
     cluster.trimAll(...cluster.ids.filter((id) => id !== away));
-    // The returning node can reach only the learner.
+    // Cut the crashed node off from all voters. After its restart, it can catch up only from the learner (the
+    // non-voting member).
     for (const id of cluster.voters) if (id !== away) cluster.cutLink(id, away);
     cluster.restart(away);
     cluster.run(2_000);
@@ -178,7 +179,8 @@ describe('learners in a cluster', () => {
       cluster.holdSnapshots = true;
       cluster.restart('l1');
       cluster.run(300);
-      // Write as much again during the snapshot transfer. These entries must arrive through the log.
+      // Write a second batch of entries while the snapshot transfer is held up. The snapshot lacks these entries, so
+      // the restarted node must get them from the log.
       write();
       for (const id of cluster.voters) cluster.flushImage(id);
       cluster.holdSnapshots = false;

@@ -5,11 +5,14 @@ import type { AcceptedEntry, Slot, SlotEntry } from './types.js';
 /** Describes the group whose state a new group starts from, after a recovery or a restore. */
 export interface FormerGroup {
   readonly clusterId: string;
-  /** The ids of the even older clusters from which the former group was itself restored or recovered, newest first. */
+  /**
+   * The ids of the clusters that this former group had itself replaced through earlier restores or recoveries, newest
+   * first.
+   */
   readonly formerClusterIds: readonly string[];
   /** The last log slot that is included in the state that the new group takes over. */
   readonly slot: Slot;
-  /** The wall-clock time, in Unix milliseconds, of the state that the new group takes over. */
+  /** When the former group's state was captured, for example by a backup, in Unix milliseconds. */
   readonly atMs: number;
 }
 
@@ -28,29 +31,33 @@ export interface Succession {
   readonly base: Slot;
 }
 
-/** An upper bound on the sustained rate at which a group uses slots. */
+/** An upper bound on how many log slots per second a consensus group can use over a long period. */
 const SLOTS_PER_SECOND = 65_536;
 /**
- * A safety margin, in slots, that is added when estimating how many slots the former group may have used. It equals
- * hours of heavy load.
+ * A safety margin, in log slots. A restored group must start above every slot that the group it replaces may have used,
+ * and this margin is added to the estimate of that use. It equals hours of heavy load.
  */
 const SPARE_SLOTS = 2 ** 22;
 
-/** How many former cluster ids a group remembers. */
+/**
+ * A restored or recovered cluster remembers the ids of the clusters that it replaced. This is the most ids that it
+ * keeps.
+ */
 const MAX_FORMER_GROUPS = 16;
 
 /**
- * Returns the first log slot for a group that starts at the Unix time `wallMs`. The result grows faster with time than
- * any group uses slots, so no earlier group can have reached it.
+ * Returns the first log slot for a consensus group that starts at the Unix time `wallMs`. The result grows by
+ * `SLOTS_PER_SECOND`, which is faster than any group uses slots. So no group that started earlier can have reached that
+ * slot.
  */
 export function baseAt(wallMs: number): Slot {
   return Math.floor((wallMs / 1_000) * SLOTS_PER_SECOND);
 }
 
 /**
- * Returns the first log slot for a group that is restored or recovered from another group's state. The result grows
- * with the wall-clock time. So if the same backup is restored twice, the second restored group uses higher slots than
- * the first.
+ * Returns the first log slot for a consensus group that is restored or recovered from a former group's state. The
+ * result is above every slot that the former group can have used since then. It also grows with the wall-clock time, so
+ * a second restore of the same backup starts at a higher slot than the first.
  */
 function baseAfter(former: Pick<FormerGroup, 'slot' | 'atMs'>, wallMs: number): Slot {
   const sinceMs = Math.max(0, wallMs - former.atMs);
@@ -64,12 +71,12 @@ export function succeed(former: FormerGroup, newId: string, wallMs: number): Suc
 }
 
 /**
- * Returns the entries after `appliedSlot` that a group must apply when it is recovered from a few surviving members.
- * `logs` holds each survivor's accepted entries.
+ * Merges the logs of the members that survived a disaster. Returns the entries after `appliedSlot` that the recovered
+ * group must apply. `logs` holds each survivor's accepted entries.
  *
- * Every slot that any survivor accepted is included, because a client may have received an acknowledgement for it. If
- * the survivors disagree on a slot, the entry with the highest ballot wins: if any of their entries was chosen, that
- * one has the same value (invariant I4). A slot that no survivor has becomes a no-op.
+ * Every slot that any survivor accepted is included, because a client may have received an acknowledgement for it.
+ * Where the survivors disagree, the entry with the highest ballot wins. Paxos guarantees that this entry equals any
+ * chosen entry among theirs (invariant I4). A slot that no survivor has becomes a no-op.
  */
 export function survivingEntries(appliedSlot: Slot, logs: readonly (readonly AcceptedEntry[])[]): readonly SlotEntry[] {
   const highest = new Map<Slot, AcceptedEntry>();

@@ -5,7 +5,9 @@ import type { FieldViolation } from '@synod/wire';
 export type ContractFacts =
   /** The request has invalid fields. */
   | { readonly code: 'invalidRequest'; readonly violations: readonly FieldViolation[] }
-  /** A 64-bit value that is not a number, or is too large for JavaScript to represent exactly. */
+  /**
+   * A 64-bit integer field holds a value that isn't a number, or that is too large for JavaScript to represent exactly.
+   */
   | { readonly code: 'unsafeInteger'; readonly field: string; readonly value: string }
   /** A fencing token that is malformed or exceeds 64 bits. */
   | { readonly code: 'fencingTokenInvalid'; readonly value: string }
@@ -17,14 +19,17 @@ export type ContractFacts =
   | { readonly code: 'commandTooLarge'; readonly sizeBytes: number; readonly limitBytes: number }
   | { readonly code: 'unknownRecord'; readonly version: number }
   | { readonly code: 'damagedRecord' }
-  /** A message between replicas has an unknown body or lacks a required field. */
+  /** A consensus message from another coordinator has an unknown type or lacks a required field. */
   | { readonly code: 'damagedMessage'; readonly part: string }
   | { readonly code: 'cursorInvalid' };
 
 /** Data from the network or from disk is invalid. */
 export class ContractError extends TypedError<ContractFacts> {}
 
-/** The state machine refused a command. The code that proposed the command throws this to answer its caller. */
+/**
+ * The error for a command that the state machine refused. The RPC handler that proposed the command throws this error
+ * to tell the client why.
+ */
 export class CommandRefusedError extends TypedError<CommandRefusal> {
   constructor(refusal: CommandRefusal) {
     super(refusal, `command refused: ${refusal.code}`);
@@ -34,24 +39,30 @@ export class CommandRefusedError extends TypedError<CommandRefusal> {
 /** The reasons why a coordinator can refuse a request. */
 export type RequestRefusal =
   /**
-   * The coordinator has too much load. Attempt reports, cancellations and admin requests are never refused for this
-   * reason.
+   * The coordinator is overloaded. Workers' reports about attempts, cancellations and admin requests are never refused
+   * with this code.
    */
   | { readonly code: 'overloaded'; readonly retryAfterMs: number }
-  /** No leader is known. `unfit` maps the id of each member that reported it can't lead to the reason that it gave. */
+  /**
+   * No leader is known. `unfit` lists the members that reported being unable to lead, as a map from member id to
+   * reason.
+   */
   | {
       readonly code: 'noLeader';
       readonly retryAfterMs: number;
       readonly unfit?: Readonly<Record<string, string>> | undefined;
     }
-  /** Tells another coordinator to ask the leader instead. `leaderId` is empty if the leader is unknown. */
+  /**
+   * This coordinator isn't the leader, so the calling coordinator must ask `leaderId` instead. `leaderId` is empty if
+   * the leader is unknown.
+   */
   | { readonly code: 'notLeader'; readonly leaderId: string }
   /** The command may or may not have been committed to the log. The caller should retry it unchanged. */
   | { readonly code: 'outcomeUnknown' }
   | { readonly code: 'shuttingDown' }
   /** This coordinator's disk is full, so it refuses requests. Other coordinators may still serve them. */
   | { readonly code: 'diskFull' }
-  /** This coordinator has just joined, and doesn't have the state yet. */
+  /** This coordinator has just joined the cluster, and hasn't received a copy of the replicated state yet. */
   | { readonly code: 'catchingUp' }
   | { readonly code: 'deadlineExceeded' }
   | { readonly code: 'jobUnknown'; readonly jobId: string }
@@ -61,7 +72,10 @@ export type RequestRefusal =
   | { readonly code: 'jobRetired'; readonly jobId: string }
   /** The events after the cursor are no longer retained. `oldestCursor` is the earliest cursor that still works. */
   | { readonly code: 'cursorOutdated'; readonly oldestCursor: string }
-  /** The same node id is already registered with a higher incarnation (restart number). */
+  /**
+   * A newer run of the same process has already registered under this node id. `newest` is that run's restart count
+   * (incarnation).
+   */
   | { readonly code: 'incarnationOutdated'; readonly newest: number }
   /** The peer belongs to another cluster or uses another protocol version. */
   | { readonly code: 'wrongCluster'; readonly clusterId: string }
@@ -70,10 +84,14 @@ export type RequestRefusal =
    * use the same node id (invariant I10).
    */
   | { readonly code: 'storageIdRefused'; readonly nodeId: string }
-  /** Tells another coordinator that this one has no snapshot newer than `aboveSlot`. */
+  /**
+   * Another coordinator asked for a snapshot of the state after log slot `aboveSlot`, but this coordinator has none
+   * that new.
+   */
   | { readonly code: 'snapshotUnavailable'; readonly aboveSlot: number }
   /**
-   * `targetId` can't take over leadership. `why` is the reason that the target reported, or empty if it reported none.
+   * The member `targetId` can't take over leadership. `why` is the reason that this member reported, or empty if it
+   * reported none.
    */
   | {
       readonly code: 'transferRefused';

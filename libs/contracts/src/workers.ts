@@ -52,7 +52,10 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
   return description;
 }
 
-/** Reads the attempts that a worker reports it still holds. Throws `invalidRequest` or `fencingTokenInvalid`. */
+/**
+ * Reads, from the Hello message with which a worker connects, the job attempts that the worker still has. Throws
+ * `invalidRequest` or `fencingTokenInvalid`.
+ */
 export function heldFromHello(hello: WireHello): AttemptRef[] {
   const violations = new Violations();
   if (hello.held.length > HELD_MAX)
@@ -70,7 +73,8 @@ function compareCodeUnits(a: string, b: string): number {
 }
 
 /**
- * `heardAgoMs` is the time since the leader last received a heartbeat from the worker, or undefined if it never has.
+ * Converts a worker's record to its protobuf form. `heardAgoMs` is the time since the leader last received a heartbeat
+ * from the worker, or undefined if none has arrived.
  */
 export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefined, load?: WorkerLoad): WireWorkerInput {
   return writeWorker({
@@ -82,7 +86,10 @@ export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefine
   });
 }
 
-/** Reads a request to activate, cordon or drain a worker. `evict_after_ms` counts from the wall-clock time `nowMs`. */
+/**
+ * Converts a request that opens or closes a worker to new jobs into a log command. The request's relative
+ * `evict_after_ms` is added to the wall-clock time `nowMs` to give a deadline.
+ */
 export function setWorkerSchedulingFromWire(
   request: WireSetWorkerSchedulingRequest,
   nowMs: number,
@@ -130,7 +137,10 @@ function readNode(wire: WireNode, ttlMs: number, prefix: string, violations: Vio
   };
 }
 
-/** Reads a node from a listing. The message has no TTL, so the caller supplies one. Throws `invalidRequest`. */
+/**
+ * Converts a service registry entry from its protobuf form. That form has no time to live, so the caller supplies
+ * `ttlMs`. Throws `invalidRequest`.
+ */
 export function nodeFromWire(wire: WireNode, ttlMs: number = NODE_TTL_DEFAULT_MS, field = 'node'): NodeRecord {
   const violations = new Violations();
   const node = readNode(wire, ttlMs, field, violations);

@@ -14,11 +14,11 @@ export interface CronTiming {
 
 export interface IntervalTiming {
   readonly kind: 'every';
-  /** The interval: whole seconds, from 1 s to 366 days. */
+  /** The time between runs, in milliseconds. It must be a whole number of seconds, from 1 second to 366 days. */
   readonly everyMs: number;
   /**
-   * Shifts the run times: the schedule is due when the Unix time minus `offsetMs` is a multiple of `everyMs`. It must
-   * be less than `everyMs`.
+   * Shifts the run times: the schedule is due whenever the Unix time minus `offsetMs` is a multiple of `everyMs`.
+   * `offsetMs` must be less than `everyMs`.
    */
   readonly offsetMs: number;
 }

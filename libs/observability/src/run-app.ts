@@ -25,7 +25,8 @@ export interface AppContext {
   /** Aborts if SIGTERM or SIGINT arrives before the app is ready. */
   readonly signal: AbortSignal;
   /**
-   * Reports a fatal error the same way as a failed start, stops the app gracefully and exits with the error's status.
+   * Ends the app after a fatal error. It prints the error, stops the app gracefully, and exits with the status code for
+   * that error.
    */
   fail(error: unknown): void;
 }
@@ -43,8 +44,9 @@ const DEFAULT_STOP_DEADLINE_MS = 10_000;
 const ABANDON_DEADLINE_MS = 5_000;
 
 /**
- * Runs an app as the process's main program. Prints the ready line on stdout, stops on SIGTERM or SIGINT, and kills
- * itself on an uncaught error. If it was started with a Node IPC channel, it also dies when its parent does.
+ * Runs an app as the process's main program. Once the app has started, prints a line on stdout that says so. SIGTERM or
+ * SIGINT stops the app, and an uncaught error kills the process. A process that was started with a Node IPC channel
+ * also dies when its parent does.
  *
  * Exit status: 0 after a signal or `--help`, 1 on failure, 2 on a usage error.
  */
@@ -106,7 +108,7 @@ function writeAll(fd: number, text: string): void {
   try {
     while (rest.length > 0) rest = rest.subarray(writeSync(fd, rest));
   } catch {
-    // There is nowhere to report the error.
+    // Ignore the error. Writing the output is what failed, so there is nowhere to report it.
   }
 }
 

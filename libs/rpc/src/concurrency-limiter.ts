@@ -15,7 +15,10 @@ export class ConcurrencyLimiter {
 
   constructor(private free: number) {}
 
-  /** Resolves with a function that releases the permit, or with undefined on a timeout or if `signal` aborts. */
+  /**
+   * Waits for a permit to proceed. Resolves with a function that releases the permit. With a `limit`, resolves with
+   * undefined if the wait times out or is aborted.
+   */
   enter(): Promise<Leave>;
   enter(limit: WaitLimit): Promise<Leave | undefined>;
   enter(limit?: WaitLimit): Promise<Leave | undefined> {

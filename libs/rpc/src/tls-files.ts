@@ -11,17 +11,20 @@ export interface TlsMaterial {
   readonly cert: Buffer | undefined;
   readonly key: Buffer | undefined;
   readonly ca: Buffer | undefined;
-  /** Details parsed from `cert`, if there is a certificate. */
+  /** Details of this process's own certificate, such as its expiry. Undefined if `cert` is not set. */
   readonly own: OwnCertificate | undefined;
 }
 
 export interface OwnCertificate {
   readonly file: string;
-  /** The Synod role and name that the certificate states in its URI. Undefined if it has no such URI. */
+  /**
+   * The role (such as coordinator or agent) and name of the process that owns the certificate. They are read from a URI
+   * among the certificate's subject alternative names. Undefined if there is no such URI.
+   */
   readonly identity: Identity | undefined;
   /** When the certificate or its authority expires, whichever is sooner, in Unix milliseconds. */
   readonly expiresAtMs: number;
-  /** When to start warning about the expiry, in Unix milliseconds. */
+  /** When to start warning that the certificate will soon expire, in Unix milliseconds. */
   readonly renewFromMs: number;
 }
 
@@ -48,7 +51,7 @@ export class TlsFiles {
   #material: TlsMaterial;
   #readAtMs = Date.now();
 
-  /** Throws `tlsFileUnreadable`, `tlsIncomplete`, `tlsInvalid`, `tlsExpired`. */
+  /** Reads and validates the TLS files. Throws `tlsFileUnreadable`, `tlsIncomplete`, `tlsInvalid` or `tlsExpired`. */
   constructor(security: RpcSecurity) {
     this.#security = security;
     this.#contents = OPTIONS.map((option) => readPem(security, option));
@@ -118,7 +121,7 @@ function readPem(security: RpcSecurity, option: FileOption): Buffer | undefined 
   if (path === undefined || path === '') return undefined;
   try {
     const content = readFileSync(path);
-    // A file is briefly empty while it is being overwritten.
+    // Treat an empty file as unreadable. A file is briefly empty while it is being overwritten.
     if (content.length === 0) throw new Error('it is empty');
     return content;
   } catch (cause) {

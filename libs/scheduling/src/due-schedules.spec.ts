@@ -129,8 +129,8 @@ describe('what is due', () => {
     due.changed(id);
     due.answered(id);
     due.settle(view, 20);
-    // Starting one due run raised each count from 10,000 to 10,002. One lookup checked whether the schedule's following
-    // run was also due, and one found its next run time after the schedule changed.
+    // Starting one due run must cost only two more lookups, so both counts rise from 10,000 to 10,002. One lookup
+    // checks whether the schedule's following run is also due. The other finds the schedule's next run time.
     expect([computed, read]).toEqual([10_002, 10_002]);
   });
 

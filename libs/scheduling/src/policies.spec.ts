@@ -230,8 +230,9 @@ describe('powerOfChoices', () => {
       cluster.submit(1_000, specOf(policy, false));
       return Math.max(...Object.values(tally(new Planner().plan(cluster.machine, everyone, 1_000))));
     };
-    // `most` is the job count of the busiest worker, and the mean is 10. In theory, picking the better of two workers
-    // exceeds the mean by about log2(log2(100)) = 2.7, whereas purely random placement reaches about 20.
+    // `most` returns the job count of the busiest of 100 workers; the mean is 10. `powerOfChoices` picks the less
+    // loaded of two random workers, so in theory its maximum is only about 2.7 above the mean. Purely random placement
+    // reaches about 20.
     expect(most('powerOfChoices')).toBeLessThanOrEqual(13);
     expect(most('random')).toBeGreaterThanOrEqual(17);
   });

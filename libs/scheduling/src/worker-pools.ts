@@ -4,15 +4,15 @@ import type { PlanRound } from './plan-round.js';
 import { WorkerPool } from './worker-pool.js';
 
 /**
- * The most worker pools to keep cached from one planning pass to the next. Above this number, the pools that the last
- * pass did not use are dropped.
+ * The size limit of the cache of worker pools (the lists of workers that meet a set of job requirements). Above this
+ * size, the pools that the planner didn't use in its last run are dropped.
  */
 const MAX_KEPT = 1_024;
 
 /**
- * Caches, for each set of job requirements, the pool of workers that meet them. Jobs with the same requirements
- * normally share a pool, even across queues. The exception is a queue that some worker's access token names: the
- * allowed workers may differ for that queue, so it gets its own pools.
+ * A cache of worker pools. A pool lists the workers that meet one set of job requirements. Jobs with the same
+ * requirements normally share a pool, even across queues. However, a worker's access token can restrict the worker to
+ * certain queues. Each queue listed in such a token gets separate pools.
  */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
@@ -58,7 +58,8 @@ export class WorkerPools {
     { task, workerLabels, queue, resources, constraints }: ReadyClass,
     without: readonly string[],
   ): WorkerPool {
-    // The queue matters only if some worker's access token lists it. All other queues use '', and so share a pool.
+    // A job's queue affects which workers qualify only if some worker's access token is restricted to that queue. For
+    // all other queues, use '' as the name, so that their jobs share one pool of workers.
     const needs = { task, workerLabels, resources, constraints, queue: this.namedQueues.has(queue) ? queue : '' };
     const key = needsKey(needs, without);
     const known = this.byNeeds.get(key);

@@ -19,7 +19,10 @@ async function heardLine(): Promise<void> {
   await new Promise((resolve) => process.stdin.once('data', resolve));
 }
 
-/** Appends batches, a few at a time, and prints the acknowledged ones until the process is killed. */
+/**
+ * Appends batches of log entries, a few at a time, until the process is killed. Prints a line for each batch that the
+ * store has acknowledged.
+ */
 async function appendForever(directory: string, seed: number, from: number): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let number = from; ; number += 4) {
@@ -30,7 +33,9 @@ async function appendForever(directory: string, seed: number, from: number): Pro
   }
 }
 
-/** Keeps appending, and trimming a thousand slots behind, until the process is killed. */
+/**
+ * Appends log entries until the process is killed, and keeps deleting those that are more than a thousand slots old.
+ */
 async function trimForever(directory: string): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let slot = 1; ; slot++) {

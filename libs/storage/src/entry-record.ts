@@ -8,7 +8,7 @@ const KIND_NOOP = 0;
 const KIND_COMMANDS = 1;
 const KIND_MEMBERS = 2;
 const KINDS = { noop: KIND_NOOP, commands: KIND_COMMANDS, members: KIND_MEMBERS } as const;
-/** Field sizes in bytes: checksum 4, version 1, kind 1, slot 8. */
+/** The size of a log record's header: 4 bytes of checksum, 1 of version, 1 of entry kind and 8 of slot number. */
 const HEAD_BYTES = 14;
 
 /** The encoded size of a ballot: 8 bytes of round, 8 of priority, 2 of length, then the node id. */
@@ -35,7 +35,8 @@ export function readBallot(source: Buffer, start: number): { ballot: Ballot; end
 }
 
 /**
- * An encoded log record and its checksum. A second copy of the checksum is stored separately, to detect a wrong record.
+ * An encoded log record and its checksum. The store keeps a second copy of the checksum apart from the record.
+ * Comparing the two detects a record that is intact but isn't the one last written.
  */
 export interface EncodedEntry {
   readonly bytes: Buffer;

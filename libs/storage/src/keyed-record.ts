@@ -17,9 +17,9 @@ export function checkKey(key: Buffer | string): void {
 }
 
 /**
- * Encodes a key and its value as one record for an LMDB store. The record repeats the key, so that a reader can detect
- * when damage to LMDB's copy of the key has attached the value to another key. `keyBytes` is UTF-8. The result shares
- * no memory with `value`. Throws `keyTooLong`.
+ * Encodes a key and its value as one record for an LMDB store. LMDB stores the key too, but without a checksum.
+ * Repeating the key in the record lets a reader detect that LMDB's copy is damaged. `keyBytes` is UTF-8. The result
+ * shares no memory with `value`. Throws `keyTooLong`.
  */
 export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
   checkKey(keyBytes);

@@ -71,7 +71,10 @@ function absenceOf(manifest: CheckpointManifest | undefined, isNew: boolean, own
   return manifest.owner === owner ? 'discarded' : 'foreign';
 }
 
-/** Returns one of the two record trees. One holds the current checkpoint, and a replacement is built in the other. */
+/**
+ * Returns the LMDB tree `records0` or `records1`, as selected by `side`. One of the two holds the current checkpoint. A
+ * checkpoint that will replace it is built in the other.
+ */
 export function treeOf(environment: CheckpointEnvironment, side: CheckpointSide): Tree {
   return environment.trees[`records${side}`];
 }
@@ -81,8 +84,8 @@ function isEmpty(tree: Tree): boolean {
 }
 
 /**
- * Whether this error from LMDB means that the checkpoint is damaged. LMDB's own errors do; their codes are below
- * -30,000. Operating system errors, such as EIO and ENOSPC, don't.
+ * True if this error from LMDB means that the checkpoint is damaged. That applies to all of LMDB's own errors, whose
+ * codes are below -30,000. It doesn't apply to operating system errors, such as EIO and ENOSPC.
  */
 function isDamage(error: unknown): boolean {
   const { code } = error as { code?: unknown };

@@ -45,8 +45,8 @@ export class LogReader {
   slot(slot: Slot, commitSequence: number): AcceptedEntry | 'unknown' | undefined {
     const found = this.#trySlot(slot, commitSequence);
     if (found !== 'unknown') return found;
-    // A concurrent commit may have changed the entry since its checksum was cached. Read the checksum and the entry
-    // again.
+    // The read failed, but perhaps only because a concurrent commit changed the entry after its checksum was cached.
+    // Clear the cache and try once more.
     this.#last = undefined;
     return this.#trySlot(slot, commitSequence);
   }
@@ -71,8 +71,8 @@ export class LogReader {
   }
 
   /**
-   * Reads from disk the stored checksums (the digest) of a block of slots. The log's writer has a copy in memory, but
-   * during a commit that copy describes entries that aren't on disk yet.
+   * Reads from disk the stored checksums (the digest) of a block of slots. The copy that the log's writer keeps in
+   * memory can't be used, because during a commit it describes entries that aren't on disk yet.
    */
   #digest(block: number, commitSequence: number): SlotDigest | undefined {
     if (this.#last?.block !== block || this.#last.commitSequence !== commitSequence) {

@@ -1,6 +1,9 @@
 import type { AcceptedEntry, Ballot, DurableState, LogWrite, MemberSet, NodeId, Slot } from '@synod/consensus';
 
-/** Written once, when a directory is formatted; never changed. */
+/**
+ * Says which cluster and which node a log directory belongs to. It is written once, when the directory is initialized,
+ * and never changes.
+ */
 export interface LogIdentity {
   /** Version of the on-disk format; see FORMAT.md. */
   readonly formatVersion: number;
@@ -8,8 +11,8 @@ export interface LogIdentity {
   readonly groupId: number;
   readonly nodeId: string;
   /**
-   * A unique id of this data directory, generated when it is formatted. A node id must never be used with a second
-   * storage id (invariant I10).
+   * A unique id of this data directory, generated when the directory is initialized. A node must keep the same storage
+   * id for life, because a node with a new directory has forgotten its Paxos promises (invariant I10).
    */
   readonly storageId: string;
   readonly initialMembers: readonly {
@@ -25,11 +28,14 @@ export interface LogIdentity {
    * that still runs under one of these ids must stop.
    */
   readonly formerClusterIds?: readonly string[] | undefined;
-  /** The member set that this node received when it joined an existing group. Replaces `initialMembers`. */
+  /**
+   * The cluster's members at the time when this node joined an existing cluster. If present, it is used instead of
+   * `initialMembers`.
+   */
   readonly joined?: MemberSet | undefined;
   /**
-   * Whether the cluster required access tokens when this node joined. Used only until the node has received that
-   * setting through replication.
+   * True if the cluster required access tokens when this node joined. The node relies on this copy of the setting only
+   * until it has received the replicated state.
    */
   readonly needsTokens?: boolean | undefined;
 }
@@ -39,27 +45,30 @@ export interface LogIdentity {
  * in `unknownSlots` or `damagedSlots`. It must never be mistaken for an empty slot (pitfall P14).
  */
 export interface RecoveredLog extends DurableState {
-  /** The checkpoint slot passed to `recover`; 0 if there is no checkpoint. */
+  /** The last log slot whose effects the checkpoint includes, as passed to `recover`. 0 if there is no checkpoint. */
   readonly imageSlot: Slot;
   /**
-   * The last slot that is known to be chosen and that the caller can restore. The caller loads the checkpoint at
-   * `imageSlot`, and then replays the log through this slot. The value is never below `imageSlot`. If the checkpoint is
-   * missing or older than the start of the log, nothing can be replayed, and the value equals `imageSlot`.
+   * The last log slot up to which the caller can rebuild its state: it loads the checkpoint at `imageSlot`, and then
+   * replays the chosen entries through this slot. Equals `imageSlot` when there is nothing to replay, for example when
+   * the checkpoint is older than the start of the log.
    */
   readonly chosenThroughSlot: Slot;
   /** The highest slot that this node ever accepted or trimmed, or 0. Lower slots may still be empty or damaged. */
   readonly lastSlot: Slot;
   /**
-   * Unreadable slots above `chosenThroughSlot`, in order. For these slots, this node doesn't count towards a Paxos
-   * phase 1 quorum. Writing an entry to such a slot repairs it.
+   * The slots above `chosenThroughSlot` whose log records are damaged, in order. This node can't say what it accepted
+   * there, so for these slots it doesn't count towards a Paxos phase 1 quorum. Writing an entry to such a slot repairs
+   * it.
    */
   readonly unknownSlots: readonly Slot[];
-  /** Unreadable slots in (trimmedThroughSlot, chosenThroughSlot], in order. The checkpoint covers them. */
+  /**
+   * The slots up to `chosenThroughSlot` that are still in the log but whose records are damaged, in order. The
+   * checkpoint already includes their effects, so they aren't needed to rebuild the state.
+   */
   readonly damagedSlots: readonly Slot[];
   /**
-   * The last slot that was removed from the start of the log. If the process crashed after installing a snapshot but
-   * before trimming, the log has empty slots that the checkpoint already covers. Recovery treats everything up to the
-   * last such slot as trimmed.
+   * The last slot that was removed from the start of the log. A crash just after installing a snapshot can leave empty
+   * slots that the checkpoint already includes. In that case, this is the last of those empty slots.
    */
   readonly trimmedThroughSlot: Slot;
   readonly peers: ReadonlyMap<NodeId, string>;
@@ -68,7 +77,7 @@ export interface RecoveredLog extends DurableState {
 }
 
 export interface LogStoreStats {
-  /** Commits made durable since opening. */
+  /** The number of disk commits since the log was opened. */
   readonly flushes: number;
   readonly lastFlushDurationMs: number;
   /**
@@ -96,8 +105,9 @@ export interface LogStore {
    */
   readonly flushesEver: number;
   /**
-   * Returns the state that was durable when the log was opened, reconciled with the caller's checkpoint. `imageSlot` is
-   * the checkpoint's slot, or 0 if there is no checkpoint. Call it once, before the first append.
+   * Returns the log's contents as of the time it was opened, and how far they can be replayed on top of the caller's
+   * checkpoint. `imageSlot` is the last slot that the checkpoint includes, or 0 without a checkpoint. Call this once,
+   * before the first append.
    */
   recover(imageSlot?: Slot): RecoveredLog;
   /**
@@ -132,7 +142,10 @@ export function isLowerBallot(a: Ballot, b: Ballot): boolean {
   return a.nodeId < b.nodeId;
 }
 
-/** The maximum number of peers whose storage ids a log keeps. */
+/**
+ * The log records the storage id (the unique id of the data directory) of each peer. This is the most peers that it
+ * records.
+ */
 export const MAX_PEERS = 256;
 /** The maximum size of a node id or a storage id. */
 export const MAX_ID_BYTES = 255;

@@ -24,20 +24,20 @@ export function firstSlotOf(block: number): Slot {
   return block * SLOTS_PER_BLOCK + 1;
 }
 
-/** Returns the number of the 128-slot block that contains the slot after `slot`. */
+/** Returns the index of the 128-slot block that contains `slot + 1`. */
 export function firstBlockAbove(slot: Slot): number {
   return blockOf(slot + 1);
 }
 
-/** Returns the number of the 128-slot block that contains `slot`, or -1 for slot 0, which means an empty log. */
+/** Returns the index of the 128-slot block that contains `slot`. Slot 0 stands for an empty log, and gives -1. */
 export function lastBlockThrough(slot: Slot): number {
   return slot === 0 ? -1 : blockOf(slot);
 }
 
 /**
- * A summary of 128 consecutive log slots. For each slot it records whether the slot is filled, empty or damaged, and
- * the checksum of its entry. The summary is stored apart from the entries, so comparing the two reveals an entry that
- * has vanished or reverted to an older version.
+ * A summary of 128 consecutive log slots. For each slot it records a checksum, and whether the slot has an entry
+ * (`held`), has none (`hole`) or is damaged (`unknown`). The summary is stored apart from the entries. Comparing it
+ * with the entries reveals one that has vanished or reverted to an older version.
  */
 export class SlotDigest {
   readonly #states = new Uint8Array(SLOTS_PER_BLOCK);
@@ -80,7 +80,10 @@ export class SlotDigest {
     return seal(bytes);
   }
 
-  /** The digest of `block`, or undefined when the record is damaged or belongs to another block. */
+  /**
+   * Decodes the stored checksums (the digest) of the block of log slots with index `block`. Returns undefined if
+   * `bytes` is damaged or belongs to another block.
+   */
   static decode(bytes: Buffer | undefined, block: number): SlotDigest | undefined {
     if (bytes?.length !== RECORD_BYTES || unseal(bytes) === undefined) return undefined;
     if (bytes.readUInt8(4) !== VERSION || readUint64(bytes, 5) !== block) return undefined;

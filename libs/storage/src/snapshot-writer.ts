@@ -19,8 +19,8 @@ export interface WriteSnapshotOptions {
   readonly clusterId: string;
   readonly groupId: number;
   /**
-   * The target chunk size. A chunk is closed once it reaches this size. Different sizes give different snapshot ids.
-   * Default 1 MiB.
+   * The size at which one chunk of the snapshot file ends and the next begins. Default 1 MiB. The same data written
+   * with another chunk size gets a different snapshot id.
    */
   readonly chunkBytes?: number;
   /**
@@ -38,16 +38,16 @@ export interface WriteSnapshotOptions {
  */
 const SHARE_OF_TIME = 0.25;
 /**
- * The longest stretch of work that counts when the snapshot writer computes its next pause. To limit its CPU use, the
- * writer pauses in proportion to the time since its last pause. That time also includes unrelated tasks on the event
- * loop, so without this cap the pauses could be far too long.
+ * To limit its CPU use, the snapshot writer pauses in proportion to the time since its last pause. For that
+ * calculation, the time is capped at this value. The time also includes unrelated tasks on the event loop, so without
+ * the cap the pauses could be far too long.
  */
 const LONGEST_TURN_MS = 5;
 
 /**
- * Writes the current checkpoint to `path` as a snapshot, atomically and durably, while batches continue to be written.
- * Returns undefined if there is no checkpoint. Rejects with `imageDamaged`, `readingTooLong` or `snapshotFailed`, and
- * then leaves `path` unchanged.
+ * Copies the current checkpoint to a snapshot file at `path`, atomically and durably. The checkpoint may keep receiving
+ * writes meanwhile. Returns undefined if there is no checkpoint. On failure, leaves `path` unchanged and rejects with
+ * `imageDamaged`, `readingTooLong` or `snapshotFailed`.
  */
 export async function writeSnapshot(
   checkpoint: CheckpointStore,

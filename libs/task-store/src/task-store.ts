@@ -1,4 +1,4 @@
-/** The record of a finished job. `bytes` is in the caller's own encoding. */
+/** The stored record of a finished job. The store doesn't interpret `bytes`: the caller chooses the encoding. */
 export interface TaskRecord {
   /** The job's id, 1 to 200 bytes long. Sorting ids as ASCII puts jobs in order of creation. */
   readonly jobId: string;
@@ -13,7 +13,7 @@ export interface TaskRecord {
 export interface ListedRecord {
   readonly jobId: string;
   readonly finishedAtMs: number;
-  /** Undefined when the record is damaged, or when the store has dropped it to make room. */
+  /** The record's content. Undefined if the record is damaged, or if the store has dropped it to make room. */
   readonly bytes: Uint8Array | undefined;
 }
 
@@ -50,11 +50,12 @@ export interface TaskStoreStats {
 export type BlobSource = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /**
- * Stores records of finished jobs, large results, and logs that outlive a worker. The replicated log is the source of
- * truth. No decision depends on this store, and data that it loses in a crash is written again or stays missing.
+ * Stores the records of finished jobs, large results, and job output that must outlive its worker. The replicated log
+ * remains the source of truth: no scheduling decision depends on this store.
  *
- * A resolved write is visible to every later read and survives a process crash. With some adapters a machine crash may
- * lose the latest writes, but leaves the store consistent. All writes are idempotent.
+ * Once a write has resolved, every later read sees it, and it survives a crash of the process. With some adapters, a
+ * crash of the machine may lose the latest writes, but leaves the store consistent. Lost data isn't always written
+ * again. All writes are idempotent.
  */
 export interface TaskStore {
   /** Stores all the records or none. Existing records are replaced. */
@@ -91,18 +92,19 @@ export interface TaskStore {
  */
 export interface FedTaskStore extends TaskStore {
   /**
-   * Returns how far the leader has got with copying jobs into the store. This is the `to` argument of the last
-   * successful `feed` call, or an empty string if there was none.
+   * Returns the store's position: a marker of how far the leader has got with copying finished jobs into the store. It
+   * is the `to` argument of the last successful `feed` call, or an empty string if there was none.
    */
   position(): Promise<string>;
   /**
-   * Atomically stores records and moves the position from `from` to `to`. If the store isn't at `from`, nothing is
-   * written. Resolves with the store's position afterwards.
+   * Stores the records and, in the same transaction, changes the store's position (its marker of how far copying has
+   * got) from `from` to `to`. Writes nothing if the current position isn't `from`. Resolves with the position after the
+   * call.
    */
   feed(records: readonly TaskRecord[], from: string, to: string): Promise<string>;
   /**
-   * Returns the server's eviction policy, and how many keys it has evicted since it started, including keys of other
-   * users.
+   * Returns the storage server's policy for evicting keys when memory is full, and how many keys it has evicted since
+   * it started. The count includes the keys of other applications on that server.
    */
   evictions(): Promise<{ readonly policy: string; readonly evictedKeys: number }>;
 }

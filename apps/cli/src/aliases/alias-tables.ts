@@ -1,10 +1,10 @@
 /** The aliases for one kind of resource, such as jobs or queues. */
 export interface Resource {
-  /** Other names of the resource, separated by spaces. */
+  /** Other words that users may type for this kind of resource (such as jobs or queues), separated by spaces. */
   readonly names: string;
   /**
-   * Maps each synod command to the verbs that other tools use for it. Typing such a verb runs the command. If the verb
-   * ends in `?` here, the command would change something, so the CLI only suggests it.
+   * Maps each synod command to the verbs that other tools use for it. Typing such a verb runs the synod command. A `?`
+   * after a verb makes the CLI only suggest the command, which is the rule for commands that change something.
    */
   readonly commands: Readonly<Record<string, string>>;
 }
@@ -102,8 +102,8 @@ export const SHORT_FLAGS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Maps synod's flags to the names that other tools use. Typing such a name makes the CLI suggest the synod flag, if the
- * command has it.
+ * Maps each synod flag to the equivalent flags of other tools. If a user types one of those, and the command has the
+ * synod flag, the CLI suggests the synod flag.
  */
 export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   '--output json': '--json',
@@ -129,7 +129,7 @@ export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   '--deadline': '--timeout',
 };
 
-/** Hints for flags that other tools' list commands have and synod doesn't need. */
+/** Hints that the CLI prints when a user types a flag that other tools' list commands have, but synod doesn't. */
 export const LIST_ADVICE: Readonly<Record<string, string>> = {
   '-a --all -A': 'it is not needed: all are listed',
   '--no-trunc --wide': 'tables are not truncated when the output is piped',

@@ -64,7 +64,7 @@ class JobRun {
   private cancelTimer: NodeJS.Timeout | undefined;
   /** The exit status to use because stdout or stderr can no longer be written. Undefined while both work. */
   private lossStatus: number | undefined;
-  /** Whether some of the job's output could not be retrieved. */
+  /** True if some of the job's output could not be retrieved. */
   private isIncomplete = false;
   private hasOutput = false;
 
@@ -173,8 +173,8 @@ class JobRun {
   }
 
   /**
-   * Exits although no coordinator has confirmed the job's cancellation, because a user who pressed Ctrl-C doesn't want
-   * to keep waiting.
+   * Exits without waiting any longer for a coordinator to confirm that the job is cancelled. A user who pressed Ctrl-C
+   * doesn't want to keep waiting.
    */
   private leaveWithoutAnswer(): void {
     const what =
@@ -185,7 +185,10 @@ class JobRun {
     this.leaving.abort();
   }
 
-  /** Cancels the job when its output can't be written, just as SIGPIPE would end a local command. */
+  /**
+   * Called when the CLI can no longer write to its stdout or stderr. Cancels the job, just as SIGPIPE would end a local
+   * command.
+   */
   private outputLost(status: number): void {
     if (this.lossStatus !== undefined) return;
     this.lossStatus = status;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 
-/** What a probe found at an address where no coordinator answered. */
+/** The diagnosis of why the CLI got no answer from a coordinator's address. */
 export type Finding =
   /** Nothing listens on the port. */
   | 'refused'
@@ -25,8 +25,8 @@ export type Finding =
   | 'callsOursExpired'
   | 'wantsCertificate'
   /**
-   * The server speaks HTTP/2, as a coordinator does. So the earlier call probably failed because the server was still
-   * starting, or because it aborts calls.
+   * The server speaks HTTP/2, as a coordinator does, so the connection itself works. The CLI's request probably failed
+   * because the server was still starting, or was aborting requests.
    */
   | 'answers';
 
@@ -61,7 +61,10 @@ const BY_CODE: Readonly<Record<string, Finding>> = {
   ETIMEDOUT: 'away',
 };
 
-/** Diagnoses an address by opening one or two connections to it. Finishes within a few seconds and never throws. */
+/**
+ * Finds out why no coordinator answers at an address, by opening one or two test connections. Finishes within a few
+ * seconds and never throws.
+ */
 export async function probe(address: string, security: ProbeSecurity): Promise<Finding> {
   const colon = address.lastIndexOf(':');
   const place = { host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1)) };
@@ -138,8 +141,8 @@ function files({ tlsCertFile, tlsKeyFile, tlsCaFile }: ProbeSecurity): Connectio
 }
 
 /**
- * Waits for a diagnosis of the connection, and then destroys the socket. `watch` observes the socket, and reports a
- * diagnosis by calling `found`. `watch` also returns a function, which supplies the diagnosis if the wait times out.
+ * Waits for a diagnosis of a connection, and then destroys the socket. `watch` observes the socket, and calls `found`
+ * once it has a diagnosis. If that takes too long, the diagnosis comes from the function that `watch` returned.
  */
 function settled(socket: Socket, watch: (found: (finding: Finding) => void) => () => Finding): Promise<Finding> {
   return new Promise((resolve) => {

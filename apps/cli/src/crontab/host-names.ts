@@ -5,17 +5,18 @@ import type { Crontab } from './parse-crontab.js';
 /** User names that are common in system crontabs and are not also program names. */
 const USUAL_USERS = ['root', 'www-data', 'nobody', 'daemon', 'postgres', 'nginx', 'apache'];
 /**
- * The lowest uid of regular and application users. Lower uids belong to system packages. Some of those users are named
- * like a program (`mail`, `git`), so their names don't prove that a word is a user.
+ * The lowest uid of regular and application users. Lower uids belong to system accounts, which are often named like a
+ * program (`mail`, `git`). So a word in a crontab line isn't taken for a user name just because a system account has
+ * that name.
  */
 const FIRST_OWN_UID = 1_000;
 const PROGRAM_FOLDERS = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
 /** Tells user names from program names, using this host's users and programs. */
 export interface HostNames {
-  /** Whether the word is certainly a user and not a program. */
+  /** Returns true if a word of a crontab line is certainly a user name, not a program name. */
   readonly isUser: (word: string) => boolean;
-  /** Whether the word is certainly a program and not a user. */
+  /** Returns true if a word of a crontab line is certainly a program name, not a user name. */
   readonly isProgram: (word: string) => boolean;
 }
 
@@ -46,8 +47,8 @@ const SYSTEM_FILES = /^\/etc\/(?:crontab$|cron\.d\/)/;
 const TITLES = /^#.*\suser(?:-name)?\s+command/im;
 
 /**
- * Looks for signs that a crontab has a user column, although it was parsed as having none. Returns the evidence as text
- * for the user.
+ * Detects a crontab that was parsed without a user column but seems to have one. Returns a description of the evidence,
+ * or undefined if there is none.
  */
 export function signOfUsers(
   file: string,
@@ -59,8 +60,8 @@ export function signOfUsers(
   if (TITLES.test(text)) return 'its title line has a user before the command';
   for (const { command, line } of entries) {
     const [first = '', second = ''] = command.trim().split(/\s+/);
-    // Count the first word as a user only if a command follows it. In `root -l` or `root && …`, `root` must be a
-    // program.
+    // Treat the line's first word as a user name only if the second word could start a command. In `root -l` or `root
+    // && …` it can't, so there `root` must be the name of a program.
     if (isUser(first) && /^[\w/.[({"'$]/.test(second)) return `line ${line} names the user ${first}`;
   }
   return undefined;

@@ -2,7 +2,7 @@ import type { OverlapPolicy, Schedule } from '@synod/client';
 import type { CrontabSource } from './known-schedules.js';
 
 export interface ImportOptions extends CrontabSource {
-  /** The time zone for lines without CRON_TZ: the zone in which cron ran them. */
+  /** The time zone in which cron ran the crontab. It applies to the lines for which the crontab sets no CRON_TZ. */
   readonly timeZone: string;
   readonly queue: string | undefined;
   /** The user that the jobs run as, for a crontab without a user column. Undefined means the agent's user. */

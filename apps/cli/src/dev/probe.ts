@@ -10,7 +10,7 @@ export interface ProbedCluster {
   readonly workerIds: readonly string[];
   /** Data directory of the first coordinator. */
   readonly firstData: string;
-  /** The admin token saved by an earlier start, if any. */
+  /** The admin token that an earlier run of `synod dev` saved, if any. */
   readonly adminToken: string | undefined;
   /** Called with a newly created admin token, if the cluster requires tokens and no valid one was saved. */
   readonly keepToken: (adminToken: string) => void;
@@ -20,8 +20,8 @@ const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
 /**
- * Resolves once the cluster has a leader, has enabled all features that the leader supports, and all agents are online.
- * Also resolves when `signal` aborts.
+ * Waits until the cluster is ready for jobs: it has a leader, it runs at the leader's highest feature level, and all
+ * worker agents are online. Also resolves when `signal` aborts.
  */
 export const awaitServing: ClusterProbe = async (cluster, signal) => {
   const connect = (token = '') =>

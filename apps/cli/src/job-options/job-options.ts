@@ -196,8 +196,8 @@ function addTimingFlags(command: Command): void {
 }
 
 /**
- * Parses `--on-failure`: a URL becomes an HTTP job and anything else a shell command, as with `http` and `exec` in a
- * job file.
+ * Converts the value of `--on-failure` to the job that runs when the main job fails. A URL becomes a job that sends an
+ * HTTP request. Any other text becomes a shell command.
  */
 function onFailure(text: string): JobSpec {
   if (/^https?:\/\//i.test(text)) return { http: { url: text } };
@@ -230,8 +230,8 @@ export function retryFields(flags: JobFlags): Partial<RetryPolicy> {
 }
 
 /**
- * Validates a retry policy. Returns undefined if the policy has no settings. Throws UsageError if it has settings but
- * no number of attempts.
+ * Validates a retry policy, and returns it. Returns undefined for an empty policy. Throws UsageError if the policy sets
+ * other fields but lacks `maxAttempts`.
  */
 export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefined {
   const { maxAttempts } = retry;

@@ -9,7 +9,10 @@ export const CONTEXT_NAME = { pattern: /^\w[\w.-]{0,63}$/, patternText: 'up to 6
 
 const ENDING = '.yaml';
 
-/** The clusters that the user has logged in to. Each context is a configuration file in the format of `--config`. */
+/**
+ * The saved connections ("contexts") to the clusters that the user has logged in to. Each context is a file in the same
+ * format as a `--config` file.
+ */
 export class Contexts {
   /** The directory of the context files. Undefined if neither HOME nor XDG_CONFIG_HOME is set. */
   private readonly folder: string | undefined;

@@ -63,7 +63,10 @@ const EXPLAINED: WireExplainJobResponseInput = {
   ],
 };
 
-/** A fake coordinator on loopback that keeps jobs in memory. Each job ends as its {@link Fate} specifies. */
+/**
+ * A fake coordinator on a loopback port that keeps jobs in memory. Jobs don't really run: the test scripts each job's
+ * outcome as a {@link Fate}.
+ */
 export class FakeCluster {
   address = '';
   readonly submitted: WireJobSpec[] = [];
@@ -185,7 +188,7 @@ export class FakeCluster {
       }),
       redriveQueue: unary(async ({ queue, limit }) => {
         this.changes.push({ redrive: queue, limit });
-        // Redrive at most five jobs per call, so that the CLI has to call again.
+        // Retry (redrive) at most five failed jobs per call, so that the CLI has to call again.
         return limit > 5 ? { redriven: 5, more: true } : { redriven: limit, more: false };
       }),
     });

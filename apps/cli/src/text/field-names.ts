@@ -45,11 +45,13 @@ export function flagName(command: Command | undefined, field: string): string {
     .replaceAll(/\[[^\]]*\]/g, '')
     .split('.')
     .map(kebabCase);
-  // All fields of the on-failure job come from the single flag --on-failure.
+  // The single flag --on-failure defines the whole job that runs after a failure. So report any field of that job under
+  // that flag.
   const names = path.includes('on-failure') ? ['on-failure'] : path;
   const flags = command?.options.map(({ long }) => long) ?? [];
   for (const [index, name] of [...names.entries()].reverse()) {
-    // Also try the joined and singular forms: `retry.initial` is --retry-initial, and `labels` is --label.
+    // A flag's name may differ from its field's name, so try two variants too. One is prefixed with the parent field
+    // (`retry.initial` is --retry-initial). The other is singular (`labels` is --label).
     const forms = [name, `${names[index - 1]}-${name}`, name.replace(/s$/, '')].map((form) => `--${form}`);
     const flag = forms.find((form) => flags.includes(form));
     if (flag !== undefined) return flag;

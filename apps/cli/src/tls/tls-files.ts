@@ -27,7 +27,10 @@ export async function refuseToReplace(path: string): Promise<void> {
   throw new CliError('fileExists', `${path} is there already, and would be lost: give another --out, or move it away`);
 }
 
-/** Throws if the file exists and is not a certificate for this role and name. Only a renewal may overwrite a file. */
+/**
+ * Throws if writing to `path` would overwrite an unrelated file. The only file that may be overwritten is an earlier
+ * certificate with the same `role` and `name`.
+ */
 export async function refuseOther(path: string, { role, name }: Identity): Promise<void> {
   const text = await readIfThere(path);
   if (text === undefined) return;
@@ -93,8 +96,9 @@ export async function ensureDirectory(directory: string): Promise<void> {
 }
 
 /**
- * Writes the files in order, each atomically and readable only by its owner. When run as root, each file gets the owner
- * of the file that it replaces, or else of the directory, so that a service can read its renewed certificate.
+ * Writes the files in order, each atomically and readable only by its owner. When root runs this, each file gets the
+ * owner of the file that it replaces, or else the owner of the directory. That lets a service that isn't root read its
+ * renewed certificate.
  */
 export async function writeFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   await ensureDirectory(directory);
@@ -107,7 +111,8 @@ export async function writeFiles(directory: string, files: Readonly<Record<strin
 async function ownerFor(path: string): Promise<Owner | undefined> {
   if (process.getuid?.() !== 0) return undefined;
   const directory = await stat(dirname(path));
-  // In a directory that others can write to, anyone could have planted the file, so don't trust its owner.
+  // Normally a new file gets the owner of the file that it replaces. But if others can write to the directory, anyone
+  // could have planted the old file, so use the directory's owner.
   return (directory.mode & 0o022) === 0 ? lstat(path).catch(() => directory) : directory;
 }
 

@@ -6,9 +6,9 @@ const HEALTHY_PREFIX = 'all well: ';
 const TITLES = { good: 'The cluster is healthy', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
 
 /**
- * Returns the status colour for the cluster's health. If the latest status request failed, the colour is `bad`,
- * whatever the previous response said. The failure may mean that there is no leader: a cluster that requires access
- * tokens refuses status requests in that state.
+ * Returns the colour that indicates the cluster's health. If the latest status request failed, the colour is `bad`,
+ * whatever the previous response said. The reason is that a cluster that requires access tokens refuses status requests
+ * while it has no leader.
  */
 export function toneOfCluster({ data, error }: Live<Cluster>): keyof typeof TITLES | undefined {
   if (error !== undefined || data?.leaderId === '') return 'bad';

@@ -8,7 +8,10 @@ export interface Bound {
   readonly set: (value: string) => void;
 }
 
-/** Holds a form's text values. Returns the values, a function that binds a field to one of them, and a setter. */
+/**
+ * A hook that holds the text of a form's fields. Returns the current texts, a function that connects an input element
+ * to one named text, and a function that changes the texts.
+ */
 export function useFields<Name extends string>(initial: Readonly<Record<Name, string>>) {
   const [values, setValues] = useState(initial);
   const bind = (name: Name): Bound => ({

@@ -3,13 +3,13 @@ import type { Line, Lines } from '../api/types.js';
 
 export const PAGE_LINES = 200;
 /**
- * The most output lines held in the browser. Beyond this, lines are dropped from the end that the user is scrolling
- * away from.
+ * The most lines of a job's output that the browser keeps. At this limit, scrolling down drops lines from the top, and
+ * scrolling up drops lines from the bottom.
  */
 export const MAX_LINES = 800;
 
 export type Stream = 'stdout' | 'stderr';
-/** A position in the output, as a byte offset into each stream. */
+/** A position in a job's output: one byte offset into stdout and one into stderr. */
 export type OutputPosition = Readonly<Record<Stream, number>>;
 
 interface Stretch {
@@ -52,8 +52,8 @@ export function queryFrom(place: OutputPosition | undefined, direction: Directio
 }
 
 /**
- * Converts one server response to a range of output lines. `isAtEdge` is true if the request read backwards from the
- * very end of the output, or forwards from its very start.
+ * Converts one server response to a range of output lines. `isAtEdge` is true for a request without a start position.
+ * Such a request reads backwards from the very end of the output, or forwards from the very start.
  */
 export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean): OutputWindow {
   const place = (field: 'from' | 'to' | 'sizeBytes') => ({
@@ -87,8 +87,8 @@ export function extended(before: OutputWindow, answer: Lines, direction: Directi
       hasEarlier: before.hasEarlier || dropped,
       isTruncated: before.isTruncated || added.isTruncated,
     };
-  // Earlier lines were added, so keep the old `hasEnded`. Only a request for later lines can tell that the output has
-  // ended.
+  // The new lines come before the loaded ones, so they say nothing about whether the job's output has ended. Keep the
+  // previous `hasEnded`.
   return { ...added, stretches, hasLater: before.hasLater || dropped, hasEnded: before.hasEnded };
 }
 

@@ -45,8 +45,8 @@ export function Rates({ stats }: { stats: Live<Stats> }) {
 const sumOf = (point: StatsPoint): number => point.succeeded + point.failed + point.expired + point.cancelled;
 
 /**
- * A bar chart of finished jobs. The figures cover the whole period, or the bar under the pointer. A hidden slider
- * selects bars for keyboard and screen reader users.
+ * A bar chart of finished jobs over time. The numbers shown with the chart describe the bar under the pointer, or else
+ * the whole period. A hidden slider lets keyboard and screen reader users select a bar.
  */
 function Chart({ points, total, partial }: Stats) {
   const [index, setIndex] = useState(-1);

@@ -79,9 +79,9 @@ function Connection() {
 }
 
 /**
- * The banner that is shown when no coordinator responds. It links to the console on each coordinator. The links are
- * useful because this page may send requests only to the coordinators that were members when it loaded, whereas a link
- * can also open one that joined later.
+ * The banner that is shown when no coordinator responds. It has a link to the console on each coordinator. This page
+ * may send requests only to the coordinators that were members when the page loaded. Following a link is therefore the
+ * only way to reach a coordinator that joined later.
  */
 export function CutOff() {
   if (!isCutOff.value) return null;

@@ -12,8 +12,8 @@ export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | '
 
 /**
  * Turns an error into the status that the caller receives. While the cluster has no leader, errors such as "overloaded"
- * are replaced by an explanation of why there is no leader. The original error would be misleading, because it is only
- * a symptom.
+ * are only a symptom and would mislead the caller. So such errors are replaced by an explanation of why there is no
+ * leader.
  */
 export function describeRefusal(error: unknown, leadershipView: () => LeadershipView): StatusDescription | undefined {
   const described = describeError(error);
@@ -39,7 +39,7 @@ export function errorDescriber(kernel: Kernel): DescribeError {
     }));
 }
 
-/** The error reasons that a missing leader can cause. */
+/** The reason codes of the errors that may be mere symptoms of the cluster having no leader. */
 const LEADERLESS_REASONS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
 /** The "no leader" error. It tells callers to retry after half a second, which is about how long an election takes. */
 const NO_LEADER = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });

@@ -1,19 +1,24 @@
 import type { Clock, Timers } from '@synod/base';
 import type { CommandEnvelope } from '@synod/jobs';
 
-/** Paces one long computation that is split into short steps. */
+/**
+ * Inserts pauses between the short steps of one long computation, so that the computation doesn't delay client
+ * requests.
+ */
 export interface Pacer {
   /** Await this between two steps of the computation. It pauses to let other work run. */
   rest(): Promise<void>;
 }
 
 /**
- * The longest step duration that is used to calculate a pause. After each step, a long computation pauses in proportion
- * to the step's duration. A step that took longer than this spent most of its time waiting rather than computing, so it
- * doesn't earn a longer pause.
+ * After each step, a long computation pauses in proportion to the step's duration. For that calculation, the duration
+ * is capped at this value. A longer step was mostly waiting rather than computing, and needs no longer pause.
  */
 const MAX_SLICE_MS = 15;
-/** If no other client's command has been applied for this long, long computations stop pausing between steps. */
+/**
+ * Long computations pause between their steps to leave time for client requests. After this long without a client's
+ * command, the cluster counts as idle and the pauses stop.
+ */
 const QUIET_AFTER_MS = 1_000;
 
 /**
@@ -26,7 +31,10 @@ export class Pacing {
 
   constructor(private readonly time: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Timers }) {}
 
-  /** Called with the commands of every applied entry. */
+  /**
+   * Call this for every applied log entry. It notes when a client was last active. Commands that only advance the time
+   * or belong to a large submission don't count as activity.
+   */
   applied(envelopes: readonly Pick<CommandEnvelope, 'body'>[]): void {
     const isOfOthers = envelopes.some(
       ({ body }) => body.type !== 'stageJobs' && body.type !== 'advanceTime' && !('staged' in body),

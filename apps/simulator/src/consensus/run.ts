@@ -47,7 +47,8 @@ export interface RunModules {
 /** After the last fault is repaired, the cluster has this long to converge and answer every client. */
 const HEALING_LIMIT_MS = 20_000;
 /**
- * At the end of a run, test commands and then test reads check that the cluster works. This is the time limit for each.
+ * At the end of a run, the simulator checks that the cluster still answers writes, and then that it answers reads. Each
+ * of the two checks has this time limit.
  */
 const SERVING_LIMIT_MS = 2_000;
 /** The longest time that a read forwarded by another node takes to reach the leader. */
@@ -57,7 +58,10 @@ const SETTLING_MS = 50;
 /** How many log slots a non-voting member must have applied for the run's statistics to count it as caught up. */
 const LEARNED_SLOTS = 50;
 
-/** One simulated run of the consensus core, fully determined by its plan. */
+/**
+ * One simulated run of the consensus algorithm. The same plan (settings, faults and random seed) always gives the same
+ * run.
+ */
 export class Run {
   private readonly clock = new VirtualClock();
   private readonly digest = new Digest();
@@ -116,8 +120,8 @@ export class Run {
   }
 
   /**
-   * Sends a read request to a node. Reads with an odd id act as if another node had forwarded them: they arrive after a
-   * delay, and carry the ballot that this other node has promised.
+   * Sends a read request to a node. If `readId` is odd, the read simulates one that another node has forwarded. Such a
+   * read arrives after a delay, and carries the Paxos ballot that the forwarding node has promised.
    */
   private read(nodeId: NodeId, readId: number): void {
     const { hosts } = this.fleet;
@@ -186,7 +190,8 @@ export class Run {
     for (const host of fleet.hosts) {
       if (host.out) continue;
       if (!host.genuine || !host.alive || host.appliedSlot !== chosenThroughSlot || host.isInstalling) return false;
-      // Wait for the node to repair damaged log records, but only those whose damage it has noticed.
+      // The cluster hasn't healed while this node still has to repair damaged log records. Damage that the node hasn't
+      // noticed doesn't count.
       if (host.log.foundDamaged.size > 0 && this.hasToRepair(host)) return false;
       if (host.isServing) serving += 1;
     }
@@ -213,8 +218,8 @@ export class Run {
   }
 
   /**
-   * Creates the listener that passes the replies of a consensus group's nodes to the simulated clients. A recovery or
-   * restore replaces the group. Once the clients have switched to the new group, replies from the old one are turned
+   * Creates the listener that passes the replies of a consensus group's nodes to the simulated clients. After a
+   * recovery or restore, the clients switch to a new group. From then on, this listener turns the old group's replies
    * into refusals.
    */
   private listener(group: () => Group): HostListener {

@@ -9,7 +9,8 @@ export interface OperatorModules {
   readonly random: SeededRandom;
   readonly checker: SchedulerChecker;
   /**
-   * Sends a request, and retries until it gets a response. Returns undefined if the job's state no longer allows it.
+   * Sends an operator's request to the cluster, and retries until there is a response. Returns undefined if the request
+   * is refused because the job's state has changed.
    */
   readonly call: (
     method: 'setQueue' | 'pauseQueue' | 'resumeQueue' | 'redriveQueue' | 'retryJob' | 'changeJob',

@@ -24,7 +24,10 @@ export class HeldAttempts {
     return this.all().filter((it) => it.phase === 'ordered' || it.phase === 'running');
   }
 
-  /** Returns undefined if the attempt is unknown, or is held under a different fencing token. */
+  /**
+   * Returns the agent's record of an attempt. Returns undefined if the attempt is unknown, or if its fencing token
+   * differs from the one in `ref`.
+   */
   find(ref: AttemptRef): HeldAttempt | undefined {
     const held = this.#byKey.get(heldAttempt(ref, 0, 'waiting').key);
     return held !== undefined && compareFencingTokens(held.ref.fencingToken, ref.fencingToken) === 0 ? held : undefined;

@@ -11,7 +11,10 @@ import type { WorkerRules } from './start-order.js';
 
 const UNPRIVILEGED_USER = 'nobody';
 
-/** Builds the host's rules from the options, and logs any keys or secrets that jobs could read. Throws UsageError. */
+/**
+ * Builds, from the agent's options, the rules for running jobs on this host. Also logs any key or secret file that jobs
+ * would be able to read. Throws UsageError.
+ */
 export async function workerRules(
   options: AgentOptions,
   { tlsKeyFile, clusterKeyFile }: RpcSecurity,
@@ -38,7 +41,10 @@ export async function workerRules(
   };
 }
 
-/** Checks that the user exists and returns the name, or undefined if it is the agent's own user. */
+/**
+ * Checks that the operating system user `name` exists, and returns `name`. Returns undefined if the agent already runs
+ * as that user.
+ */
 async function otherUser(name: string | undefined): Promise<string | undefined> {
   if (name === undefined) return undefined;
   try {

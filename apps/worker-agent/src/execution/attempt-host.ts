@@ -15,9 +15,12 @@ import type { LeftResult } from './result-files.js';
 export interface ProcessSignals {
   /** Sends a signal to a process group. Returns false if the group is gone. */
   signal(group: number, signal: NodeJS.Signals | 0): boolean;
-  /** Finds all processes that the attempt started, including those that left its session. */
+  /** Finds all processes that the attempt started, including daemons that have left the attempt's Unix session. */
   familyOf(family: FamilyTraits): readonly FamilyMember[];
-  /** Finds the processes in the command's session. `isYoung` says that the session started recently. */
+  /**
+   * Finds the processes in the Unix session that the process `leader` started. Pass true for `isYoung` if the session
+   * started recently.
+   */
   sessionOf(leader: number, isYoung: boolean): readonly FamilyMember[];
 }
 
@@ -36,11 +39,11 @@ export interface StartedProcess {
   };
 }
 
-/** An output stream that is being written to its files. */
+/** The stdout or stderr of an attempt, while it is being copied to files on disk. */
 export interface KeptOutput {
   /** Call when the attempt's processes have exited: reads the remaining output and stops. */
   finish(): void;
-  /** Resolves when all output is written. */
+  /** Resolves when all of the attempt's output on this stream has been written to disk. */
   readonly closed: Promise<void>;
   /** Set if some of the output could not be written to disk. */
   readonly loss?: OutputLoss | undefined;
@@ -50,7 +53,7 @@ export interface KeptOutput {
  * The operating system services that an attempt needs: starting processes, capturing their output, and writing files.
  */
 export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
-  /** Starts the command as the leader of a session of its own. */
+  /** Starts the job's command in a new Unix session (`setsid`). */
   launch(order: StartOrder, files: AttemptDirectory): Promise<Process | LaunchRefused>;
   identity(pid: number): ProcessIdentity;
   readonly signals: ProcessSignals;
@@ -95,7 +98,10 @@ function hostSignals(): ProcessSignals {
   };
 }
 
-/** Runs `find`, or falls back to the command's own process group if /proc is missing or can't be read. */
+/**
+ * Returns the attempt's processes, as `find` reads them from /proc. If /proc is missing or unreadable, returns just the
+ * process group of `leader`, the attempt's first process.
+ */
 function findOrFallBack(leader: number, find: () => readonly FamilyMember[]): readonly FamilyMember[] {
   try {
     if (existsSync('/proc/loadavg')) return find();

@@ -14,7 +14,10 @@ import { Watchdog } from './watchdog.js';
 
 const STDERR = 2;
 
-/** Each output stream is split into this many segment files, so that rotation drops an eighth at a time. */
+/**
+ * The stdout and stderr of an attempt are each stored in this many files. At the size limit the oldest file is deleted,
+ * which drops only an eighth of the output.
+ */
 const SEGMENTS = 8;
 
 /** Writes a log line and ignores errors, because a full disk must not kill the running attempts. */
@@ -22,11 +25,14 @@ function writeLog(line: string): void {
   try {
     writeSync(STDERR, line);
   } catch {
-    // There is nowhere to report the error.
+    // Ignore the error. Writing the log is what failed, so there is nowhere to report it.
   }
 }
 
-/** Starts a guard, which runs until it has nothing left to do. Resolves when its socket accepts connections. */
+/**
+ * Starts the guard, the helper process that runs jobs for a worker agent. Resolves when the guard's socket accepts
+ * connections. The guard then runs until it has nothing left to do.
+ */
 export async function runGuard(given: GuardArguments): Promise<void> {
   const directory = dataDirectory(given.data);
   const log = jsonLogger(writeLog, { name: 'guard', pid: process.pid });
@@ -62,7 +68,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       leases,
       requests: httpRequester({ timers: hostTimers, directory }),
       exit,
-      // Load gRPC lazily: the guard needs it only after its agent has died.
+      // Load gRPC only on demand. This process contacts a coordinator itself only after its worker agent has died.
       report: async (report, signal) => {
         const { reportGuardEnded } = await import('./final-report.js');
         await reportGuardEnded(report, signal, { log, directory });
@@ -70,12 +76,13 @@ export async function runGuard(given: GuardArguments): Promise<void> {
     },
   );
   process.on('uncaughtException', (error) => {
-    // Just log the error and die. The agent will notice that this process is gone, and kill the jobs that it was
-    // running.
+    // Log the error and die without cleaning up. The worker agent will notice that this process is gone, and will kill
+    // the jobs that this process started.
     log.error({ error: error.stack ?? messageOf(error) }, 'guard failed');
     process.kill(process.pid, 'SIGKILL');
   });
-  // These signals don't stop the guard. They are meant for the agent, which then tells the guard what to do.
+  // Keep this process (the guard, which runs the jobs) alive on these signals. They are meant to stop the worker agent,
+  // which then tells the guard what to do with the jobs.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => guard.unitStops(signal));
   await listenForAgents(guardSocketPath(directory), guard, { log });
 }

@@ -1,12 +1,18 @@
 import { parseArgs } from 'node:util';
 
-/** The guard's command-line arguments. Only the agent starts a guard; users configure it through the agent. */
+/**
+ * The command-line arguments of the guard, the helper process that runs jobs for a worker agent. Only the agent passes
+ * these arguments; users set the agent's options instead.
+ */
 export interface GuardArguments {
   readonly data: string;
   /** How many bytes to keep of each output stream of an attempt. */
   readonly streamBytes: number;
   readonly orphanGraceMs: number;
-  /** The parent control group for attempts: a directory or `auto`. Undefined disables control groups. */
+  /**
+   * The Linux cgroup under which each attempt gets a cgroup of its own: a directory path, or `auto` to detect one. If
+   * undefined, cgroups aren't used.
+   */
   readonly cgroup?: string | undefined;
 }
 

@@ -19,7 +19,10 @@ const ORIGIN_HEADERS = /^(host|authorization|cookie|synod-results|synod-item)$|a
  */
 const BODY_HEADERS = /^content-/;
 
-/** Sends the requests of `http` attempts from within the guard's process. */
+/**
+ * Creates the function that runs `http` jobs. It sends their requests directly from this process, without starting a
+ * child process.
+ */
 export function httpRequester(modules: { readonly timers: Timers; readonly directory: DataDirectory }): Requester {
   return {
     prepare({ key }) {
@@ -71,9 +74,9 @@ async function follow(
     const target = redirects < request.maxRedirects ? targetOf(answer, url) : undefined;
     if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
     const isOwn = target.origin === url.origin;
-    // Decide whether the redirect may lead to a private IP address. By default it may only if the server redirects to
-    // itself. That requires the same IP address as well as the same origin, because the host name could resolve to
-    // another address this time.
+    // Decide whether the redirect may lead to a private IP address. By default, that is allowed only for a redirect
+    // back to the same server. The same origin isn't enough to prove that, since a host name can resolve differently
+    // each time. So the IP address must be the same too.
     mayReachPrivate = (address) =>
       !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
     if (!isOwn) headers = withoutValues(without(headers, ORIGIN_HEADERS), hidden);
@@ -113,8 +116,8 @@ function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: stri
 }
 
 /**
- * Masks the secrets that the server echoed in its response. If the body was truncated, it may end with the first part
- * of a secret, which masking wouldn't recognize. Such an ending is removed.
+ * Masks any of the job's secrets that the server repeated in its response. A truncated body may end in the middle of a
+ * secret, and masking wouldn't recognize that fragment. So such a fragment is cut off.
  */
 function maskedAnswer(answer: Answer, hidden: readonly Buffer[]): Answer {
   const headers = Object.entries(answer.headers).map(([name, value]) => [name, maskedText(value, hidden)] as const);

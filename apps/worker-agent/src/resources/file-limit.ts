@@ -30,7 +30,8 @@ export async function givenFileLimit(pid = process.pid, sources: LimitSources = 
   let ancestor = sources.parentOf(pid);
   while (ancestor !== undefined && ancestor > 1) {
     const limit = sources.limitOf(ancestor);
-    // A different hard limit means that someone set this process's limits on purpose, so let jobs inherit them.
+    // Node never changes the hard limit. So a hard limit that differs from the ancestor's was set on purpose, and jobs
+    // should inherit this process's limits.
     if (limit === undefined || limit.hard !== own?.hard) return undefined;
     if (limit.soft !== limit.hard) return limit.soft;
     ancestor = sources.parentOf(ancestor);

@@ -85,7 +85,8 @@ describe('limits of a command', () => {
     expect(await agent.ended(required.key)).toMatchObject({ outcome: 'failed', exitCode: 126 });
     expect((await agent.ended(required.key)).message).toContain("can't limit memory and pids");
     expect(await agent.ended(preferred.key)).toMatchObject({ outcome: 'succeeded' });
-    // The guard's log arrives on a separate pipe, so it may lag.
+    // Wait for the warning. The guard (the process that runs jobs) writes its log to a separate pipe, so the line may
+    // arrive late.
     await eventually('the guard logs it', () => guard.log().includes('without its preferred limits'));
   });
 

@@ -9,9 +9,12 @@ import { GuardError, isShortage } from '../guard/errors.js';
 const MAX_SECRET_BYTES = 64 * 1024;
 
 export interface AttemptSecrets {
-  /** The contents of the secret files, by variable or header name. */
+  /** The content of each secret file, keyed by the name of the environment variable or HTTP header that receives it. */
   readonly values: Readonly<Record<string, string>>;
-  /** All values to mask: the contents of the files, and the values that the job marked as secret. */
+  /**
+   * The secrets to mask in the attempt's output: the contents of the secret files, and the values that the job marked
+   * as secret.
+   */
   readonly hidden: readonly Buffer[];
 }
 

@@ -10,14 +10,14 @@ import { messageOf } from '../platform/platform.js';
 export interface SpoolRecord {
   readonly ref: AttemptRef;
   readonly leaseMs: number;
-  /** Present, and true, only for an at-most-once attempt. */
+  /** True if the job must never be started twice (at-most-once delivery). Absent otherwise. */
   readonly atMostOnce?: boolean;
   readonly report: AttemptReport | undefined;
 }
 
 const KEY_PREFIX = 'attempt/';
 
-/** Space to preallocate: enough for the records of thousands of attempts. */
+/** How much disk space to preallocate for the database of attempts. It is enough for thousands of attempt records. */
 const RESERVED_BYTES = 512 * 1024;
 
 /** Keeps attempts on disk until a coordinator has acknowledged their end. */
@@ -28,14 +28,14 @@ export class AttemptSpool {
   ) {}
 
   /**
-   * Grows the database file in advance. A failed write to it terminates the process, and the reserved space keeps
-   * writes working if the disk fills up while jobs run.
+   * Grows the database file in advance, so that writes still succeed if the disk fills up while jobs run. This matters
+   * because a failed write terminates the process.
    */
   async reserve(): Promise<void> {
     // A store with this much data already has a large enough file.
     if (this.spool.stats().bytes > RESERVED_BYTES) return;
-    // Write and delete a large value to grow the file. The database reuses the freed pages only two transactions later,
-    // so then write and delete an empty value too.
+    // Grow the file by writing a large value and deleting it. The database can reuse the freed pages only two
+    // transactions later. So the second round, with an empty value, just adds two transactions.
     for (const bytes of [RESERVED_BYTES, 0]) {
       await this.spool.put('reserve', new Uint8Array(bytes));
       await this.spool.delete('reserve');
@@ -56,7 +56,10 @@ export class AttemptSpool {
     return records;
   }
 
-  /** Resolves to true when the record is flushed. If the write fails (the spool is full), logs it and gives false. */
+  /**
+   * Writes an attempt's record, and resolves to true once it is flushed. If the write fails, for example for lack of
+   * space, logs the error and resolves to false.
+   */
   async put(key: string, record: SpoolRecord): Promise<boolean> {
     try {
       await this.spool.put(KEY_PREFIX + key, Buffer.from(JSON.stringify(record)));

@@ -9,22 +9,30 @@ import type { Assigned, PolicyCase } from './simulated-cluster.js';
 export interface PolicyFigures {
   readonly policy: string;
   readonly jobs: number;
-  /** The time that a job lost to queueing and CPU sharing: from submission to completion, minus its length. */
+  /**
+   * The median delay of a job from queueing and CPU sharing. The delay is the time from submission to completion, minus
+   * the job's running time on an idle processor.
+   */
   readonly lostP50Ms: number;
   readonly lostP99Ms: number;
   readonly lostMeanMs: number;
-  /** The fraction of processor time in use, on average and on the busiest worker. */
+  /** The fraction of processor time in use, averaged over all workers. */
   readonly meanUtilisation: number;
   readonly worstUtilisation: number;
-  /** The relative standard deviation of the workers' utilisation. */
+  /** How unevenly the workers are loaded: the standard deviation of their utilisation, divided by the mean. */
   readonly deviation: number;
-  /** The fraction of jobs whose key was among the last `WARM_KEYS` keys that their worker had run. */
+  /**
+   * The cache hit rate: the fraction of jobs whose placement key was among the last `WARM_KEYS` keys that their worker
+   * had seen.
+   */
   readonly warm: number;
   /** The number of workers that never got a job. */
   readonly unused: number;
 }
 
-/** The number of recent keys whose data a simulated worker keeps cached. */
+/**
+ * The size of a simulated worker's cache, as a number of placement keys. The worker keeps the most recently used keys.
+ */
 const WARM_KEYS = 100;
 
 export const POLICY_CASES: readonly PolicyCase[] = [
@@ -112,7 +120,7 @@ class PolicyRun {
     return next;
   }
 
-  /** Records a key in the worker's LRU cache, and counts a warm hit if it was already there. */
+  /** Adds a job's placement key to the worker's LRU cache. Counts a cache hit if the key was already there. */
   private touch(workerId: string, key: string): void {
     const recent = this.recent.get(workerId) ?? new Map<string, true>();
     this.recent.set(workerId, recent);

@@ -7,7 +7,10 @@ export interface SimulatedWorker {
   readonly capacity: number;
   /** The number of attempts that can run at full speed. More attempts share the processors. */
   readonly processors: number;
-  /** 1 is full speed. A lower value models other load on the host, which the advertised capacity doesn't reveal. */
+  /**
+   * The worker's speed as a fraction of full speed. A value below 1 simulates unrelated load on the host, which the
+   * scheduler can't see.
+   */
   readonly speed: number;
   readonly zone: string;
 }
@@ -26,9 +29,12 @@ export interface WorkloadOptions {
   readonly utilisation: number;
   readonly durationMs: number;
   readonly keys: number;
-  /** The Zipf exponent s of key popularity: the k-th most popular key is 1/k^s as popular as the first. */
+  /**
+   * How unevenly the jobs are spread over placement keys, as the exponent s of a Zipf distribution. The k-th most
+   * popular key gets 1/k^s as many jobs as the most popular key.
+   */
   readonly zipfExponent: number;
-  /** Job lengths are log-normal, with this median. `lengthSigma` is the standard deviation of their logarithm. */
+  /** The median running time of a job. Running times are log-normally distributed. */
   readonly medianLengthMs: number;
   readonly lengthSigma: number;
 }
@@ -44,7 +50,7 @@ export const DEFAULT_WORKLOAD: WorkloadOptions = {
   lengthSigma: 1,
 };
 
-/** Concurrent attempts per processor. It matches the agent's default. */
+/** How many attempts a simulated worker accepts per processor. The real worker agent has the same default. */
 const CAPACITY_PER_PROCESSOR = 4;
 
 /** Creates workers, of which one in five is twice as large and one in ten runs at half speed. */
@@ -61,7 +67,10 @@ export function simulatedWorkers(count: number): SimulatedWorker[] {
   });
 }
 
-/** Generates the jobs that every policy gets: Poisson arrivals, Zipf-distributed keys and log-normal lengths. */
+/**
+ * Generates the jobs on which all placement policies are compared. Arrivals are a Poisson process, placement keys are
+ * Zipf-distributed, and running times are log-normal.
+ */
 export function simulatedJobs(options: WorkloadOptions, workers: readonly SimulatedWorker[]): SimulatedJob[] {
   const random = new SeededRandom(options.seed);
   const totalSpeed = workers.reduce((sum, { processors, speed }) => sum + processors * speed, 0);

@@ -26,7 +26,7 @@ export function required<Value>(value: Value, field: string): Value {
   throw invalid(field, value === undefined ? 'is missing' : `must be an object, not ${JSON.stringify(value)}`);
 }
 
-/** @throws SynodClientError `invalidArgument` */
+/** Validates the value of one request field. @throws SynodClientError `invalidArgument` */
 type Check = (value: unknown, path: string, name: string) => void;
 
 const checks = new Map<string, ReadonlyMap<string, Check>>();

@@ -45,8 +45,8 @@ function payloadOf<Payload>(validation: PayloadVerdict<Payload>, context: Handle
 }
 
 /**
- * Creates the error for an invalid payload. `details` may quote the payload, so it is left out if the payload is
- * secret.
+ * Creates the error for a job payload that fails validation. `details` may quote the payload. So for a secret payload,
+ * the message omits `details`.
  */
 function invalidPayload({ spec }: HandlerContext, what: string, details: string): Error {
   const error = new Error(

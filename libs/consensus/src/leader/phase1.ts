@@ -6,7 +6,7 @@ import type { Environment } from '../environment.js';
 import type { PromisedBody } from '../messages.js';
 import type { AcceptedEntry, Ballot, NodeId, Slot, SlotEntry } from '../types.js';
 
-/** One acceptor's promise. It is complete when all its chunks have arrived. */
+/** One acceptor's reply to a prepare message (its Paxos promise). A large reply arrives in several chunks. */
 interface Report {
   readonly chosenThroughSlot: Slot;
   readonly trimmedThroughSlot: Slot;
@@ -15,10 +15,15 @@ interface Report {
   readonly unknownSlots: Set<Slot>;
 }
 
-/** The result of phase 1 so far: why the candidate can't lead yet, or the entries that it must propose first. */
+/**
+ * The result of Paxos phase 1 so far. Either this node can't lead yet, or it can and must first re-propose the given
+ * entries of earlier leaders.
+ */
 export type Phase1Outcome =
   | { readonly kind: 'waiting' }
-  /** Slots through `chosenThroughSlot` are chosen, and must be fetched before anything is proposed. */
+  /**
+   * This node's log is behind. It must fetch the chosen slots up to `chosenThroughSlot` before it proposes anything.
+   */
   | { readonly kind: 'behind'; readonly chosenThroughSlot: Slot }
   | { readonly kind: 'recovered'; readonly entries: readonly SlotEntry[] };
 
@@ -41,7 +46,10 @@ export class Phase1 {
   private preparedAtMs: number;
   private readonly startedAtMs: number;
   private passedTrim = false;
-  /** The version of the member set that the prepares were last sent to. */
+  /**
+   * The version number of the membership when prepare messages were last sent. If the membership changes, they are sent
+   * again.
+   */
   private askedVersion = -1;
 
   constructor(
@@ -54,7 +62,7 @@ export class Phase1 {
     this.preparedAtMs = env.nowMs;
   }
 
-  /** When phase 1 last made progress. */
+  /** The time, in milliseconds, at which this node's Paxos phase 1 last made progress. */
   get lastProgressMs(): number {
     return this.progressedAtMs;
   }
@@ -72,7 +80,7 @@ export class Phase1 {
     for (const peer of this.env.membership.peers) if (!this.isComplete(peer)) this.prepare(peer);
   }
 
-  /** Resends the prepare to peers whose promise is missing or incomplete. */
+  /** Resends the Paxos prepare message to each peer whose reply (its promise) has not fully arrived. */
   onTick(): void {
     if (this.env.nowMs - this.preparedAtMs < this.env.options.resendAfterMs) return;
     this.preparedAtMs = this.env.nowMs;
@@ -84,8 +92,8 @@ export class Phase1 {
   }
 
   /**
-   * Stores one chunk of an acceptor's promise. When an acceptor resends its promise, the content or the number of
-   * chunks may have changed. In that case the chunks received earlier are discarded.
+   * Stores one chunk of an acceptor's Paxos promise. A resent promise may differ from the first in its content or its
+   * number of chunks. If it differs, the chunks of the first promise are discarded.
    */
   onPromised(from: NodeId, body: PromisedBody): void {
     if (!equalBallots(body.ballot, this.ballot) || this.isComplete(from)) return;
@@ -102,7 +110,8 @@ export class Phase1 {
 
   evaluate(): Phase1Outcome {
     if (!this.acceptor.promiseIsDurable) return WAITING;
-    // Entries fetched in the meantime may have changed the member set.
+    // This node may have fetched a membership change since it sent its prepare messages. If so, send them again, to the
+    // new members.
     if (this.askedVersion !== this.env.membership.version) this.start();
     const counted = this.countedReports();
     if (counted.length < this.env.membership.phase1Quorum) return WAITING;
@@ -120,10 +129,10 @@ export class Phase1 {
   }
 
   /**
-   * Finishes phase 1 while ignoring the acceptors that know more chosen slots than this node. It is a fallback for when
-   * this node can't fetch those slots, for example because the only acceptor that had them lost its checkpoint. The
-   * remaining acceptors must still form a quorum. That is safe, because each of them has reported all its accepted
-   * values for the slots that this node doesn't know to be chosen.
+   * Finishes Paxos phase 1 without the acceptors whose chosen log is ahead of this node's. Normally this node would
+   * first fetch the chosen slots that it lacks. This fallback is for when fetching fails, for example after the only
+   * acceptor with those slots lost its checkpoint. The remaining acceptors must still form a quorum. They have reported
+   * every value that they accepted for the lacking slots, so no chosen value can be missed.
    */
   recoverWithoutThoseAhead(): readonly SlotEntry[] | undefined {
     const chosenThroughSlot = this.acceptor.knownChosenSlot;
@@ -134,7 +143,10 @@ export class Phase1 {
     return entries;
   }
 
-  /** True while a peer's promise is missing and may still arrive, because less than one election round has passed. */
+  /**
+   * True if it is still worth waiting for a peer's Paxos promise: some promise is missing, and phase 1 began less than
+   * `electionRoundMs` ago.
+   */
   get awaitsPromises(): boolean {
     if (this.env.nowMs - this.startedAtMs >= this.env.options.electionRoundMs) return false;
     return this.env.membership.peers.some((peer) => !this.isComplete(peer));
@@ -150,7 +162,10 @@ export class Phase1 {
     return report !== undefined && report.chunks.size === report.chunkCount;
   }
 
-  /** The complete promises of voters, including this node's own. */
+  /**
+   * Returns the Paxos promises that count towards a quorum: those that have fully arrived from voting members,
+   * including this node's own promise.
+   */
   private countedReports(): Report[] {
     const { membership } = this.env;
     const complete = [...this.reports]
@@ -172,9 +187,9 @@ export class Phase1 {
   }
 
   /**
-   * Returns the value to propose for each slot, from `fromSlot` to the last slot that an acceptor reported. Returns
-   * undefined if, for any of these slots, fewer than a quorum of acceptors could read their record. The result ends at
-   * the first entry that changes the membership, because later slots need a quorum of the new members.
+   * Returns the value to propose for each slot, from `fromSlot` to the last slot that an acceptor reported. The result
+   * ends early at the first entry that changes the membership, because later slots need a quorum of the new members.
+   * Returns undefined if damaged log records leave some slot with fewer readable reports than a quorum.
    */
   private recover(counted: readonly Report[], fromSlot: Slot): SlotEntry[] | undefined {
     const best = new Map<Slot, { readonly accepted: AcceptedEntry; readonly reporters: number }>();

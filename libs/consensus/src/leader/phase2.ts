@@ -26,7 +26,8 @@ interface OpenSlot {
 }
 
 /**
- * A range of slots that the leader has written to its own disk. Its votes for them count once that write is flushed.
+ * A range of log slots that the leader is writing to its own disk. The leader's own vote for these slots counts only
+ * once the write is flushed.
  */
 interface OwnFlush {
   readonly token: number;
@@ -57,8 +58,8 @@ export class Phase2 {
   private nextSlot: Slot;
   private unchosenBytes = 0;
   /**
-   * True once this leader has proposed a membership change. It then proposes nothing more until the new members have
-   * promised its ballot in a new Paxos phase 1.
+   * True once this leader has proposed a membership change. The leader then proposes nothing more until it has repeated
+   * Paxos phase 1 with the new members.
    */
   private isEnding = false;
 
@@ -80,8 +81,8 @@ export class Phase2 {
   begin(recovered: readonly SlotEntry[]): void {
     const firstSlot = this.acceptor.chosenThroughSlot + 1;
     assert(firstSlot === this.nextSlot, 'members change between two slots', () => `${firstSlot} of ${this.nextSlot}`);
-    // If phase 1 found no entries, propose a no-op. A leader serves reads only after it has applied an entry of its own
-    // ballot, and without the no-op that would have to wait for the next client write.
+    // If Paxos phase 1 found no entries to re-propose, propose a no-op. A leader serves reads only after applying an
+    // entry that it proposed itself. Without the no-op, reads would have to wait for the next client write.
     this.recovered = recovered.length > 0 ? recovered : [{ slot: firstSlot, entry: NOOP }];
     this.recoveredIndex = 0;
     this.recoveredThroughSlot = firstSlot + this.recovered.length - 1;
@@ -112,7 +113,7 @@ export class Phase2 {
     return true;
   }
 
-  /** First slot not yet proposed. */
+  /** The first log slot for which this leader has not proposed an entry yet. */
   get nextSlotToPropose(): Slot {
     return this.nextSlot;
   }
@@ -125,7 +126,10 @@ export class Phase2 {
     return this.unchosenBytes;
   }
 
-  /** Proposes as many entries as the in-flight limits allow, then streams accepts to the followers. */
+  /**
+   * Proposes queued commands until the limits on entries in flight are reached. Then sends the new entries to the
+   * followers in Paxos accept messages.
+   */
   pump(queue: ProposalQueue): void {
     const firstSlot = this.nextSlot;
     while (this.recoveredIndex < this.recovered.length) {
@@ -173,8 +177,8 @@ export class Phase2 {
 
   /**
    * Resumes sending accept messages to a follower that had timed out or disconnected, and has now reported its status.
-   * Slots that the follower already voted for aren't resent. A follower drops accept messages that are too far ahead of
-   * its own log. So if it is that far behind, sending stays paused until it has fetched more of the log (pitfall P19 in
+   * Slots that the follower already voted for aren't resent. A follower that is far behind would drop new accept
+   * messages. Sending to such a follower stays paused until it has fetched more of the log (pitfall P19 in
    * docs/internals/mutants.md).
    */
   onSignOfLife(from: NodeId, followerChosenThroughSlot: Slot): void {
@@ -240,7 +244,7 @@ export class Phase2 {
     }
   }
 
-  /** Returns the proposal ids of a slot that is about to be applied, and forgets the slot. */
+  /** Stops tracking a log slot that is about to be applied. Returns the ids of the client proposals in that slot. */
   takeApplied(slot: Slot): readonly number[] | undefined {
     const applied = this.open.get(slot);
     this.open.delete(slot);
@@ -294,7 +298,10 @@ export class Phase2 {
     if (open.voters >= this.env.membership.phase2Quorum) open.chosen = true;
   }
 
-  /** Sends the follower the entries that it hasn't been sent yet, until too many of them await its reply. */
+  /**
+   * Sends a follower the proposed entries that are still unsent. Stops when the entries awaiting the follower's reply
+   * reach `maxOpenSlots` or `maxOpenBytes`.
+   */
   private stream(follower: FollowerProgress): void {
     const { maxOpenSlots, maxOpenBytes, maxTransferBytes } = this.env.options;
     while (!follower.stalled && follower.nextSlot < this.nextSlot) {
@@ -319,7 +326,8 @@ export class Phase2 {
   }
 
   /**
-   * Resends, in one message, the oldest unchosen slots that this follower hasn't acknowledged within `resendAfterMs`.
+   * Resends overdue entries to a follower in one message, oldest first. An entry is overdue if it isn't chosen yet and
+   * the follower hasn't acknowledged it within `resendAfterMs`.
    */
   private resend(follower: FollowerProgress): void {
     const { nowMs, options, counters } = this.env;
@@ -340,10 +348,9 @@ export class Phase2 {
   }
 
   /**
-   * Sends entries to a follower in an accept message. The message also says up to which slot the log is chosen. That
-   * slot is capped at the last one sent to this follower. Without the cap, the follower would see a gap and fetch
-   * entries that are about to be sent to it anyway. If the cap hides chosen slots from a follower that lost messages,
-   * the follower learns of them when it next polls the leader.
+   * Sends entries to a follower in an accept message. The message also tells the follower up to which slot the log is
+   * chosen. That slot number is capped at the last slot sent to this follower. Without the cap, the follower would
+   * think that it had missed entries, and would fetch entries that the leader is about to send anyway.
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);

@@ -24,7 +24,10 @@ export interface ZooKeeperOptions {
 
 /** Receives the events of a ZooKeeper session. */
 export interface SessionListener {
-  /** The session is ready for requests, after connecting or reconnecting. Earlier watches no longer exist. */
+  /**
+   * Called when the session is ready for requests, after connecting or reconnecting. Watches that were set before a
+   * reconnect are gone, and must be set again.
+   */
   connected(): void;
   /** The connection was lost. The session reconnects automatically. */
   disconnected(reason: string): void;
@@ -38,7 +41,10 @@ const AUTH = 100;
 const SASL = 102;
 const CLOSE = -11;
 
-/** The reserved transaction ids (xids) of watch events, pings and authentication. */
+/**
+ * The special values of a ZooKeeper message's transaction id (xid) that mark it as a watch event, a ping or an
+ * authentication.
+ */
 const XID = { event: -1, ping: -2, auth: -4 } as const;
 
 /** The result codes that callers handle themselves. Any other code is a failure. */
@@ -54,7 +60,8 @@ const DEFAULT_REQUEST_TIMEOUT_MS = 3_000;
 const FIRST_RETRY_MS = 50;
 const LONGEST_RETRY_MS = 1_000;
 /**
- * The largest response to accept. ZooKeeper's are far smaller, so a larger one means that the server isn't ZooKeeper.
+ * The size limit for a response. Real ZooKeeper responses are far smaller, so exceeding the limit means that the server
+ * isn't ZooKeeper.
  */
 const MAX_MESSAGE_BYTES = 64 * 2 ** 20;
 

@@ -112,8 +112,9 @@ describe('changes of the state', () => {
     const driver = new Driver({ maxFinishedJobs: 2 });
     driver.open(aWorker('w1'));
     for (let round = 0; round < 30; round += 1) driver.complete('w1');
-    // The limit of 8 allows for four changed rows (one session, one worker and two jobs), the checkpoint pages that
-    // hold those rows, and the record with the counters.
+    // The few commands above must leave little for the next checkpoint to write. The limit of 8 covers four changed
+    // objects (one session, one worker and two jobs), the checkpoint records that hold them, and the record of
+    // counters.
     expect(driver.machine.changedCount).toBeLessThanOrEqual(8);
   });
 

@@ -19,8 +19,8 @@ export abstract class Row {
   /** The page that holds the row. Undefined before the row is added and after it is removed. */
   page: Page | undefined = undefined;
   /**
-   * The first half of the row's current contribution to the state hash; `summedB` is the second. Each half is a 32-bit
-   * integer, which V8 stores without allocating.
+   * The first 32 bits of this row's hash, as last added to the hash of the whole state. `summedB` holds the other 32
+   * bits. The hash is split because V8 stores a 32-bit integer without allocating memory.
    */
   summedA = 0;
   summedB = 0;
@@ -47,7 +47,10 @@ export abstract class Row {
     this.setFlag(CHANGED, value);
   }
 
-  /** Tests a flag. Subclasses may use the bits from `FIRST_FREE_FLAG` up. */
+  /**
+   * True if the given flag bit is set on this row. Subclasses may define their own flags, using `FIRST_FREE_FLAG` and
+   * higher bits.
+   */
   protected hasFlag(flag: number): boolean {
     return (this.bits & flag) !== 0;
   }
@@ -64,7 +67,7 @@ export interface RowKind<Entry extends Row, Value> {
    * hashes. Never reuse it for another kind.
    */
   readonly letter: string;
-  /** The shape of the row's replicated data. */
+  /** The schema of a row's replicated fields, which says how to encode and hash them. */
   readonly shape: Shape<Value>;
   readonly valueOf: (entry: Entry) => Value;
   /**
@@ -77,7 +80,10 @@ export interface RowKind<Entry extends Row, Value> {
 /** A group of rows that were added one after another. Each page is stored as one record in a checkpoint. */
 export class Page {
   readonly rows: Row[] = [];
-  /** The number of rows ever added to this page. Removing a row doesn't lower it, so the freed space is not reused. */
+  /**
+   * The number of rows ever added to this page. Removing a row doesn't lower this count, so a new row never takes the
+   * place of a removed one.
+   */
   filled = 0;
   /** True if the page has changed since the last checkpoint. */
   isChanged = false;
@@ -88,7 +94,10 @@ export class Page {
    * record.
    */
   isCheckpointed = false;
-  /** The page's encoded value for the next checkpoint, set once all its rows are hashed. Cleared when a row changes. */
+  /**
+   * The page's rows, encoded in advance for the next checkpoint. Undefined until `prepare` has encoded them, and again
+   * after a row changes.
+   */
   prepared: readonly unknown[] | undefined = undefined;
 
   constructor(readonly number: number) {}
@@ -106,8 +115,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private changedRows = 0;
   private unsettled: Page[] = [];
   /**
-   * How many pages at the start of `changed` `prepare` has already encoded for the next checkpoint. It doesn't return
-   * to those pages even if they change again, because a page that keeps changing could otherwise keep it busy forever.
+   * The index in `changed` of the next page that `prepare` will encode. The index only moves forward until the next
+   * checkpoint. Otherwise a page that keeps changing could keep `prepare` busy forever.
    */
   private preparedPages = 0;
 
@@ -115,8 +124,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
     /**
-     * Called with the rows of each page that is about to be written to a checkpoint, or was restored from one. It tells
-     * the table's owner that these rows will probably stay for a long time.
+     * Called with the rows of each page that is about to be written to a checkpoint, or was restored from one. Such
+     * rows tend to be long-lived, so the table's owner may want to store them more compactly.
      */
     private readonly onCheckpointed: (rows: readonly Entry[]) => void = () => undefined,
   ) {
@@ -124,8 +133,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * An upper bound on the work that this table adds to the next checkpoint: the number of changed pages plus the number
-   * of rows on those pages.
+   * An upper bound on how much of this table the next checkpoint must write. It is the number of changed pages
+   * (checkpoint records) plus the number of rows on those pages.
    */
   get changedCount(): number {
     return this.changedRows + this.changed.length;
@@ -140,8 +149,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * Adds a row on a page of its own. A checkpoint rewrites a whole page when one of its rows changes, so use this for
-   * large rows that change often.
+   * Adds a row and gives it a page (one checkpoint record) of its own. Use this for a large row that changes often: a
+   * change to one row rewrites all rows that share its page.
    */
   addAlone(row: Entry): void {
     this.closePage();
@@ -199,7 +208,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     return true;
   }
 
-  /** Brings the state hash up to date. */
+  /** Rehashes the rows that have changed, so that the hash of the whole replicated state is up to date. */
   settle(): void {
     if (this.unsettled.length === 0) return;
     for (const page of this.unsettled) {
@@ -223,8 +232,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
         if (row.isChanged) this.hash(row, value);
         return value;
       });
-      // Encode the rows into column arrays right away. Keeping thousands of row objects until the checkpoint would slow
-      // down every garbage collection in between.
+      // Encode the page now, as one array of values per field. Keeping one object per row until the checkpoint would
+      // leave thousands of objects for every garbage collection to scan.
       if (values.length > 0) page.prepared = this.columnsOf(values);
       this.onCheckpointed(page.rows as Entry[]);
       done += page.rows.length;
@@ -238,8 +247,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * Appends to `changes` every page that changed since the last call. The state hash must be up to date (call `settle`
-   * first).
+   * Appends a checkpoint record to `changes` for every page of rows that changed since the last call. Call `settle`
+   * first, to bring the state hash up to date.
    */
   take(changes: StateChange[]): void {
     for (const page of this.changed) {
@@ -267,8 +276,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /**
-   * Returns the checkpoint record for a page, with the rows that the page has now. The rows are encoded later, when the
-   * record's value is read, because encoding all pages at once would block the event loop.
+   * Returns the checkpoint record for a page of rows. The list of rows is fixed now, but the rows are encoded only when
+   * the record's value is read. Encoding all pages at once would block the event loop.
    */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
     const key = checkpointKey(this.kind.letter, number);

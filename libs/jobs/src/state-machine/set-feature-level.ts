@@ -4,7 +4,10 @@ import { REVISIONS_RISE_LEVEL } from './feature-levels.js';
 import type { JobsState } from './jobs-state.js';
 import type { StoredReply } from './replies.js';
 
-/** Raises the feature level. Support for the level was already checked before the entry was applied. */
+/**
+ * Raises the cluster's feature level, which enables newer commands. Before applying the log entry, the state machine
+ * has already checked that this version of Synod supports the new level.
+ */
 export function setFeatureLevel(state: JobsState, { level }: SetFeatureLevel): StoredReply {
   assert(level <= state.options.maxFeatureLevel, 'the feature level is supported', () => `${level}`);
   if (state.featureLevel < REVISIONS_RISE_LEVEL && level >= REVISIONS_RISE_LEVEL) state.passOwnRevisions();

@@ -67,9 +67,9 @@ export interface JobsRestore {
 }
 
 /**
- * Starts restoring a state machine from a checkpoint of log slot `slot`. `options` must equal those of the state
- * machine that wrote the checkpoint. The result's `add` method throws `featureLevelUnsupported` if a newer version
- * wrote it.
+ * Starts restoring a state machine from a checkpoint that was taken at log slot `slot`. `options` must equal those of
+ * the state machine that wrote the checkpoint. If a newer version of Synod wrote the checkpoint, the result's `add`
+ * method throws `featureLevelUnsupported`.
  */
 export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
   const resolved = resolveJobsOptions(options);

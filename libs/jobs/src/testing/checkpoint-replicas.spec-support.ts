@@ -29,7 +29,10 @@ export class CheckpointedReplica {
   readonly checkpoint: Map<string, string>;
   checkpointSlot: number;
   checkpointHash: string;
-  /** Counts the kinds of changes to the checkpoint, so that a test can check its own coverage. */
+  /**
+   * Counts how often each kind of checkpoint change occurred, so that a randomized test can check that it exercised all
+   * kinds.
+   */
   readonly seen = new Map<string, number>();
   private lastTaken: readonly StateChange[] = [];
   private lastTakenText = '[]';
@@ -46,7 +49,8 @@ export class CheckpointedReplica {
   /** Applies the machine's changes to the checkpoint, and checks that the checkpoint then matches the state. */
   flush(): void {
     const { machine } = this;
-    // Changes that were returned earlier must be unaffected by later changes to the state.
+    // Check that the checkpoint changes returned by the previous flush are still the same. Commands applied since then
+    // must not have modified them.
     expect(encoded(this.lastTaken)).toBe(this.lastTakenText);
     const atMost = machine.changedCount;
     const changes = machine.takeChanges();

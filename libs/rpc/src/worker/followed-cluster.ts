@@ -10,8 +10,9 @@ export interface Followed {
 }
 
 /**
- * Creates the error for a coordinator that is out of date, because a cluster restored from a backup has replaced its
- * cluster. The coordinator normally raises this error itself. Older versions don't, so workers also raise it.
+ * Creates the error that says a coordinator belongs to an old cluster, which a restore from backup has since replaced.
+ * Normally the outdated coordinator raises this error itself. Coordinators of older versions don't, so the worker
+ * raises it too.
  */
 export function clusterOutdated(): Error {
   return unavailable(
@@ -32,20 +33,26 @@ const SAVE_INTERVAL_MS = 10_000;
 export class FollowedCluster {
   private savedAtMs = -Infinity;
 
-  /** `save` persists the record for the worker's next start. */
+  /** `save` writes what the worker knows about its cluster to disk, so that this knowledge survives a restart. */
   constructor(
     private latest: Followed = NONE,
     private readonly save: (followed: Followed) => void = () => undefined,
     private readonly monotonicMs: () => number = () => performance.now(),
   ) {}
 
-  /** The fields of the worker's Hello message that let a coordinator detect that its own state is outdated. */
+  /**
+   * Returns what the worker tells a coordinator, on connecting, about the cluster that it last served. From these
+   * fields, a coordinator can detect that its own state is outdated.
+   */
   get served(): { readonly servedClusterId: string; readonly servedToken: number; readonly servedBase: number } {
     const { clusterId, token, base } = this.latest;
     return { servedClusterId: clusterId, servedToken: token, servedBase: base };
   }
 
-  /** Records the cluster of a new session. Throws if the worker has already served a more recently restored cluster. */
+  /**
+   * Records the cluster to which the worker has just connected. Throws if that cluster is outdated: its `base`, which
+   * rises with every restore, is lower than one that the worker has seen before.
+   */
   follow(clusterId: string, base: number): void {
     if (base < this.latest.base) throw clusterOutdated();
     if (clusterId !== this.latest.clusterId || base !== this.latest.base) this.note({ clusterId, base, token: 0 });

@@ -8,7 +8,10 @@ import type {
 } from '@synod/wire';
 import type { CoordinatorAddresses } from './coordinators.js';
 
-/** The part of the gRPC heartbeat stream that this file uses. `status` is the last event, on success or failure. */
+/**
+ * The part of the gRPC heartbeat stream that this file uses. The stream always emits `status` as its last event,
+ * whether it succeeded or failed.
+ */
 export interface HeartbeatStream {
   on(event: 'data', listener: (response: WireHeartbeatResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -30,11 +33,14 @@ export interface HeartbeatModules {
   readonly connect: (address: string) => HeartbeatChannel;
   /** Returns the load figures sent with each heartbeat, which are shown to users. */
   readonly load?: () => WireWorkerLoadInput;
-  /** The shortest lease among the worker's attempts: 0 if any has no lease, Infinity if there are no attempts. */
+  /**
+   * Returns the shortest lease among the worker's attempts. A lease is how long an attempt may run without a confirmed
+   * heartbeat. An attempt without a lease counts as 0. Returns Infinity if there are no attempts.
+   */
   readonly shortestLeaseMs: () => number;
   /**
-   * Called when the cluster acknowledges a heartbeat. Only a leader whose leadership a quorum has confirmed can do
-   * that. `sentAtMs` is the time at which the heartbeat was sent, on the CLOCK_MONOTONIC clock.
+   * Called when the leader acknowledges a heartbeat, which it does only after a quorum has confirmed that it still
+   * leads. `sentAtMs` is the time at which the heartbeat was sent, on the CLOCK_MONOTONIC clock.
    */
   onAcknowledged(sentAtMs: number): void;
   /**
@@ -57,13 +63,14 @@ const CHECK_INTERVAL_MS = 100;
 const REOPEN_MS = 200;
 
 /**
- * The heartbeat timeout, as a number of heartbeat intervals. After the timeout, the worker tries another coordinator. A
- * short lease lowers the timeout: see `TIMEOUT_LEASE_FRACTION`.
+ * After this many heartbeat intervals without an answer, the worker tries another coordinator. The timeout can be
+ * shorter than that: see `TIMEOUT_LEASE_FRACTION`.
  */
 const TIMEOUT_INTERVALS = 3;
 /**
- * Caps the heartbeat timeout at this fraction of the worker's shortest lease. After a timeout, the worker sends the
- * heartbeat to another coordinator, whose answer must still arrive before the lease ends.
+ * The heartbeat timeout is at most this fraction of the worker's shortest lease (the time that an attempt may keep
+ * running without a confirmed heartbeat). After a timeout, the worker needs the rest of the lease to get an answer from
+ * another coordinator.
  */
 const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
@@ -75,14 +82,15 @@ const HEARTBEATS_PER_LEASE = 3;
 export interface HeartbeatNeeds {
   /** The default interval between heartbeats. */
   readonly intervalMs: number;
-  /** The interval that the coordinators ask for, or 0 if they have no preference. */
+  /** The heartbeat interval that the coordinators ask for, or 0 if they have no preference. */
   readonly wantedMs: number;
   readonly shortestLeaseMs: number;
 }
 
 /**
- * Returns the time between heartbeats. The coordinators may ask for an interval (`wantedMs`) that is longer than the
- * default (`intervalMs`). Their request is followed only if every lease lasts at least three times `wantedMs`.
+ * Returns the time between heartbeats. To reduce their load, the coordinators may ask for an interval (`wantedMs`) that
+ * is longer than the default (`intervalMs`). The worker agrees only if at least three heartbeats still fit into the
+ * shortest lease of its attempts.
  */
 export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: HeartbeatNeeds): number {
   return shortestLeaseMs < HEARTBEATS_PER_LEASE * wantedMs ? intervalMs : Math.max(intervalMs, wantedMs);
@@ -106,7 +114,7 @@ export class Heartbeats {
   #stream: HeartbeatStream | undefined;
   #openedAtMs = 0;
   #intervalMs = DEFAULT_INTERVAL_MS;
-  /** The interval that the coordinators ask for, or 0 to use the default interval. */
+  /** The heartbeat interval that the coordinators have asked for, or 0 if they have no preference. */
   #wantedMs = 0;
   #lastSentAtMs = 0;
   #sequence = 0;
@@ -116,13 +124,14 @@ export class Heartbeats {
    */
   readonly #sentAtMs = new Map<number, number>();
   /**
-   * The address of the coordinator that holds the worker's session. Undefined after this class has asked the worker to
-   * move its session to another coordinator.
+   * The address of the coordinator from which the worker receives its jobs (its session). Undefined after `onStranded`
+   * has asked the worker to switch to another coordinator.
    */
   #home: string | undefined;
   /**
-   * The progress of a retry of the coordinator that holds the worker's session. The retry starts when that coordinator
-   * has missed a heartbeat and another coordinator has answered. `from` is the address of the one that answered.
+   * Tracks a second try at the coordinator that holds the worker's session, to find out whether that coordinator is
+   * faulty. The second try is due after that coordinator missed a heartbeat and another coordinator answered. `from` is
+   * the address of the one that answered.
    */
   #return: { readonly from: string; phase: 'due' | 'tried' | 'failed' } | undefined;
   #clusterId = '';
@@ -136,8 +145,8 @@ export class Heartbeats {
   ) {}
 
   /**
-   * Call this when a session opens with the coordinator at `address`. Heartbeats are then sent to that coordinator,
-   * unless they already have a stream to the same cluster that is getting answers.
+   * Call this when the worker has opened a session with the coordinator at `address`. Heartbeats normally switch to
+   * that coordinator. An existing heartbeat stream is kept if it leads to the same cluster and is getting answers.
    */
   start({ clusterId, heartbeatIntervalMs }: Welcome, address: string): void {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
@@ -153,7 +162,10 @@ export class Heartbeats {
     else this.#beat();
   }
 
-  /** Call this when the worker is assigned new attempts. Their leases may be short enough to need a heartbeat now. */
+  /**
+   * Call this when the worker is assigned new attempts. A new attempt may have a short lease, which shortens the
+   * heartbeat interval, so a heartbeat may be due at once.
+   */
   assigned(): void {
     if (this.#wantedMs > this.#intervalMs) this.#beatIfDue(0);
   }
@@ -179,21 +191,25 @@ export class Heartbeats {
       this.#return.phase = 'failed';
       return this.#open(this.#return.from);
     }
-    // Two coordinators in a row failed to answer, so the whole cluster may be in trouble. Cancel the retry that tests
-    // whether the session's own coordinator is at fault, and try the next coordinator.
+    // Heartbeats to the current coordinator have failed, so try the next one. Also cancel any pending retry of the
+    // coordinator that holds the worker's session. That retry is meant to single out one faulty coordinator, but now
+    // others are failing too.
     this.#return = undefined;
     this.#open(this.modules.coordinators.after(this.#address));
   }
 
   /**
-   * Sends a heartbeat if one is due within the next `earlyMs`. The periodic check uses this tolerance to send each
-   * heartbeat at the check that is closest to its due time.
+   * Sends a heartbeat if one is due now or within the next `earlyMs`. Sending early lets a periodic timer use the tick
+   * that is closest to the due time, instead of always the tick after it.
    */
   #beatIfDue(earlyMs: number): void {
     if (this.#nowMs() - this.#lastSentAtMs + earlyMs >= this.#paceMs()) this.#beat();
   }
 
-  /** The current time between heartbeats. While a heartbeat is unanswered, the default interval applies. */
+  /**
+   * Returns the current time between heartbeats. While a heartbeat is unanswered, this is the default interval, even if
+   * the coordinators asked for a longer one.
+   */
   #paceMs(): number {
     if (this.#sentAtMs.size > 0 || this.#wantedMs <= this.#intervalMs) return this.#intervalMs;
     const shortestLeaseMs = this.modules.shortestLeaseMs();

@@ -1,6 +1,9 @@
 import type { WireAttemptReportInput } from '@synod/wire';
 
-/** The limits of one batch, well below the 8 MiB that a message may have. */
+/**
+ * The most reports in one batch. Together with `MAX_BATCH_BYTES`, it keeps a batch well below the 8 MiB limit of a gRPC
+ * message.
+ */
 const MAX_BATCH_REPORTS = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
@@ -19,8 +22,8 @@ type Reports = Map<string, WireAttemptReportInput>;
 
 /**
  * Holds a worker's reports about job attempts until a coordinator acknowledges them. Only the latest report of each
- * attempt is kept, because the report of its end also includes its start. Reports are sent in numbered batches. After a
- * reconnect, unacknowledged reports are sent again in batches with new numbers.
+ * attempt is kept, because a report that an attempt ended also says when it started. Reports are sent in numbered
+ * batches. After a reconnect, unacknowledged reports are sent again in batches with new numbers.
  */
 export class ReportOutbox {
   /** Reports not yet sent, in order. */
@@ -30,7 +33,7 @@ export class ReportOutbox {
   #sequence = 0;
 
   constructor(
-    /** Called with an attempt's key when the cluster has acknowledged its end report. */
+    /** Called with an attempt's key when the cluster has acknowledged the report that this attempt ended. */
     readonly onEndAcknowledged: (key: string) => void,
   ) {}
 
@@ -68,8 +71,8 @@ export class ReportOutbox {
   }
 
   /**
-   * Returns the sequence number for an empty batch of reports. The coordinator handles messages in order, so its
-   * acknowledgement of this batch proves that it has handled everything sent before.
+   * Registers an empty batch of reports as sent, and returns its sequence number. The coordinator handles messages in
+   * order. So once it acknowledges the empty batch, the worker knows that all earlier messages have been handled.
    */
   barrier(): number {
     return this.#send(new Map());

@@ -3,7 +3,10 @@ import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
 import { offeredResources, CHILD_JOBS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
 import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
 
-/** Describes the job's requirements that none of these workers meets, or that no single worker meets together. */
+/**
+ * Explains why none of these workers can run the job. Either some requirement is met by no worker, or each requirement
+ * is met by some worker but no worker meets them all.
+ */
 export function missingNeeds(
   workers: readonly WorkerRecord[],
   spec: JobSpec,

@@ -17,10 +17,12 @@ export interface PendingReason {
     | 'needs'
     | 'arrayFull'
     | 'ahead';
-  /** A human-readable description of the reason. */
+  /** A human-readable explanation of why the job can't start yet. */
   readonly message: string;
-  /** What the user can do to clear the reason. */
+  /** Advice on what the user can do to let the job start. */
   readonly remedy: string;
-  /** The time at which the reason clears by itself, if known. */
+  /**
+   * The time at which this obstacle to starting the job will end by itself, in Unix milliseconds. Undefined if unknown.
+   */
   readonly untilMs: number | undefined;
 }

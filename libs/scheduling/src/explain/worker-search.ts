@@ -11,14 +11,17 @@ import {
 import type { Resources, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 
 export interface Rejection {
-  /** The requirement that the workers fail, such as `os != windows`. */
+  /** A requirement of the job that some workers don't meet, as text such as `os != windows`. */
   readonly need: string;
   readonly workers: number;
   /** The ids of the first few workers that fail the requirement. */
   readonly workerIds: readonly string[];
 }
 
-/** A count of the workers that could run a job, and of those that each requirement rules out. */
+/**
+ * The result of searching for workers that can run a job: how many qualify, and how many fail each of the job's
+ * requirements.
+ */
 export interface WorkerSearch {
   readonly online: number;
   readonly fitting: number;
@@ -91,7 +94,10 @@ export function resourcesText(resources: Resources): string {
     .join();
 }
 
-/** Returns example labels that a worker would need to run the job. The job's resources are expressed as labels too. */
+/**
+ * Returns example labels with which a worker could run the job. Workers advertise resources as labels, so the result
+ * also covers the resources that the job needs.
+ */
 export function labelsFor({
   workerLabels,
   constraints = [],

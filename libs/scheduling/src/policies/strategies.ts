@@ -27,7 +27,10 @@ export function createStrategy({ policy, options = {} }: Placement): PlacementSt
   return STRATEGIES[policy](options);
 }
 
-/** A cache key that is equal for placements that can share one strategy instance. */
+/**
+ * Returns the key under which a placement strategy is cached. Jobs with the same policy and options get the same key,
+ * and so share one strategy object.
+ */
 export function strategyKey({ policy, options }: Placement): string {
   if (options === undefined) return policy;
   const { choices, loadFactorPercent, spreadLabel } = options;

@@ -23,8 +23,8 @@ export async function noteRequest(
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
   const reply = propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   if (view.access.mode() === 'tokens') expectReply(await reply, 'requestNoted');
-  // If tokens aren't required, don't wait for the audit event: backups and leadership transfers must work even if the
-  // log can't be written.
+  // Access tokens aren't required, so the call doesn't depend on the token check in this command. Don't wait for the
+  // reply: backups and leadership transfers must work even when the log can't be written.
   else reply.catch(() => undefined);
 }
 

@@ -5,23 +5,26 @@ import type { TokenRecord, TokenRole } from '@synod/jobs';
 export interface Permission {
   /** The token roles that may call the method. */
   readonly roles: readonly TokenRole[];
-  /** The cluster processes that may call the method. They authenticate with their certificate or the cluster key. */
+  /**
+   * The kinds of Synod process, such as coordinators or agents, that may call the method. They authenticate with a TLS
+   * certificate or the cluster key instead of a token.
+   */
   readonly processes?: readonly ProcessRole[];
   /**
-   * Marks a method that only the cluster's own processes should call. If the cluster can authenticate its processes, it
-   * denies unauthenticated callers of this method, even while other methods need no token.
+   * If true, the method is meant only for Synod's own processes. A cluster that can authenticate its processes denies
+   * this method to unauthenticated callers, even while clients need no access token.
    */
   readonly inner?: true;
-  /** The method needs no token. */
+  /** If true, anyone may call the method, without an access token. */
   readonly public?: true;
   /**
-   * If set, the method also accepts tokens that are restricted to certain queues. Its handler must then enforce that
-   * restriction itself, or reveal nothing about any queue.
+   * If true, the method also accepts tokens that are restricted to certain queues. The method's handler must then
+   * enforce that restriction itself, or reveal nothing about any queue.
    */
   readonly byQueue?: true;
   /**
-   * Marks a method that makes a single change to the replicated state. The caller's token is checked again when that
-   * change is applied. Other methods, such as reads and streams, are instead aborted when the token expires or is
+   * If true, the method makes a single change to the replicated state, and the caller's token is checked again when
+   * that change is applied. A call of any other method, such as a stream, is aborted as soon as its token expires or is
    * revoked.
    */
   readonly isChange?: true;
@@ -45,8 +48,8 @@ export const MEMBERS = { ...RELAYED, roles: [], inner: true } as const;
 export const NODES = { processes: ['coordinator', 'agent', 'registry'] } as const;
 
 /**
- * Lists the client API methods that a token may call. If `token` is undefined, because the cluster requires none, lists
- * them all.
+ * Lists the client API methods that a token may call. `token` is undefined in a cluster that requires no tokens; then
+ * all methods are listed.
  */
 export function methodsFor(
   token: Pick<TokenRecord, 'role' | 'queues'> | undefined,

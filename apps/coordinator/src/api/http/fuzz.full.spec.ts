@@ -14,10 +14,16 @@ import { SSE_TYPE } from './sse.js';
  * coordinator -- fuzz`
  */
 const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
-/** The default seed is fixed, because the test requires the requests to reach every operation. */
+/**
+ * The seed for generating random requests. The default is fixed, because with an unlucky seed some API operation would
+ * get no request and the test would fail.
+ */
 const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
 
-/** How long to wait for a stream's response. A stream that stays silent counts as started successfully. */
+/**
+ * How long to wait for a streaming API operation to respond. A stream may have nothing to send, so a timeout is not a
+ * test failure.
+ */
 const STREAM_TIMEOUT_MS = 150;
 
 /** Checks responses against the OpenAPI document. */
@@ -25,7 +31,7 @@ class ResponseChecker {
   private readonly operations: ReadonlyMap<string, Operation>;
   private readonly ajv = new Ajv2020({ strict: false, validateSchema: false });
   private readonly validators = new Map<string, ValidateFunction>();
-  /** How often each status was returned, by operation. */
+  /** For each API operation, how many responses had each HTTP status code. */
   readonly seen = new Map<string, Map<number, number>>();
 
   constructor(document: OpenApiDocument) {

@@ -23,8 +23,9 @@ export function ownReport({
   peerIds,
 }: AccessReportModules): Report {
   const tolerated = gate.tolerated();
-  // `tolerated` lists the open streams that would be refused if tokens were required. Update their last-seen time
-  // without adding to their counts, so that a stream opened long ago still shows as a current caller.
+  // `tolerated` lists the open streams that would be refused if access tokens were required. Record each stream's
+  // caller with a count of 0. That updates only the time when the caller was last seen, so that a stream opened long
+  // ago still shows up as current.
   for (const { caller, reason } of tolerated) refusals.count(caller, reason, 0);
   const obstacles = [];
   if (peerIds().length > 0 && !canAuthenticateProcesses()) {
@@ -38,7 +39,7 @@ export function ownReport({
   return { access: accessModes.toWire[gate.mode], refused, obstacles, unreachable: [] };
 }
 
-/** Merges the access reports of all reachable coordinators. */
+/** Asks every reachable coordinator which callers it has refused, and merges the answers into one report. */
 export async function clusterReport(modules: AccessReportModules): Promise<Report> {
   const peerIds = modules.peerIds();
   const answers = await Promise.allSettled(peerIds.map(modules.reportOf));

@@ -11,7 +11,10 @@ import type { BackupStore, StoredBackup } from './backup-store.js';
 export interface BackupDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
-  /** Goes into the names of temporary files, because several coordinators may share the directory. */
+  /**
+   * This coordinator's id. It is part of the names of temporary files, because several coordinators may share the
+   * backup directory.
+   */
   readonly coordinatorId: string;
   readonly keep: number;
   readonly keepForMs: number | undefined;
@@ -26,9 +29,9 @@ export class BackupDirectoryError extends TypedError<{
 const READ_CHUNK_BYTES = 256 * 1024;
 
 /**
- * Stores backups as files. Each backup is written under a temporary name that includes the coordinator's id, and is
- * renamed once it is complete and flushed. Only this cluster's backups are ever deleted. They are recognized by their
- * names and their first bytes.
+ * Stores backups as files in a directory. Each backup is written under a temporary name, and is renamed once it is
+ * complete and flushed. The directory may hold other files too, so this class deletes only this cluster's backups,
+ * which it recognizes by file name and header.
  */
 export class BackupDirectory implements BackupStore {
   constructor(

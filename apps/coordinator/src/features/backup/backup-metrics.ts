@@ -1,7 +1,10 @@
 import type { ExposedMetrics } from '@synod/observability';
 import type { LocalBackupStatus } from './backup-manager.js';
 
-/** Registers the metrics about the latest backup. Shortly after a backup is made, all members report that backup. */
+/**
+ * Registers the metrics about the cluster's latest backup. Every coordinator reports them, not only the one that made
+ * the backup.
+ */
 export function addBackupMetrics(metrics: ExposedMetrics, backups: () => LocalBackupStatus | undefined): void {
   const addGauge = (name: string, help: string, read: (status: LocalBackupStatus) => number | undefined): void => {
     metrics.observed(name, help, [], () => {

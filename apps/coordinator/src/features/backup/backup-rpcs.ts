@@ -14,7 +14,7 @@ export interface BackupRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'p
   readonly note: NoteRequest;
   /** The bytes of a new backup, encrypted unless the passphrase is empty. */
   readonly backup: (passphrase: string) => AsyncIterable<Buffer>;
-  /** Undefined when this coordinator makes no scheduled backups. */
+  /** Where this coordinator stores its scheduled backups. Undefined if it makes none. */
   readonly store: BackupStore | undefined;
   readonly checkMember: Peers['checkMember'];
 }

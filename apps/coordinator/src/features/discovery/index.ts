@@ -13,8 +13,9 @@ export interface DiscoveryOptions {
 }
 
 /**
- * Implements service discovery. It serves a registry of nodes that is stored in the replicated log. It also registers
- * this coordinator in that registry, and in Consul or ZooKeeper if they are configured.
+ * Implements service discovery, which lets Synod's processes find each other. This feature serves the built-in registry
+ * of processes, which is stored in the replicated log. It also registers this coordinator in that registry, and in
+ * Consul or ZooKeeper if configured.
  */
 export function discoveryFeature(kernel: Kernel, { settings, address, version }: DiscoveryOptions) {
   const embedded = buildNodeStore(kernel);

@@ -25,15 +25,23 @@ export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHisto
 interface Action {
   /** The job states in which the action is allowed. */
   readonly states: readonly JobState[];
-  /** The states to select when the filter names none. Defaults to `states`. */
+  /** The job states to act on when the request's filter specifies no state. Defaults to `states`. */
   readonly defaultStates?: readonly JobState[];
-  /** Returns the reason to skip a job even though its state is allowed, or undefined to proceed. */
+  /**
+   * Checks a job whose state is in `states` for any other reason to skip it. Returns that reason, or undefined to
+   * proceed.
+   */
   readonly denial: (job: JobRecord) => string | undefined;
-  /** Applies the action. Returns a reason if it turned out to have no effect. */
+  /**
+   * Applies the action to one job. Returns undefined on success, or a text that explains why the action had no effect.
+   */
   readonly apply: (modules: EndedJobModules, job: JobRecord) => Promise<string | undefined>;
 }
 
-/** How many commands are proposed concurrently. Concurrent commands share log entries. */
+/**
+ * How many jobs a bulk action changes concurrently. Their commands can then share entries of the replicated log, which
+ * is faster.
+ */
 const BATCH_SIZE = 200;
 /**
  * The error statuses that concern only one job, so the bulk action skips that job and continues. Any other error would
@@ -64,8 +72,8 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'ready', 'assigned', 'running'],
           denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
-            // The job may have started since it was selected. If the filter excludes running jobs, such a job must not
-            // be cancelled, so require that its revision is unchanged.
+            // The job may have started running since the filter selected it. A filter that excludes running jobs must
+            // not cancel such a job. So with such a filter, cancel only if the job's revision is unchanged.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
             const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
@@ -217,9 +225,9 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
 }
 
 /**
- * Wraps a bulk route so that a request with `jobIds: []` acts on no jobs. A client sends that when it passes on the
- * result of a dry run without matches. Protobuf can't tell an empty list from a missing one, so the RPC itself would
- * act on every job that matches the filter.
+ * Wraps the HTTP route of a bulk action so that a request with `jobIds: []` acts on no jobs. Protobuf can't tell an
+ * empty list from a missing one, so the RPC itself would act on every job that matches the filter. Clients do send an
+ * empty list, when they pass on the result of a dry run that matched nothing.
  */
 function withEmptyLists(route: Route): Route {
   const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };

@@ -41,7 +41,8 @@ describe('every method of a coordinator', () => {
 
   /** Calls every method, and returns the paths of the methods that fail with `reason`. */
   async function methodsFailingWith(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
-    // Every call that passes the guard fails in its handler with GROUP_NOT_FOUNDED.
+    // Start a server with the access check under test (`foundingGuard`). Every call that passes this check then fails
+    // with GROUP_NOT_FOUNDED, which tells it apart from a denied call.
     server = createRpcServer({ security: of, reflection: false, guard: foundingGuard(of) });
     refuseAll(server, () => 'there is no group', {});
     const address = await server.listen('127.0.0.1:0');
@@ -75,8 +76,8 @@ describe('every method of a coordinator', () => {
 });
 
 /**
- * Calls a method and returns the reason of its error. A bidirectional stream works for any method, because all call
- * types look the same on the wire.
+ * Calls a gRPC method that is expected to fail, and returns the error's reason code. Every method is called as a
+ * bidirectional stream, which works because all gRPC call types look the same on the wire.
  */
 function reasonOf(
   client: Client,

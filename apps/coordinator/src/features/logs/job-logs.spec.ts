@@ -196,8 +196,8 @@ describe('job logs', () => {
     const fromStart = test.read({ whole: true });
     await settled();
     expect(reads.map(({ outcome }) => outcome)).toEqual(['LOG_INCOMPLETE', 'ended']);
-    // A read from position 0 gets no error. It receives the saved end of the output, marked as truncated, so the reader
-    // can see that output is missing.
+    // The start of the output is gone, but reading from position 0 must not fail. The reader gets the part that was
+    // saved, marked as truncated.
     expect(fromStart.outcome).toBe('ended');
   });
 

@@ -11,7 +11,7 @@ export type LogStreamName = 'stdout' | 'stderr';
 
 /** A reader's position in a job's output: the attempt, and the byte offset in each of its streams. */
 export interface LogCursor {
-  /** 0 means the job's current attempt. */
+  /** The number of the attempt whose output is read. 0 means the job's current attempt. */
   readonly attempt: number;
   readonly stdout: number;
   readonly stderr: number;
@@ -23,7 +23,7 @@ export interface LogFollowerModules {
   readonly timers: Timers;
 }
 
-/** A chunk of output that the reader hasn't seen before, with the cursor just after it. */
+/** A new chunk of a job's output, and the position from which to resume reading after that chunk. */
 export interface ChunkWithCursor {
   readonly chunk: WireGetJobLogsResponseInput & { readonly data: Buffer };
   readonly stream: LogStreamName;
@@ -34,9 +34,9 @@ export interface ChunkWithCursor {
 const COMPLETION_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 200;
 /**
- * Streams a job's output from a cursor, across attempts and with each byte exactly once, until the job has finished and
- * all output is delivered. It never ends early without an error: it throws `LOG_INCOMPLETE` if the end of an attempt's
- * output is unavailable.
+ * Streams a job's output from a given position until the job has finished. It continues from one attempt to the next,
+ * and delivers each byte exactly once. If the end of an attempt's output is unavailable, it throws `LOG_INCOMPLETE`
+ * rather than end silently.
  */
 export class LogFollower {
   private cursor: LogCursor;
@@ -68,7 +68,10 @@ export class LogFollower {
     }
   }
 
-  /** Reads the current attempt to its end. Returns false if the end is temporarily unavailable. */
+  /**
+   * Reads the current attempt's output to its end. Returns false if the last part of the output is unavailable for now,
+   * so that the caller should retry.
+   */
   private async *readToEnd(signal: AbortSignal): AsyncGenerator<ChunkWithCursor, boolean> {
     try {
       yield* this.readOnce(true, signal);
@@ -109,10 +112,14 @@ export class LogFollower {
     else if (this.wanted.attempt === undefined && attempt < first) this.goTo(first);
   }
 
-  /** Decides what to do after a read has ended. Moves the cursor to the next attempt if there is one to read. */
+  /**
+   * Decides what to do after one attempt's output has been read. If the job has a later attempt to read, also moves the
+   * cursor to that attempt.
+   */
   private nextStep(job: JobRecord): 'done' | 'next' | 'retry' | 'wait' {
     const record = job.attempts.find(({ attempt }) => attempt === this.cursor.attempt);
-    // The output has ended, but this replica's job record may lag and still show the attempt as running. If so, retry.
+    // The attempt's output has ended, but this coordinator's job record may lag and still show the attempt as running.
+    // In that case, retry until the record has caught up.
     if (record !== undefined && record.finishedAtMs === undefined) return isFinal(job) ? 'done' : 'retry';
     if (this.wanted.attempt !== undefined) return 'done';
     const later = job.attempts.find(({ attempt }) => attempt > this.cursor.attempt);

@@ -17,7 +17,10 @@ export interface NotificationDispatcherModules extends MessageSource {
   readonly logger: Logger;
 }
 
-/** The delay between an applied log entry and the next scan of the outbox, so that one scan covers many entries. */
+/**
+ * After a log entry is applied, the dispatcher waits this long before it looks for messages to send. One search then
+ * covers many entries.
+ */
 const BATCH_DELAY_MS = 100;
 const POLL_INTERVAL_MS = 1_000;
 const MAX_IN_FLIGHT = 128;
@@ -26,13 +29,15 @@ const MAX_IN_FLIGHT_PER_RECEIVER = 4;
 
 /**
  * Runs on the leader and delivers the queued notification messages. After sending a message, it records the outcome in
- * the replicated log. If the leader dies before recording it, the next leader sends the message again with the same id.
- * Each receiver gets the messages about one incident in order.
+ * the replicated log. If the leader dies between the two steps, the next leader sends the message again with the same
+ * id. The messages about one problem (an incident) reach each receiver in order.
  */
 export class NotificationDispatcher implements LeaderTask {
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** The receiver of each message that is being sent, keyed by the message's `order`. */
+  /**
+   * The deliveries in progress. Maps a message's sequence number (`order`) to the receiver that it is being sent to.
+   */
   private readonly inFlight = new Map<number, string>();
 
   constructor(private readonly modules: NotificationDispatcherModules) {
@@ -40,7 +45,7 @@ export class NotificationDispatcher implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** Schedules a scan of the outbox for messages to send. Called after each applied log entry. */
+  /** Schedules a scan for queued notification messages to send. Called after each applied log entry. */
   wake(): void {
     this.loop.wake(BATCH_DELAY_MS);
   }

@@ -27,8 +27,8 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
   };
   const queuesToWire = (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
-    // Find how long each queue's oldest ready job has waited. `oldestReady` searches only a limited number of jobs and
-    // can miss it, so also consider the jobs that are next in line (`heads`).
+    // Find how long each queue's oldest ready job has waited. `oldestReady` examines only a limited number of jobs, so
+    // it can miss the oldest one. So also consider the jobs that are next in line to start (`heads`).
     const heads = headWaitsMs(view, nowMs);
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));

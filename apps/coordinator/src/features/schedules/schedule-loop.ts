@@ -9,13 +9,16 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 export interface ScheduleLoopModules {
   readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs'>;
   /**
-   * This must be the same clock that timestamps log entries. Otherwise a schedule that is due by this clock might not
-   * be due yet when the state machine applies the entry.
+   * The clock that decides when schedules are due. It must be the clock that also timestamps log entries. Otherwise the
+   * state machine might see a timestamp at which the schedule isn't due yet.
    */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Proposes only under the current leadership; the command is never forwarded to another leader. */
+  /**
+   * Proposes a command for the replicated log. If this coordinator has lost leadership, the command fails instead of
+   * being forwarded to the new leader.
+   */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
@@ -24,8 +27,8 @@ const MAX_SLEEP_MS = 1_000;
 /** The retry delay after a proposal that was refused or whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
 /**
- * How many schedules get their next time computed in one batch. Each takes about 60 µs, or 120 µs if its expression
- * isn't cached.
+ * How many schedules get their next run time computed before yielding to the event loop. One schedule takes about 60
+ * µs, or 120 µs if its cron expression must be parsed first.
  */
 const SETTLE_BATCH_SIZE = 20;
 
@@ -40,7 +43,10 @@ export class ScheduleLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly due: DueSchedules;
   private readonly times = new KeptTimes();
-  /** Computes the next times of changed schedules in batches, yielding to the event loop between batches. */
+  /**
+   * The background loop that computes the next run time of each changed schedule. It works in batches, so as not to
+   * block the event loop.
+   */
   private readonly settling: LeaderLoop;
   private readonly deciding: LeaderLoop;
 
@@ -104,9 +110,8 @@ export class ScheduleLoop implements LeaderTask {
   }
 
   /**
-   * Parses a schedule's stored timing, such as its cron expression. Returns undefined if that fails. Timings are
-   * validated before they are stored, so a failure means that a newer version, or a coordinator with other time zone
-   * data, stored it.
+   * Parses a schedule's stored cron expression or interval. Returns undefined if parsing fails. The text was validated
+   * before it was stored, so that happens only if the storing coordinator had a newer version or other time zone data.
    */
   private timesOf(timing: string): NominalTimes | undefined {
     try {

@@ -267,7 +267,10 @@ function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeo
   };
 }
 
-/** Converts schedules in batches and yields to the event loop in between, because computing each next time is slow. */
+/**
+ * Converts schedules to their protobuf form. Computing each schedule's next run time is slow, so this works in batches
+ * and yields to the event loop in between.
+ */
 async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
   const schedules: WireScheduleInput[] = [];
   for (const [at, record] of records.entries()) {
@@ -284,8 +287,9 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number
 }
 
 /**
- * Starts a job for each scheduled time from `fromMs` through `toMs`, subject to the overlap policy. A long period is
- * split into several commands, each of which is applied atomically.
+ * Starts a job for each time from `fromMs` through `toMs` at which the schedule was due. The schedule's overlap policy
+ * decides whether these jobs may run at the same time. A long period is split into several log commands, each of which
+ * is applied atomically.
  */
 async function backfill(
   modules: Modules,

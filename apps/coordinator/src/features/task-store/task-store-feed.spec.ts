@@ -158,7 +158,8 @@ describe('the feed of a task store', () => {
     end(5);
     await advance(clock, 200);
     const next = feedOf();
-    // The old leader's batch arrives late, after the new leader has advanced the store's position.
+    // Simulate a change of leader: the old leader's batch of jobs reaches the store only after the new leader has
+    // already stored later jobs.
     store.beforeFeed = () => {
       store.beforeFeed = () => undefined;
       store.at = '6.0';

@@ -3,8 +3,9 @@ import { LOST_AFTER_DEFAULT_MS, LOST_AFTER_MIN_MS, type WorkerLoad } from '@syno
 import type { AttemptRef, JobsView } from '@synod/jobs';
 
 /**
- * A worker gets no new jobs after this long without a heartbeat. The value equals the shortest silence after which a
- * job can be taken from a worker. If it were longer, such a job could go straight back to the same silent worker.
+ * A worker gets no new jobs after this long without a heartbeat. The value is the smallest allowed `lostAfterMs`, the
+ * time without heartbeats after which a job is taken from its worker. With a larger value, such a job could be assigned
+ * to the same silent worker again.
  */
 const INELIGIBLE_AFTER_MS = LOST_AFTER_MIN_MS;
 
@@ -20,7 +21,10 @@ interface LivenessRecord {
   connected: boolean;
 }
 
-/** A gap of at least this length between two ticks means that the leader itself was paused. */
+/**
+ * The leader calls `tick` at short intervals. A gap of at least this length between two calls means that the leader's
+ * own process was paused.
+ */
 const PAUSE_THRESHOLD_MS = 1_000;
 /**
  * How many heartbeat records may exist in excess of the number of online workers. Above this limit, the records of
@@ -43,12 +47,12 @@ export class WorkerLiveness {
     this.leadingSinceMs = clock.monotonicMs();
   }
 
-  /** The number of workers that have a record. */
+  /** The number of workers whose heartbeats are being tracked. */
   get size(): number {
     return this.records.size;
   }
 
-  /** Call when this node becomes the leader. */
+  /** Forgets all recorded heartbeats. Call this when this node becomes the leader. */
   reset(): void {
     this.records.clear();
     this.leadingSinceMs = this.clock.monotonicMs();
@@ -86,8 +90,8 @@ export class WorkerLiveness {
   }
 
   /**
-   * Whether the worker may be assigned new work. Pass the `incarnation` (restart number) from the worker's last
-   * session. A worker that has restarted since then must first open a new session and report its attempts.
+   * True if the worker may be assigned new work. `incarnation` is the restart count that the worker reported when it
+   * last opened a session. A worker that has restarted since then gets no work until it opens a new session.
    */
   eligible(workerId: string, incarnation: number): boolean {
     const known = this.records.get(workerId);
@@ -95,8 +99,8 @@ export class WorkerLiveness {
   }
 
   /**
-   * The time since the worker's last heartbeat. If none has arrived, this is the time since this node became leader. A
-   * cluster that is still paused after a restore from backup counts from this node's start instead.
+   * Returns the time since the worker's last heartbeat. If no heartbeat has arrived, the time is counted from when this
+   * node became leader. In a cluster that is paused after a restore from backup, it is counted from this node's start.
    */
   silentForMs(workerId: string): number {
     return this.clock.monotonicMs() - (this.records.get(workerId)?.atMs ?? this.leadingSinceMs);
@@ -120,7 +124,8 @@ export class WorkerLiveness {
 
   /**
    * Returns the attempts and workers to declare lost. An attempt is lost when its worker has sent no heartbeat for the
-   * job's `lostAfterMs`. A worker is lost when all its attempts are, but not before `LOST_AFTER_DEFAULT_MS`.
+   * job's `lostAfterMs`. A worker is lost when all its attempts are lost and it has been silent for at least
+   * `LOST_AFTER_DEFAULT_MS`.
    */
   findLost(view: JobsView): LostFindings {
     const attempts: AttemptRef[] = [];
@@ -148,8 +153,8 @@ export class WorkerLiveness {
   /** Drops the records of workers that are no longer online, and of ids that never registered. */
   private forgetOffline(view: JobsView): void {
     const online = new Set(view.workers().flatMap(({ workerId, state }) => (state === 'online' ? [workerId] : [])));
-    // Set the number of records at which this cleanup runs next. The margin keeps it from running on every tick, which
-    // would be expensive with thousands of workers.
+    // Run this cleanup again only when the number of records exceeds `forgetAbove`. That limit is well above the number
+    // of online workers, because cleaning up on every tick would be expensive with thousands of workers.
     this.forgetAbove = online.size + MAX_REMEMBERED_BEYOND_ONLINE;
     if (this.records.size <= this.forgetAbove) return;
     for (const workerId of this.records.keys()) if (!online.has(workerId)) this.records.delete(workerId);

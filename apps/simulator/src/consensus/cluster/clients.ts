@@ -15,17 +15,17 @@ export interface Gateway {
 }
 
 /**
- * One read or write as a client saw it. Its start and end are not clock times but sequence numbers in the order of all
- * starts and ends, so no two are equal.
+ * One read or write as a client saw it. `calledAt` and `returnedAt` are not clock times. They come from a counter that
+ * rises at every call and every return, so no two values are equal.
  */
 export interface SeenOperation {
-  /** The command's name in the log, or undefined for a read. */
+  /** The unique name that identifies this write in the replicated log. Undefined if the operation is a read. */
   readonly name: string | undefined;
   readonly input: KvInput;
   calledAt: number;
   output: string | undefined;
   returnedAt: number | undefined;
-  /** For an answered read, the slot at which it was answered. */
+  /** For an answered read: the last log slot that the answering node had applied. */
   appliedSlot: Slot;
 }
 
@@ -35,7 +35,10 @@ interface Pending {
   readonly command: Uint8Array;
   readonly seen: SeenOperation;
   readonly askedAtMs: number;
-  /** The proposal id with which the command was last sent. A reply to an earlier send also completes the command. */
+  /**
+   * The id of the most recent send of this command. Each retry gets a new id. A reply to an earlier id also completes
+   * the command.
+   */
   proposalId: number;
   over: boolean;
 }
@@ -67,9 +70,10 @@ const SURGE_COMMANDS = 60;
 const SURGE_CLIENT = 0;
 
 /**
- * Simulated clients. Each sends a read or a burst of commands on a few keys, waits for the replies, pauses and repeats.
- * An unanswered command is retried on another node, so it can appear in the log more than once; sessions ensure that it
- * executes once. Some clients give up after a timeout and never learn their command's outcome.
+ * Simulated clients of a key-value store. Each client sends a read or a burst of commands, waits for the replies,
+ * pauses and repeats. An unanswered command is retried on another node, so the command can appear in the log twice. The
+ * state machine recognizes the duplicate and executes it only once. Some clients give up after a timeout and never
+ * learn their command's outcome.
  */
 export class Clients {
   readonly latencies = new LatencyHistogram();
@@ -119,9 +123,10 @@ export class Clients {
   }
 
   /**
-   * Points the clients at a group that was recovered or restored after a disaster. The new group may lack writes that
-   * the old group had acknowledged, which would fail the linearizability check. So the recorded operations start afresh
-   * from the new group's initial values, and unanswered commands are recorded as new calls.
+   * Points the clients at a consensus group that was recovered or restored after a disaster. The new group may lack
+   * writes that the old group had acknowledged, and the linearizability check would report those as a violation. So the
+   * history of operations is cleared, and starts from the new group's initial values. Unanswered commands are added to
+   * the new history as new calls.
    */
   switchToGroup({ checker, startsAfter: appliedSlot, origin }: Group): void {
     const truth = origin.truth ?? new KeyValueMachine();
@@ -148,7 +153,10 @@ export class Clients {
     return count;
   }
 
-  /** Sends one more command for each key to the given node. Returns a function that tells whether all are answered. */
+  /**
+   * Sends one write for each key of the simulated key-value store to the given node. Returns a function that reports
+   * whether all these writes have been answered.
+   */
   askOnceMore(nodeId: NodeId | undefined): () => boolean {
     this.client(SURGE_CLIENT).leader = nodeId;
     const waiting: (() => boolean)[] = [];
@@ -161,8 +169,8 @@ export class Clients {
   }
 
   /**
-   * Returns a function to poll, which reads each key in turn from the current leader and retries failed reads. The
-   * function returns true once every key has been read.
+   * Returns a function that the caller calls repeatedly. That function reads each key in turn from the current leader,
+   * retries failed reads, and returns true once every key has been read.
    */
   readAll(serving: () => NodeId | undefined): () => boolean {
     const { keys } = this;
@@ -201,7 +209,7 @@ export class Clients {
     });
   }
 
-  /** Retries refused commands. A client's commands that were refused together are resent together. */
+  /** Retries the commands that a node has refused. All refused commands of one client are resent in a single batch. */
   onRefused(proposalIds: readonly number[], _reason: RefusalReason, leader: NodeId | undefined): void {
     const byClient = new Map<number, Attempt[]>();
     for (const proposalId of proposalIds) {
@@ -211,8 +219,8 @@ export class Clients {
       attempts.push({ pending, proposalId });
       byClient.set(pending.clientId, attempts);
     }
-    // Choose the delay before the retry. If no leader is known, a quick retry would be refused too, so use the longer
-    // delay.
+    // Choose the range of the random delay before the retry. While no leader is known, a quick retry would be refused
+    // again, so wait 20 to 100 ms instead of 1 to 20 ms.
     const [minMs, maxMs] = leader === undefined ? [20, 100] : [1, 20];
     for (const [clientId, attempts] of byClient) {
       this.redirect(clientId, leader);
@@ -239,8 +247,9 @@ export class Clients {
   }
 
   /**
-   * Returns the operations for the linearizability checker. Unanswered reads are left out, because they prove nothing.
-   * `orderOf` tells in which order the commands took effect; the checker uses that only as a hint for its search.
+   * Returns the clients' reads and writes in the form that the linearizability checker takes. Unanswered reads are left
+   * out, because they prove nothing. `orderOf` maps a command's name to its position in the order of execution. The
+   * checker uses that position only to speed up its search.
    */
   operations(orderOf: (name: string) => number, orderOfSlot: (slot: Slot) => number): Operation<KvInput, string>[] {
     return this.history

@@ -11,12 +11,15 @@ import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
 
 /**
- * How many slots to examine after the highest slot that any surviving node knows to be chosen. It is rare for more
- * slots than this to be chosen without the survivors knowing.
+ * How many log slots the recovery check examines, counted from the highest slot that any surviving node knows to be
+ * chosen. Later slots may have been chosen without the survivors knowing, but rarely more than this many.
  */
 const OPEN_SLOTS = 64;
 
-/** The cluster id of a new group, and its start time by the wall clock of its first host. */
+/**
+ * What a restored or recovered consensus group needs for its new identity: a new cluster id, and the wall-clock time on
+ * its first host.
+ */
 export interface Naming {
   readonly newId: string;
   readonly wallMs: number;
@@ -32,8 +35,8 @@ export interface Backup {
 }
 
 /**
- * True if the host can serve as the starting point of a recovery. It must have the state that the group started from,
- * and its log must continue from its checkpoint without a gap.
+ * True if a disaster recovery can start from this host's disk. The disk must hold the state that the consensus group
+ * started from. Also, there must be no gap between the disk's checkpoint and the start of its log.
  */
 export function hasState({ startsAfter }: Group, { log, goodCheckpointSlot }: SimulatedHost): boolean {
   return (
@@ -51,8 +54,8 @@ export function hasLastChosen({ checker }: Group, { log, goodCheckpointSlot }: S
 }
 
 /**
- * True if two survivors disagree about a slot: one accepted the chosen value, and another accepted a different value.
- * Only slots that no survivor knows to be chosen count.
+ * True if two hosts that survived a disaster disagree about a log slot: one accepted the chosen value, and another
+ * accepted a different value. Slots that a survivor already knows to be chosen are not compared.
  */
 export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]): boolean {
   const known = Math.max(
@@ -69,9 +72,9 @@ export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]
 }
 
 /**
- * Creates a one-member group from the values that the surviving hosts have accepted, as `synod cluster recover` does. A
- * chosen value is preserved if a survivor accepted it in the ballot in which it was chosen, or in a later ballot. So
- * nothing is lost if the survivors overlap with every possible quorum.
+ * Creates a one-member consensus group from the log entries that the surviving hosts have accepted, as `synod cluster
+ * recover` does. To be preserved, a chosen entry must have been accepted by a survivor in the Paxos ballot that chose
+ * the entry, or in a later ballot. So nothing is lost if every possible quorum contains a survivor.
  */
 export function recovered(
   group: Group,
@@ -107,8 +110,8 @@ function appliedOf({ durable }: Remains): Slot {
 }
 
 /**
- * Checks that the recovery preserved every chosen value after `appliedSlot` that it could have preserved. That means
- * each value that a surviving host accepted in the ballot in which it was chosen, or in a later ballot.
+ * Checks that a disaster recovery lost no log entry needlessly. A chosen entry after `appliedSlot` must be preserved if
+ * a surviving host accepted that entry in the Paxos ballot that chose it, or in a later ballot.
  */
 function expectAllKnown(
   { checker, durability }: Group,

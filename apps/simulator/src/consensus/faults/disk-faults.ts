@@ -148,7 +148,8 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
 
 /**
  * Crashes one node, so that it falls behind. Then corrupts the leader's copy of the log records that the crashed node
- * needs to catch up. If the cluster couldn't tolerate damage to the leader, corrupts another node's copy instead.
+ * needs to catch up. If damaging the leader would destroy more copies than Paxos tolerates, another node's copy is
+ * corrupted instead.
  */
 function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
   const { clock, random, durability, durationMs } = context;
@@ -170,8 +171,8 @@ function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * Picks the slots that may be corrupted. It chooses at random between the slots that a lagging node still needs, the
- * newest slots (which may be undecided), and all slots.
+ * Returns the log slots that are candidates for corruption. It picks one of three sets at random: the slots that a
+ * lagging node still needs, the newest slots (which may be undecided), or all slots.
  */
 function rangeToDamage(context: FaultContext, host: SimulatedHost): number[] {
   const { random } = context;
@@ -193,8 +194,9 @@ function flipImage(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * True if all voters know the id of the host's disk (its storage id), so that they would notice if the disk were
- * replaced by an empty one. A voter learns that id from the member set, or else from the host's first message.
+ * True if every voter knows the unique id of this host's disk (its storage id). Only then would all voters notice the
+ * disk being replaced by an empty one. A voter learns the id from the list of members, or else from the host's first
+ * message.
  */
 function isKnownToAll({ hosts, plan }: FaultContext, host: SimulatedHost): boolean {
   if (plan.namesDisks) return true;
@@ -212,9 +214,9 @@ function vanish(context: FaultContext, host: SimulatedHost): () => void {
 }
 
 /**
- * Makes a disk acknowledge writes before they are durable, and then cuts the host's power, which loses those writes.
- * Nobody can know what is missing, so the whole disk counts as lost. The host therefore counts towards the limit on how
- * many nodes may be damaged at once.
+ * Makes a disk acknowledge writes before they are durable. Then cuts the host's power, which loses those writes. The
+ * node can't tell which writes are missing, so the simulator treats the whole disk as lost. The host then counts
+ * towards the limit on how many nodes may be damaged at once.
  */
 function lyingDisk(context: FaultContext): (() => void) | undefined {
   const { clock, random, durationMs, liarsReturn } = context;
@@ -225,7 +227,7 @@ function lyingDisk(context: FaultContext): (() => void) | undefined {
   let repaired = false;
   const cutPower = (): void => {
     if (repaired) return;
-    // Wait until the disk has acknowledged a write that the power cut can lose.
+    // Delay the power cut until the disk has acknowledged a write that isn't durable, so that the cut loses something.
     if (!host.disk.hasLied) return void clock.after(10, cutPower);
     host.cutPower(liarsReturn);
     host.disk.lie(undefined);

@@ -24,8 +24,8 @@ export function anyone(context: FaultContext, leaderChance = 0.3): SimulatedHost
 }
 
 /**
- * If the host is running, calls `begin` to inject a fault and returns `end`, which repairs it. Otherwise returns
- * undefined.
+ * Injects a fault into a running host by calling `begin`. Returns `end`, the function that repairs the fault. If the
+ * host is down, does nothing and returns undefined.
  */
 export function on(host: SimulatedHost, begin: () => void, end: () => void): (() => void) | undefined {
   if (!host.alive) return undefined;

@@ -5,14 +5,14 @@ import type { AuditRecord } from './audit.js';
 import { checkCaller } from './check-caller.js';
 import type { AccessMode, CommandCaller, TokenRecord } from './tokens.js';
 
-/** Read access to the access mode, the tokens and the audit log. */
+/** Read-only queries for access control: whether tokens are required, which tokens exist, and the audit log. */
 export interface AccessView {
-  /** The access mode, or undefined if it was never set. */
+  /** Returns the cluster's setting for whether callers need an access token, or undefined if it was never set. */
   mode(): AccessMode | undefined;
   token(tokenId: string): TokenRecord | undefined;
   /** All tokens, oldest first. */
   tokens(): readonly TokenRecord[];
-  /** The matching audit records, newest first. */
+  /** Returns up to `limit` audit records for which `matches` is true, newest first. */
   audit(matches: (record: AuditRecord) => boolean, limit: number): readonly AuditRecord[];
   /** Returns the refusal that this caller would get for this command now, or undefined if the command is allowed. */
   refusalOf(command: Command, caller: CommandCaller | undefined): CommandRefusal | undefined;

@@ -7,7 +7,10 @@ const setNotification = record({
   type: only('setNotification'),
   name: text,
   notification: notificationSpec,
-  /** True if the user did not choose a signing key. An existing notification then keeps its current key. */
+  /**
+   * True if the user did not choose a key for signing the webhook messages. An update of an existing notification then
+   * keeps its current key.
+   */
   keepsKey: flag,
 });
 export type SetNotification = ValueOf<typeof setNotification>;
@@ -23,8 +26,9 @@ const reviewIncidents = record({
   membersRemoved: texts,
 });
 /**
- * A log command in which the leader reports late schedules and absent members, which the state machine can't detect
- * itself. Applying it also creates the summary notifications that are due, and closes the incidents that are over.
+ * A log command in which the leader reports late schedules and absent coordinators, which the state machine can't
+ * detect itself. Applying the command also creates the summary notifications that are due, and marks the problems
+ * (incidents) that have ended as closed.
  */
 export type ReviewIncidents = ValueOf<typeof reviewIncidents>;
 

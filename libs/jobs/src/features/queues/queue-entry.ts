@@ -39,8 +39,8 @@ export class QueueEntry {
   }
 
   /**
-   * Updates the counts and the ready index for a job's state change. `before` is undefined if the job enters the queue,
-   * and `after` if it leaves.
+   * Updates the queue's job counts and its index of ready jobs after a job has changed state. `before` is undefined for
+   * a job that enters the queue. `after` is undefined for a job that leaves the queue.
    */
   moved(job: JobEntry, before: JobState | undefined, after: JobState | undefined): void {
     const from = before && stateInQueue(job, before);
@@ -63,8 +63,9 @@ export class QueueEntry {
   }
 
   /**
-   * Rebuilds the grouping of jobs by `limitKey`, after the limit on running jobs per key has changed. A `limit` of
-   * 0 means no limit. `jobs` must be all of the queue's ready, assigned and running jobs that have a key.
+   * Rebuilds the grouping of the queue's jobs by `limitKey`. Call it when `limit`, the most running jobs per
+   * `limitKey`, has changed; 0 means no limit. `jobs` must be all of the queue's ready, assigned and running jobs that
+   * have a `limitKey`.
    */
   regroup(limit: number, jobs: Iterable<JobEntry>): void {
     const { keys: before } = this;
@@ -86,7 +87,10 @@ export class QueueEntry {
     for (const key of touched) this.keys?.settle(key);
   }
 
-  /** Returns how many more jobs may be assigned at `timeMs` (Infinity without limits) and, if none may, the reason. */
+  /**
+   * Returns how many more jobs the queue's limits allow to start at `timeMs`, or Infinity for a queue without limits.
+   * If `room` is 0, `block` says what prevents a start.
+   */
   room(timeMs: number): { readonly room: number; readonly block: QueueBlock | undefined } {
     const { setup } = this;
     if (setup === undefined) return UNLIMITED;

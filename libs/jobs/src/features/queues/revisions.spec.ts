@@ -27,7 +27,9 @@ function commandOf({ name, of, does, value }: Step): Command {
   return { type: 'pauseSchedule', scheduleId: name, paused, reason: '' };
 }
 
-/** Returns the visible revision of each queue and schedule, or 0 if it has no settings. */
+/**
+ * Returns the revision number of each queue and schedule that the test uses. One that isn't configured has revision 0.
+ */
 function revisionsOf({ machine }: Driver): ReadonlyMap<string, number> {
   return new Map(
     NAMES.flatMap((name) => [
@@ -56,7 +58,8 @@ it('a revision is above all that its queue or schedule had before, whatever was 
         }
       };
       driver.raiseLevel(REVISIONS_RISE_LEVEL - 1);
-      // Skip the steps that remove a queue's settings. At this older feature level, they make revision numbers repeat.
+      // Run random commands at the older feature level, but never remove a queue's settings. At that level, a removal
+      // is known to make revision numbers repeat.
       older.filter(({ of, does }) => of !== 'queue' || does !== 'remove').forEach(take);
       driver.raiseLevel();
       newer.forEach(take);

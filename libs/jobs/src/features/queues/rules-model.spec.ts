@@ -70,7 +70,7 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer It> ? It : never;
 
-/** The state machine and the plain model side by side. */
+/** Runs the same operations on the real state machine and on a simple reference model, and compares the results. */
 class Comparison {
   readonly driver = new Driver();
   readonly model: RulesModel;
@@ -217,7 +217,8 @@ class Comparison {
   private lost(task: ModelTask): void {
     const lost = this.driver.job(task.jobId);
     task.lost = true;
-    // The specs in this test allow at most three lost attempts.
+    // A lost attempt normally makes its job ready again. But the job fails once it reaches this test's limit of three
+    // lost attempts.
     if (lost.state === 'failed') this.model.finish(task, 'failed');
     else this.model.ready(task);
   }

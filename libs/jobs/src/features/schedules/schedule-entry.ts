@@ -37,7 +37,10 @@ export type ScheduleRow = ValueOf<typeof scheduleRow>;
 
 export type DecisionCounts = Record<CountedOutcome, number>;
 
-/** The mutable form of a schedule, used inside the state machine. Readers get an immutable {@link ScheduleRecord}. */
+/**
+ * The mutable form of a schedule, used inside the state machine. Queries get an immutable {@link ScheduleRecord}
+ * instead.
+ */
 export class ScheduleEntry extends Row {
   revision = 0;
   paused = false;
@@ -84,7 +87,8 @@ export class ScheduleEntry extends Row {
       results: this.results,
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
-      // The history of recent runs is decoded lazily, because most readers don't need it.
+      // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
+      // need it.
       get ledger() {
         return ledger.decisions();
       },
@@ -99,7 +103,7 @@ export class ScheduleEntry extends Row {
     return { ...row, ...(source && { source }), ...(results && { results }) };
   }
 
-  /** The inverse of `toRow`. */
+  /** Rebuilds a schedule from its stored form, as produced by `toRow`. */
   static of({ scheduleId, createdAtMs, rules, job, ledger, ...row }: ScheduleRow): ScheduleEntry {
     const schedule = new ScheduleEntry(scheduleId, createdAtMs, rules, job);
     return Object.assign(schedule, row, { ledger: ScheduleLedger.of(ledger) });

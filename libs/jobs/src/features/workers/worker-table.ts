@@ -84,14 +84,20 @@ export class WorkerTable {
     this.changed(worker);
   }
 
-  /** Records that the worker is unreachable and that `movedJobs` more of its jobs will run elsewhere. */
+  /**
+   * Records that the worker is unreachable. Adds `movedJobs` to the count of jobs that were rescheduled because of
+   * that.
+   */
   recordLoss(worker: WorkerEntry, lostAtMs: number, movedJobs: number): void {
     worker.loss = { lostAtMs, movedJobs: (worker.loss?.movedJobs ?? 0) + movedJobs };
     worker.forgetRecord();
     this.changed(worker);
   }
 
-  /** Marks the worker as offline. If too many workers are offline, drops the record of the longest offline. */
+  /**
+   * Marks the worker as offline. If that makes more than `maxOffline` offline workers, forgets the worker that has been
+   * offline longest.
+   */
   goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number): void {
     assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
     this.offline.delete(worker);
@@ -116,7 +122,10 @@ export class WorkerTable {
     return worker;
   }
 
-  /** Restores the list of offline workers. `workers` must be ordered longest offline first. */
+  /**
+   * Restores the list of offline workers from a checkpoint. `workers` must be sorted by when they went offline,
+   * earliest first.
+   */
   restoreOffline(workers: readonly WorkerEntry[]): void {
     assert(this.offline.size === 0, 'offline workers are restored once');
     for (const worker of workers) this.offline.add(worker);

@@ -6,41 +6,42 @@ import type { Resources } from '../placement/resources.js';
 export const workerDescription = record({
   workerId: text,
   /**
-   * The worker's restart number. If two processes use one worker id, the one with the lower number is asked to stop.
+   * A number that rises each time the worker restarts. If two processes use one worker id, the process with the lower
+   * number is asked to stop.
    */
   incarnation: count,
   labels,
   /** The most attempts that the worker runs at once, 1 to 10,000. */
   capacity: count,
-  /** Whether the worker runs exec tasks. */
+  /** If true, the worker accepts `exec` jobs, which run a command as a child process. */
   runsExec: flag,
-  /** The names of the handlers that the worker serves, sorted. */
+  /** The sorted names of the worker's handlers. A handler is a function in the worker's process that runs jobs. */
   handlers: texts,
   version: text,
   host: text,
-  /** Whether the worker runs http tasks. Absent means false. */
+  /** If true, the worker accepts `http` jobs, which send an HTTP request. Absent means false. */
   runsHttp: optional(flag),
   /**
-   * The access token that the worker presented. The worker gets jobs only from the queues that the token allows. The
-   * coordinator fills in this field, at feature level 7 and above.
+   * The access token with which the worker authenticated. The worker gets jobs only from the queues that the token
+   * allows. The coordinator fills in this field. Available since feature level 7.
    */
   token: added(record({ tokenId: text, queues: texts })),
 });
-/** The description that a worker sends when it opens an agent session. */
+/** What a worker tells the coordinator about itself when it connects, such as its labels and capacity. */
 export type WorkerDescription = ValueOf<typeof workerDescription>;
 
 export const workerState = word('online', 'lost', 'left');
 /**
- * Only `online` workers are given work. A `lost` worker was unreachable for too long, and `left` means an orderly
- * shutdown.
+ * Whether a worker is connected. Only an `online` worker is given work. A `lost` worker was unreachable for too long. A
+ * worker in the state `left` has shut down in an orderly way.
  */
 export type WorkerState = ValueOf<typeof workerState>;
 
 export const workerScheduling = word('active', 'cordoned', 'draining');
 /**
- * Whether an online worker may be given new attempts: only an `active` worker may. On a `draining` worker, attempts
- * that are still running at the drain's deadline are also stopped. A value that an operator has set survives restarts
- * of the worker.
+ * Whether an online worker may be given new attempts. An `active` worker may. A `cordoned` worker only finishes its
+ * current attempts. A `draining` worker does the same, but its attempts are stopped at a deadline, if one is set. An
+ * operator's choice of value survives restarts of the worker.
  */
 export type WorkerScheduling = ValueOf<typeof workerScheduling>;
 
@@ -54,17 +55,23 @@ export type WorkerLoss = ValueOf<typeof workerLoss>;
 
 export interface WorkerRecord extends WorkerDescription {
   readonly state: WorkerState;
-  /** The coordinator at which the worker last opened its agent session. */
+  /** The id of the coordinator to which the worker last connected to receive jobs. */
   readonly coordinatorId: string;
   readonly registeredAtMs: number;
   readonly scheduling: WorkerScheduling;
-  /** When a draining worker's remaining attempts are evicted, in Unix milliseconds. Undefined means never. */
+  /**
+   * The deadline for draining this worker, in Unix milliseconds. Attempts that still run on the worker at that time are
+   * stopped. Undefined means no deadline.
+   */
   readonly evictAtMs: number | undefined;
-  /** A human-readable reason why the worker is cordoned or draining. Empty while it is active. */
+  /**
+   * A human-readable reason why the worker was closed to new jobs (cordoned or draining). Empty while the worker
+   * accepts jobs.
+   */
   readonly schedulingReason: string;
   /**
-   * True if the worker itself refuses work, because it is stopping or its host can't run jobs. Only the worker can undo
-   * that, not an operator.
+   * True if the worker itself has asked for no more jobs, for example while it shuts down or while its host can't run
+   * jobs. Only the worker can withdraw that request; an operator can't.
    */
   readonly closedByItself: boolean;
   /** The number of unfinished attempts assigned to the worker. */
@@ -72,8 +79,8 @@ export interface WorkerRecord extends WorkerDescription {
   /** The resources that the active attempts reserve. Absent if they reserve none. */
   readonly heldResources?: Resources;
   /**
-   * When the worker was declared lost. Undefined if it isn't lost, or if that happened before the cluster reached
-   * feature level 7.
+   * When the worker was declared lost, in Unix milliseconds. Undefined for a worker that isn't lost. Also undefined for
+   * a loss before feature level 7, when this time wasn't recorded.
    */
   readonly lostAtMs: number | undefined;
   /** For a lost worker: the number of jobs that were rescheduled because of the loss. */

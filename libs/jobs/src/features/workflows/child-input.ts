@@ -4,9 +4,12 @@ import type { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from './records.js';
 import { graphOf, reachable } from './step-graph.js';
 
-/** The input that a step or array task receives in addition to its spec. */
+/** The input that a child job of a workflow or job array receives, in addition to its job spec. */
 export interface PartInput {
-  /** The id of the outermost parent job. For an item of a `forEach` step, this is the workflow, not the step. */
+  /**
+   * The id of the outermost parent job. A workflow step with `forEach` runs one job per item; for those jobs, this is
+   * the id of the workflow, not of the step.
+   */
   readonly parent: string;
   readonly step?: string | undefined;
   /** For an array task: its index in the array. */
@@ -19,12 +22,15 @@ export interface PartInput {
 }
 
 /**
- * The most earlier steps whose results a step receives through indirect dependencies. Without this limit, a long chain
- * of steps would take quadratic time.
+ * A workflow step receives the results of the steps that it depends on, directly or indirectly. This limits how many
+ * such steps are collected. Without a limit, a long chain of steps would take quadratic time.
  */
 const MAX_EARLIER_STEPS = 100;
 
-/** Returns the input of a child job that has not finished. */
+/**
+ * Returns what an unfinished child job of a workflow or array receives as input, such as its index or the results of
+ * earlier steps.
+ */
 export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const { parts, part: outer, firing } = parents.of(place);
   const { parent, index, step } = place;

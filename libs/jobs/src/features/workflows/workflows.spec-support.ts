@@ -16,8 +16,8 @@ export const aWorkflow = (...steps: readonly Step[]): Pick<JobSpec, 'task'> => (
 export const anArray = (size: number, maxRunning = 0, maxFailed = 0) => ({ array: { size, maxRunning, maxFailed } });
 
 /**
- * A driver with the worker w1. It also applies each entry to a machine restored from the preceding checkpoint, and
- * expects the same result.
+ * A test harness for the state machine, with one worker, w1. It also tests checkpoints: before each log entry it
+ * restores a second state machine from a checkpoint, and expects the entry to have the same effect on both.
  */
 export class WorkflowDriver extends Driver {
   constructor(options: Partial<JobsOptions> = {}) {

@@ -9,7 +9,7 @@ export class AttemptEntry {
   startedAtMs: number | undefined = undefined;
   finishedAtMs: number | undefined = undefined;
   end: AttemptEnd | undefined = undefined;
-  /** True once the worker has been asked to stop this attempt because the worker is being drained. */
+  /** True once the worker has been told to stop this attempt because the worker is being emptied of jobs (drained). */
   evicting = false;
   gpus: readonly number[] | undefined = undefined;
   choice: WorkerChoice | undefined = undefined;

@@ -14,7 +14,9 @@ function orderSpec(at: number, changes: Partial<JobSpec> = {}): JobSpec {
   return aSpec({ task, labels: { order: `order-${at}` }, ...changes });
 }
 
-/** Returns specs in which consecutive jobs differ in as many fields as possible. */
+/**
+ * Returns the spec of the test job with index `at`. The specs of consecutive jobs differ in as many fields as possible.
+ */
 function mixedSpec(at: number): JobSpec {
   const tasks = [
     orderSpec(at).task,
@@ -121,8 +123,8 @@ describe('the specs of jobs that wait', () => {
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The 32 specs of the first checkpoint page shared one encoded string. Most of those jobs have finished, so the
-    // remaining specs were decoded into objects to let the string be freed.
+    // The specs of the first 32 jobs were stored together in one encoded string. Most of those jobs have finished. So
+    // the specs of the others were decoded into objects, which lets the string be freed.
     expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });
