@@ -141,7 +141,7 @@ function fetchInto(target) {
   throw new Error(failures.join('; '));
 }
 
-/** Downloads Consul from this one archive and unpacks it under `work`. */
+/** Downloads the Consul package from the apt repository at `uri`, and unpacks it in the directory `work`. */
 function downloadFrom({ uri, signedBy }, work) {
   const signature = signedBy === undefined ? '' : `Signed-By: ${signedBy}\n`;
   const sources = join(work, 'synod.sources');

@@ -77,8 +77,8 @@ async function main() {
 }
 
 /**
- * Starts `synod dev` in its own process group, so that Ctrl-C reaches it only once, forwarded from here. The IPC
- * channel makes it exit when this process does.
+ * Starts `synod dev` in its own process group. The child then gets Ctrl-C only once, forwarded by this script, and not
+ * also from the terminal. The child has an IPC channel to this script, and exits when that channel closes.
  */
 function startCluster() {
   const defaults = [

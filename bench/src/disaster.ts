@@ -12,7 +12,7 @@ import { quantile, timed } from './report.js';
 import type { Row } from './report.js';
 
 export interface DisasterOptions {
-  /** The number of distinct jobs in the backlog. */
+  /** How many waiting jobs the benchmark submits before it measures. Each has its own job spec. */
   readonly backlogJobs: number;
 }
 
@@ -88,8 +88,8 @@ async function hasVote(cluster: LocalCluster): Promise<true | undefined> {
 }
 
 /**
- * Makes `directory` a symlink to a RAM disk, if that has enough room. In production a new member has a disk to itself,
- * so here it shouldn't compete for the disk of the other members. Returns a cleanup function.
+ * Makes `directory` a symlink to a RAM disk, if the RAM disk has enough room. This imitates production, where a new
+ * coordinator doesn't share a disk with the other coordinators. Returns a cleanup function.
  */
 function diskInMemory(directory: string): () => void {
   const { bavail, bsize } = existsSync(MEMORY_DISK) ? statfsSync(MEMORY_DISK) : { bavail: 0, bsize: 0 };

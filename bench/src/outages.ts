@@ -69,7 +69,10 @@ async function measureStoreOutage(): Promise<Row[]> {
   }
 }
 
-/** Measures throughput before the outage, and again after causing each stage of it. */
+/**
+ * Measures throughput once before an outage. Then triggers each stage of the outage in turn, and measures again in each
+ * stage.
+ */
 async function measureStages(
   scenario: string,
   cluster: LocalCluster,

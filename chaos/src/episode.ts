@@ -20,8 +20,8 @@ export interface FaultRecord {
   readonly name: string;
   readonly atMs: number;
   /**
-   * The time from the fault's start until the cluster acknowledged a job submitted after that start. Undefined if it
-   * never did.
+   * How long the fault made the cluster unavailable. Measured from the fault's start until the cluster first
+   * acknowledged a job that was submitted after that start. Undefined if no such job was acknowledged.
    */
   readonly unavailableMs: number | undefined;
   /** The time from the fault's end until every member was healthy again. */
@@ -33,7 +33,7 @@ export interface EpisodeReport extends CheckResult {
   readonly reads: number;
   readonly readsUnanswered: number;
   readonly callsUnanswered: number;
-  /** The cluster's data directory. It is kept if the episode failed. */
+  /** The cluster's data directory. It is kept for debugging if the test run failed. */
   readonly directory: string;
 }
 
@@ -100,7 +100,8 @@ async function build(plan: EpisodePlan, random: SeededRandom): Promise<Scene> {
     agents: AGENTS,
     network,
     coordinatorWrapper: (id, directory) => {
-      // Mount the small disk before the coordinator's first start. Restarts reuse the mount.
+      // One coordinator gets a small disk, which a fault can fill up. Mount that disk only at the coordinator's first
+      // start.
       if (id === onSmallDisk && !disks.has(id)) disks.set(id, SmallDisk.mount(`${directory}/${id}`, SMALL_DISK_MIB));
       return [];
     },

@@ -2,7 +2,10 @@ import type { Attempt, Job } from '@synod/client';
 import { endsOf, journalOf, runsOf } from './final-checks.js';
 import type { Submission } from './workload.js';
 
-/** These tests give the checks histories with one defect each, to prove that the checks detect it. */
+/**
+ * Tests the checks that run at the end of a chaos test. Each test passes in records with one defect, which the checks
+ * must detect.
+ */
 describe('the checks at the end of an episode', () => {
   const job = (jobId: string, state: Job['state'], attempts: readonly Attempt['state'][] = [], lostAttempts = 0): Job =>
     ({

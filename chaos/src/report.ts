@@ -9,7 +9,7 @@ export interface FaultSummary {
   readonly wellAgainMaxMs: number;
 }
 
-/** The campaign report that `--json` writes. */
+/** The report on a whole series of chaos test runs. The `--json` option writes it to a file. */
 export interface Report {
   readonly seed: number;
   readonly passed: boolean;

@@ -7,12 +7,12 @@ import { FreshReads, SteadyLoad } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 import type { SeededRandom } from '@synod/testkit';
 
-/** A submission with its own idempotency key, as its client saw it. */
+/** One job submission, as the submitting client saw it. Each submission has a unique idempotency key. */
 export interface Submission {
   readonly key: string;
   readonly kind: 'exec' | 'nobody';
   readonly spec: JobSpec;
-  /** Undefined until a response arrives. Until then it is unknown whether the job was created. */
+  /** The id of the created job. Undefined until a response arrives, so the job may or may not exist before then. */
   jobId: string | undefined;
   /** True once a cancellation of this job has been acknowledged. */
   cancelled: boolean;
@@ -44,7 +44,10 @@ export class Workload {
   readonly submissions: Submission[] = [];
   /** The broken guarantees that the job-submitting clients have observed so far. */
   readonly violations: string[] = [];
-  /** For each job, the attempts that the in-process handler ran, each written as `attempt number/fencing token`. */
+  /**
+   * For each job, the attempts that this test process's own worker ran. Each is written as `<attempt number>/<fencing
+   * token>`.
+   */
   readonly handled = new Map<string, string[]>();
   readonly journal: string;
   unanswered = 0;
@@ -115,8 +118,8 @@ export class Workload {
         else if (earlier?.kind === 'nobody' && random.chance(0.5)) await this.cancel(client, earlier);
         else await this.submit(client, this.newSubmission(`writer${String(index)}-${String(count)}`, random));
       } catch {
-        // It is unknown whether the job was created. At the end of the test, resubmitting with the same idempotency key
-        // settles that.
+        // The request failed, so it is unknown whether the job was created. The end of the test finds out by
+        // resubmitting with the same idempotency key.
         this.unanswered += 1;
       }
     }
@@ -140,7 +143,10 @@ export class Workload {
     this.settle(submission, jobId);
   }
 
-  /** Resubmits an idempotency key, possibly while its first request is in flight. This must not create a second job. */
+  /**
+   * Submits a job again with the same idempotency key, possibly while the first request is still in flight. The cluster
+   * must not create a second job.
+   */
   private async repeat(client: SynodClient, submission: Submission): Promise<void> {
     await this.submit(client, submission);
   }
@@ -167,8 +173,8 @@ export class Workload {
 }
 
 /**
- * Checks a job whose cancellation was acknowledged, and returns the violation if there is one. The test's workers can't
- * run this job, so there is no attempt to stop, and the job must already be in a final state.
+ * Checks that a job is in a final state after its cancellation was acknowledged. Returns an error message if it is not.
+ * No worker in the test can run this job, so the cancellation has no running attempt to wait for.
  */
 function mustBeFinal(job: Job): string | undefined {
   return isFinal(job.state) ? undefined : `is ${job.state} after its cancellation was acknowledged`;

@@ -88,8 +88,8 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     const [next = ''] = await submit(1, QUICK);
     expect((await cluster.client.wait(next)).state).toBe('succeeded');
 
-    // Restart a majority of the old cluster. It can elect a leader and would assign its jobs again. But the worker
-    // refuses to serve it, and the old cluster's status reports that refusal.
+    // Restart a majority of the old cluster's coordinators. They can elect a leader, which would assign the old jobs
+    // again. The worker must refuse to work for the old cluster, and the old cluster's status must report that refusal.
     const old = ['c1', 'c2'];
     await killAll('c3');
     await Promise.all(old.map((id) => cluster.startMember(id)));

@@ -5,7 +5,10 @@ import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
-/** The suffix of code cache files. They work only with the Node version that built them, so packages leave them out. */
+/**
+ * The suffix of V8 code cache files. A cache works only with the Node version that built it, so published packages
+ * don't include these files.
+ */
 export const CODE_CACHE_SUFFIX = '.v8cache';
 
 const BEFORE = '(function (exports, require, module, __filename, __dirname) {';

@@ -6,8 +6,8 @@ import { ROOT } from './workspace.mjs';
 export const PROGRAMS = ['cli', 'coordinator', 'worker-agent', 'registry'];
 
 /**
- * Whether npm is running this script to pack or install the repository as a package, as opposed to a developer working
- * in the checkout. `env` holds the environment variables that npm gave the script.
+ * True if npm is running this script in order to pack the repository or install it as a package. False if a developer
+ * is working in the checkout. `env` holds the environment variables that npm gave the script.
  */
 export function isPacked(env) {
   if (['pack', 'publish', 'link'].includes(env.npm_command)) return true;

@@ -25,7 +25,10 @@ export class Results {
     }
   }
 
-  /** Runs a stage. If it fails and reports no failed test, the stage itself counts as one failure. */
+  /**
+   * Runs one stage of the test run. If the stage fails without reporting a failed test, the stage itself is counted as
+   * one failure.
+   */
   async addStage(name, runStage) {
     const failuresBefore = this.#failures.length;
     const succeeded = await runStage();

@@ -16,7 +16,10 @@ export interface PlanningOptions {
 export interface PlanningFigures {
   /** The planning time per job in microseconds, as the median over all rounds. */
   readonly perJobUs: number;
-  /** The longest time that one run of the planner blocked the event loop. Runs are limited as in the coordinator. */
+  /**
+   * The longest time that one run of the planner blocked the event loop. Each run has the same time and size limits as
+   * in a real coordinator.
+   */
   readonly longestSliceMs: number;
   /** Like `longestSliceMs`, but excluding garbage collection pauses. */
   readonly longestOwnSliceMs: number;
@@ -72,7 +75,7 @@ export async function measurePlanning({ backlog, queues, workers, rounds }: Plan
     group.finishAll(workers);
     submit(planned);
   }
-  // The observer receives garbage collection entries only on a later turn of the event loop.
+  // Wait two event loop turns, because the PerformanceObserver is told about garbage collections only on a later turn.
   await nextTurn();
   await nextTurn();
   observer.disconnect();
@@ -115,7 +118,7 @@ function separateJob(number: number, queues: number): JobSpec {
   };
 }
 
-/** A group's state machine, with helpers that apply commands as if they came from its log. */
+/** The jobs state machine, with helpers that apply commands to it as if they came from the replicated log. */
 class Group {
   readonly machine: CheckedJobsStateMachine = createJobsStateMachine();
   private sequence = 0;

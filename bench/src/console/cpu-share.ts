@@ -4,7 +4,10 @@ import { cpuSeconds } from '../process-costs.js';
 import { median } from '../report.js';
 import type { Figure } from './figure.js';
 
-/** The page that each of the five consoles shows. Each is visible and has its own browser profile and event stream. */
+/**
+ * The page that each of the benchmark's five open web consoles shows. Each console is visible, and has its own browser
+ * profile and event stream.
+ */
 const PAGES = ['/', '/', '/', '/jobs', '/queues'];
 
 /** Compares the coordinators' CPU time for the same work with and without five open consoles. */

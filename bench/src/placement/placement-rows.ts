@@ -11,7 +11,10 @@ const SIZES = [10, 100, 1_000, 10_000];
 
 export interface PlacementBenchOptions {
   readonly rounds: number;
-  /** The directory of the placement page, whose tables and plots are regenerated. If undefined, nothing is written. */
+  /**
+   * The directory of the documentation page on job placement. The benchmark rewrites that page's tables and plots. If
+   * undefined, nothing is written.
+   */
   readonly docs: string | undefined;
 }
 
@@ -34,8 +37,9 @@ export function measurePlacement({ rounds, docs }: PlacementBenchOptions): Row[]
 const MIN_LOOKUPS_PER_SECOND = 2e6;
 const MAX_UPDATE_MS = 1;
 /**
- * How many times faster than other libraries a ring lookup must be, when the keys are as short as ids. Longer keys have
- * no such target, because every library then spends most of its time reading the key.
+ * The performance target: a lookup in Synod's hash ring must be this many times faster than in other libraries. The
+ * target applies only to short keys, such as ids. With long keys, every library spends most of its time reading the
+ * key.
  */
 const MIN_TIMES_FASTER = 5;
 

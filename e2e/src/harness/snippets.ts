@@ -26,7 +26,7 @@ export interface Snippet {
 }
 
 const DISPLAY_ONLY = new Set(['text', 'mermaid']);
-/** The words that may follow `sh` in an opening fence. */
+/** Matches the options that may follow `sh` on the opening line of a Markdown code block. */
 const PLACE = /^(background|elsewhere|status=\d+|on=[a-z,]+)$/;
 
 const FENCE = /^```(.*)$/;
@@ -99,7 +99,7 @@ export interface SnippetPlace {
  */
 export type Arrange = () => Promise<Readonly<Record<string, string>>>;
 
-/** Runs the code blocks of documents in one working directory. */
+/** Runs the shell code blocks of documentation pages, all in the same working directory. */
 export class SnippetRun {
   private readonly background = new Set<ChildProcess>();
 

@@ -11,7 +11,7 @@ export interface JoinToken {
   readonly uses: number;
   /** The `host:port` where the issuing coordinator signs certificates. */
   readonly address: string;
-  /** SHA-256 of the authority's certificate, in hex. */
+  /** The SHA-256 hash of the cluster's CA certificate, in hex. */
   readonly fingerprint: string;
   readonly secret: string;
   /** The secret that lets a new coordinator become a member of the group. Empty if the token is for another role. */
@@ -20,7 +20,10 @@ export interface JoinToken {
 
 export const MAX_JOIN_TOKEN_USES = 10_000;
 
-/** The HTTP paths at a join token's address: GET the authority's PEM, and POST a {@link CertificateOrder}. */
+/**
+ * The HTTP paths that a joining host uses. A GET of `authority` returns the CA certificate as PEM. A POST of a {@link
+ * CertificateOrder} to `certificate` requests a certificate.
+ */
 export const JOIN_PATHS = { authority: '/v1/authority', certificate: '/v1/certificate' } as const;
 
 export interface CertificateOrder {
@@ -34,7 +37,7 @@ export interface CertificateOrder {
 
 export interface CertificateDelivery {
   readonly cert: string;
-  /** All authorities that the coordinator trusts, as PEM. */
+  /** The certificates of all CAs that the coordinator trusts, as PEM. */
   readonly ca: string;
   readonly expiresAtMs: number;
   /** The addresses of the cluster's coordinators. */
@@ -48,8 +51,8 @@ export function formatJoinToken({ role, uses, address, fingerprint, secret, invi
 }
 
 /**
- * Parses a join token. Returns undefined for any other text, including an invitation that only admits a coordinator to
- * the group and can't be exchanged for a certificate.
+ * Parses a join token that can be exchanged for a certificate. Returns undefined for any other text. That includes a
+ * plain invitation, which is a secret that only lets a coordinator become a member.
  */
 export function parseJoinToken(text: string): JoinToken | undefined {
   const [, roleText, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];

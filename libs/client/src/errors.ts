@@ -16,7 +16,7 @@ export type SynodClientErrorCode =
    * retrying.
    */
   | 'aborted'
-  /** The events after this cursor are no longer kept, so the watch can't resume from it. */
+  /** A watch for events can't resume from the given cursor, because the events after that cursor are no longer kept. */
   | 'outOfRange'
   | 'unauthenticated'
   | 'permissionDenied'
@@ -59,7 +59,9 @@ export interface SynodClientErrorFacts {
 /** The error class of this library. The message says what to do next. */
 export class SynodClientError extends TypedError<SynodClientErrorFacts> {}
 
-/** Creates a {@link SynodClientError}. Facts that are not given get empty values. */
+/**
+ * Creates a {@link SynodClientError}. Details that the caller omits, such as `reason` or `addresses`, get empty values.
+ */
 export function clientError(
   code: SynodClientErrorCode,
   message: string,

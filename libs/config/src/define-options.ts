@@ -25,7 +25,7 @@ export interface OptionsSettings<D extends OptionDefinitions> {
   readonly options: D;
 }
 
-/** The options of a program without subcommands. */
+/** Parses and documents the command-line options of a program that has no subcommands. */
 export interface OptionsDefinition<D extends OptionDefinitions> {
   /**
    * Resolves the options from `argv` (without node and the script) and `env`. Flags override `SYNOD_*` variables, which

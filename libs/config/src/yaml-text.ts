@@ -21,8 +21,8 @@ export type YamlPath = readonly (string | number)[];
 /** One parsed YAML document. JSON is parsed as YAML too. */
 export interface YamlDocument {
   /**
-   * The document's content: strings, {@link Literal}s, null, lists and mappings, and bytes if the `binary` tag is
-   * enabled.
+   * The document's content. It consists of strings, {@link Literal}s, null, arrays and objects. If the `binary` tag is
+   * enabled, it may also contain byte arrays.
    */
   readonly value: unknown;
   /**
@@ -59,7 +59,8 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
     logLevel: 'error',
     lineCounter: lines,
   });
-  // For an empty text, the parser may return a marker object instead of a list.
+  // If the text has no YAML document, the parser may return a special object instead of an array. Treat that as no
+  // documents.
   const documents: Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
   return documents.map((document) => {
     const [broken = document.warnings[0]] = document.errors;
@@ -80,8 +81,8 @@ interface Sized {
 }
 
 /**
- * Converts a document's nodes to plain values. It replaces the parser's own conversion, whose time is quadratic in the
- * number of aliases.
+ * Converts a YAML document's nodes to plain values. The YAML library's own conversion isn't used, because its time is
+ * quadratic in the number of aliases.
  */
 class ValueReader {
   private readonly anchored = new Map<string, Sized>();

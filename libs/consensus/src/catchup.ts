@@ -31,19 +31,19 @@ export class Catchup {
    */
   private readonly silent = new Set<NodeId>();
   private readonly heardAtMs = new Map<NodeId, number>();
-  /** Peers whose connection broke. They aren't asked until they send a message again. */
+  /** The peers whose connection broke. They aren't asked for log entries until they send a message again. */
   private readonly gone = new Set<NodeId>();
   private fetch: Fetch | undefined;
   private nextPeer = 0;
   /**
-   * The earliest time for the next fetch. It is set after a reply without usable entries, to avoid a busy loop. It
-   * doesn't apply when `start` is given a specific peer that is known to be ahead.
+   * The earliest time for the next request for log entries. It is set after a reply without usable entries, to avoid a
+   * busy loop. `start` ignores this time when its caller names a peer that is known to have the entries.
    */
   private notBeforeMs = 0;
   private laggingSinceMs: number | undefined;
   private lastChosenThroughSlot: Slot = 0;
   private snapshotNeeded = false;
-  /** Average size of the entries in the last chunk. */
+  /** The average size in bytes of the log entries in the last reply fetched from a peer. */
   private bytesPerSlot = 0;
 
   constructor(
@@ -105,7 +105,10 @@ export class Catchup {
     this.env.outbox.send(peer, { type: 'fetch', fromSlot, throughSlot: this.chosenThroughOf(peer) });
   }
 
-  /** Stores a fetched chunk. If that made progress, requests the next chunk, preferably from the same peer. */
+  /**
+   * Stores the log entries that a peer sent. If this replica lacked any of them, requests the next entries, preferably
+   * from the same peer.
+   */
   onFetched(from: NodeId, body: FetchedBody): void {
     this.note(from, body.chosenThroughSlot);
     if (this.fetch?.peer === from) this.fetch = undefined;
@@ -154,8 +157,8 @@ export class Catchup {
   }
 
   /**
-   * True if this node doesn't vote yet and is so far behind that fetching a snapshot is faster than fetching the log.
-   * Always false once the node has installed a snapshot, because it then fetches the rest from the log.
+   * True if this node is still joining, and is so far behind that fetching a snapshot is faster than fetching the log.
+   * Always false once the node has installed a snapshot: the remaining entries are then fetched from the log.
    */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
@@ -194,8 +197,9 @@ export class Catchup {
   }
 
   /**
-   * Finds the peers that this replica can catch up from. `able` lists the peers that still have `fromSlot` in their
-   * log. `holders` lists the peers to ask for a snapshot. It omits any unresponsive peer that is already in `able`.
+   * Finds the peers that this replica can catch up from. `able` lists the peers to ask for log entries: those that
+   * still have `fromSlot` in their log. `holders` lists the peers to ask for a snapshot. A peer in `able` that has left
+   * a request unanswered is not listed in `holders`.
    */
   private sourcesOf(fromSlot: Slot): {
     readonly able: NodeId[];

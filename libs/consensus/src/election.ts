@@ -11,8 +11,8 @@ export interface Standing {
   /** The ballot this node holds as leader or candidate, undefined for a follower. */
   readonly ownBallot: Ballot | undefined;
   /**
-   * How many nodes, including this one, must support this node. A leader needs a Paxos phase-2 (accept) quorum. Any
-   * other node needs a phase-1 (prepare) quorum.
+   * The number of nodes, counting this one, whose support this node needs. For a leader it is the size of a Paxos
+   * phase-2 (accept) quorum. For any other node it is the size of a phase-1 (prepare) quorum.
    */
   readonly quorum: number;
   /** Whether this node may become a candidate now. */
@@ -22,7 +22,10 @@ export interface Standing {
    * peer's reply to detect whether its own disk was rolled back to older contents.
    */
   readonly asksAll: boolean;
-  /** The status that this node sends with its polls. */
+  /**
+   * This node's own status. It is included in the poll messages that this node sends to its peers in each election
+   * round.
+   */
   readonly report: MemberReport;
 }
 
@@ -46,7 +49,7 @@ export type Decision = 'stay' | 'takeOver' | 'giveWay';
  * The election only decides who starts a ballot. Safety doesn't depend on it: a wrong decision only costs time.
  */
 export class Election {
-  /** Ballot of the leader, or candidate, that this node follows; zero when none. */
+  /** The ballot of the leader or candidate that this node follows. `ZERO_BALLOT` if this node follows nobody. */
   private followedBallot: Ballot;
   private happyNow = false;
   private pollRound = 0;
@@ -56,7 +59,7 @@ export class Election {
   /** For each peer, the last election round in which the peer reported this node as its working leader. */
   private readonly supportedInRound = new Map<NodeId, number>();
   private askedAll = true;
-  /** Peers whose connection broke in this round. The round doesn't wait for their replies. */
+  /** The peers whose connection broke during the current election round. The round doesn't wait for their replies. */
   private readonly disconnected = new Set<NodeId>();
   private unhappyRounds = 0;
   private followedSinceRound = 0;
@@ -67,7 +70,8 @@ export class Election {
     private readonly env: Environment,
     promised: Ballot,
   ) {
-    // A restarted node never resumes its own ballot, because it doesn't know whether peers still follow it.
+    // After a restart, don't follow a ballot that this node itself owns. The node can't know whether its peers still
+    // follow that ballot.
     this.followedBallot = promised.nodeId === env.nodeId ? ZERO_BALLOT : promised;
     this.highestRound = promised.round;
     const { electionRoundMs } = env.options;
@@ -91,7 +95,9 @@ export class Election {
     return this.roundLength.ms;
   }
 
-  /** When the current election round times out. A broken connection can start the next round earlier. */
+  /**
+   * The time at which the current election round times out. The round may end earlier if a connection to a peer breaks.
+   */
   get roundEndsMs(): number {
     return (this.roundStartedMs ?? this.env.nowMs) + this.roundLength.ms;
   }
@@ -160,7 +166,10 @@ export class Election {
     this.supportedInRound.clear();
   }
 
-  /** Starts the first round, or ends the current round and starts the next one when its time is up. */
+  /**
+   * Handles a timer tick. The first tick starts the first election round. A later tick starts the next round if the
+   * current round has timed out.
+   */
   onTick(standing: Standing): Decision {
     if (this.roundStartedMs === undefined) {
       this.startRound(standing);
@@ -192,8 +201,8 @@ export class Election {
   }
 
   /**
-   * Counts a voter's reply to this node's election poll. The reply names the leader that the voter follows, and the
-   * caller must process that information before calling this method.
+   * Counts a voter's reply to this node's election poll. The reply also names the leader that the voter follows. The
+   * caller must handle that leader information before calling this method.
    */
   onPollReply(from: NodeId, reply: PollReplyBody, standing: Standing): Decision {
     this.roundLength.replied(
@@ -235,8 +244,8 @@ export class Election {
   }
 
   /**
-   * Starts an election round now by polling peers. Also called after this node steps down, to find a new leader
-   * quickly.
+   * Starts an election round now, by asking peers for their status. This method is also called right after this node
+   * steps down, so that a new leader is found quickly.
    */
   startRound(standing: Standing): void {
     this.pollRound += 1;
@@ -245,7 +254,8 @@ export class Election {
     this.replies.clear();
     this.disconnected.clear();
     this.askedAll = !this.happyNow || standing.asksAll || this.pollRound % ROUNDS_BETWEEN_FULL_ONES === 0;
-    // `standing` may be outdated: this node may since have lost its leader or its quorum. So check `happyNow` too.
+    // The report's `happy` flag says that this node leads a quorum or has a working leader. That may have changed since
+    // `standing` was computed, so check the current value `happyNow` too.
     const report = { ...standing.report, happy: standing.report.happy && this.happyNow };
     for (const peer of this.env.membership.others) {
       if (!this.askedAll && !this.needsToHear(peer, standing)) continue;
@@ -259,9 +269,9 @@ export class Election {
   }
 
   /**
-   * True if `peer` supports this node as leader. There are two kinds of evidence. The peer may have named this node as
-   * its working leader when it polled this node, in this election round or the previous one. Or the peer's reply in
-   * this round shows that it follows no ballot higher than `ownBallot`.
+   * True if `peer` supports this node as leader. Either of two facts proves that. (1) In this election round or the
+   * previous one, the peer sent a poll that named this node as its working leader. (2) In this round, the peer replied
+   * that it follows no ballot higher than `ownBallot`.
    */
   private isSupportedBy(peer: NodeId, ownBallot: Ballot): boolean {
     if ((this.supportedInRound.get(peer) ?? -1) >= this.pollRound - 1) return true;
@@ -286,8 +296,8 @@ export class Election {
   }
 
   /**
-   * Decides, before the election round times out, whether a follower that has lost its leader becomes a candidate. The
-   * decision waits until every connected peer, other than the lost leader, has replied to this node's poll.
+   * Lets a follower that has lost its leader become a candidate without waiting for the election round to time out. The
+   * decision is made once all connected peers, except the lost leader, have replied to this node's poll.
    */
   private judgeEarly(standing: Standing): Decision {
     if (standing.ownBallot !== undefined || this.happyNow) return 'stay';

@@ -39,15 +39,15 @@ export class Fitness {
   }
 
   /**
-   * Whether this node may lead. A fit node always may. An unhealthy node may too if no peer is healthy, because some
-   * node has to lead even when all hosts are overloaded. A node with a full disk or a skewed clock never may.
+   * Whether this node may lead. A node with a full disk or a skewed clock never may. A node on an unhealthy host may
+   * lead only if no peer is healthy, because some node has to lead even when all hosts are overloaded.
    */
   get fitEnough(): boolean {
     if (this.fit) return true;
     return this.env.mayWrite && !this.clockIsOff && !this.env.membership.peers.some((peer) => this.isHealthy(peer));
   }
 
-  /** Why this node is unfit, as one word. Empty if it is fit. */
+  /** One word that says why this node is unfit to lead, such as `diskFull` or `clock`. Empty if the node is fit. */
   get unfitReason(): string {
     if (!this.health.happy) return this.health.reason;
     if (!this.env.mayWrite) return 'diskFull';
@@ -58,7 +58,7 @@ export class Fitness {
     return this.reports.get(peer);
   }
 
-  /** True if `peer` recently reported both that it is healthy and that it leads or has a working leader (`happy`). */
+  /** True if `peer` recently reported two things: it is healthy, and it either leads or follows a working leader. */
   isFit(peer: NodeId): boolean {
     return this.isHealthy(peer) && this.reports.get(peer)?.happy === true;
   }
@@ -79,9 +79,9 @@ export class Fitness {
   }
 
   /**
-   * Records a peer's status, which includes a reading of its clock. Pass `roundTripMs` only if the report answers the
-   * current election round. Without it, the age of the reading is unknown, so the reading isn't used to detect clock
-   * skew.
+   * Records a peer's status report, which includes the time on the peer's clock. Pass `roundTripMs` only if the report
+   * is a reply in the current election round. The peer's time is used to detect clock skew only if `roundTripMs` is
+   * given, as its age is otherwise unknown.
    */
   onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { nowMs, wallMs, options, membership } = this.env;
@@ -93,8 +93,8 @@ export class Fitness {
       unfitReason,
       featureLevel,
     });
-    // Estimate the offset of the peer's clock from ours. The estimate can be wrong by half the round trip, so skip slow
-    // round trips. They can take seconds if this process was paused.
+    // Estimate how far the peer's clock is ahead of this node's clock. The error can be half the round-trip time, so
+    // ignore slow round trips. A round trip can take seconds if this process was paused.
     if (roundTripMs === undefined || roundTripMs > options.maxClockSkewMs || !membership.isVoter(from)) return;
     this.samples.set(from, { offsetMs: report.wallMs + roundTripMs / 2 - wallMs, takenAtMs: nowMs });
   }

@@ -14,7 +14,7 @@ import type { MemberSet, NodeId } from './types.js';
  * quorum of the new members has written the record.
  */
 export class MembershipSync {
-  /** For this node and each peer, the version of the member set that the node uses and has recorded on disk. */
+  /** For this node and each peer: the version of the member list that the node uses and has saved to disk. */
   private readonly versions = new Map<NodeId, number>();
   private writing: { readonly version: number; readonly token: number } | undefined;
 
@@ -58,7 +58,10 @@ export class MembershipSync {
     this.writing = { version, token: outbox.writeChosenThrough(this.acceptor.chosenThroughSlot) };
   }
 
-  /** Proposes a new member set through the leader, or emits the reason for refusing. */
+  /**
+   * Proposes `set` as the new list of members. If the change isn't possible now, emits the reason for the refusal
+   * instead.
+   */
   change(set: MemberSet, leading: Leading | undefined, isTransferring: boolean): void {
     const { outbox, membership } = this.env;
     const refuse = (reason: MembersRefusal): void => outbox.emit({ type: 'membersRefused', set, reason });
@@ -77,7 +80,9 @@ export class MembershipSync {
     this.env.outbox.send(to, { type: 'members', set: { version, members }, isSettled: this.isSettled });
   }
 
-  /** Records a peer's member set version, and sends it the latest set if it is behind. */
+  /**
+   * Records which version of the member list a peer has. If that version is outdated, sends the peer the latest list.
+   */
   onVersion(from: NodeId, version: number): void {
     this.versions.set(from, version);
     if (version < this.env.membership.set.version) this.sendMembers(from);

@@ -37,7 +37,10 @@ import type { Ballot, NodeId, Slot, SlotEntry } from './types.js';
 const FOLLOWER: RoleState = Object.freeze({ kind: 'follower' });
 const NO_EFFECTS: readonly Effect[] = Object.freeze([]);
 
-/** The control flow of the follower, candidate and leader roles. The components that it drives hold the state. */
+/**
+ * One node's Paxos replica. This class holds the control flow of the follower, candidate and leader roles. The state
+ * lives in separate components, which this class calls.
+ */
 export class PaxosReplica implements Replica {
   private readonly env: Environment;
   private readonly outbox: Outbox;
@@ -167,7 +170,8 @@ export class PaxosReplica implements Replica {
       case 'accept':
         return this.onAccept(from, body);
       case 'accepted':
-        // Count an acknowledgement only if it is for this leader's current ballot (invariant P5).
+        // Count a follower's acknowledgement only if it is for this leader's current ballot (pitfall P5 in
+        // docs/internals/mutants.md).
         if (this.leads(body.ballot)) this.leading?.phase2.onAccepted(from, body);
         return;
       case 'chosen':
@@ -347,9 +351,9 @@ export class PaxosReplica implements Replica {
     const higher = compareBallots(body.ballot, this.acceptor.promised) > 0;
     this.election.noteBallot(body.ballot);
     this.catchup.noteTrimmed(from, body.trimmedThroughSlot);
-    // A leader may still receive entries that it requested while it was a candidate. It doesn't append them, because it
-    // now fills the next slots itself. It only uses them to repair damaged log records, and only if the sender has
-    // promised no higher ballot.
+    // A leader may still receive log entries that it requested while it was a candidate. The leader doesn't append
+    // these entries, because it now decides the next slots itself. It uses them only to repair damaged records in its
+    // log. Entries from a sender that has promised a higher ballot are ignored.
     if (this.role.kind === 'leader') {
       if (!higher) this.components.repair.onFetched(from, body);
       return;
@@ -433,9 +437,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Runs on the leader when a change of the group's members has been chosen. If the leader is still a voter, it repeats
-   * Paxos phase 1 with the new members, at the same ballot. That is needed because an earlier leader may already have
-   * had later slots chosen by those members. If it is no longer a voter, it hands over leadership.
+   * Runs on the leader when a change of the group's members has been chosen. A leader that is no longer a voter hands
+   * over leadership. Otherwise the leader repeats Paxos phase 1 with the new members, at the same ballot. The new
+   * members may already have chosen later slots under an earlier leader, and phase 1 finds those slots.
    */
   private changeOver(leading: Leading): void {
     const { phase2, reads } = leading;
@@ -450,7 +454,10 @@ export class PaxosReplica implements Replica {
     this.stepDown();
   }
 
-  /** After a membership change, lets the leader propose again once a quorum of the new members has promised. */
+  /**
+   * Finishes the Paxos phase 1 that the leader repeats after a membership change. Once a quorum of the new members has
+   * promised, the leader may propose again.
+   */
   private settleRenewal(leading: Leading, renewal: Phase1): void {
     const outcome = renewal.evaluate();
     if (outcome.kind === 'waiting') return;
@@ -474,8 +481,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Becomes a follower, of `successor` if one is known. Callers whose commands were proposed but not yet applied are
-   * told that the outcome is unknown. Callers whose commands were still queued are told that they were never proposed.
+   * Makes this node a follower. `successor` is the new leader's ballot, if known. Callers whose commands were proposed
+   * but not yet applied are told that the outcome is unknown. Callers whose commands were still queued are told that
+   * the commands were never proposed.
    */
   private stepDown(successor?: Ballot): void {
     const { role } = this;
@@ -579,8 +587,8 @@ export class PaxosReplica implements Replica {
   private mayStand(): boolean {
     const { membership, nowMs } = this.env;
     if (!mayVote(this.components) || !mayLead(this.components) || nowMs < this.standsNotBeforeMs) return false;
-    // A node whose member list is out of date should catch up rather than run for leader. It may run only if no healthy
-    // peer reports a working leader.
+    // A node whose member list is out of date should catch up rather than run for leader. Such a node may become a
+    // candidate only if no healthy peer reports having a working leader.
     return membership.isCurrent || !membership.others.some((peer) => this.components.fitness.isFit(peer));
   }
 

@@ -60,7 +60,7 @@ export const anyStepWithSnapshots: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ do: 'loseImage' as const }) },
 );
 
-/** Like `anyStep`, plus members that join and leave. */
+/** Generates the random events of `anyStep`, plus events in which members join and leave. */
 export const anyStepWithMembers: fc.Arbitrary<Step> = fc.oneof(
   ...basics,
   { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('join' as const, 'promote', 'remove', 'replace'), pick }) },
@@ -267,7 +267,10 @@ export class Schedule {
     }
   }
 
-  /** Damages one record in the group. Damaging more could destroy the last copy of a chosen value. */
+  /**
+   * Damages one log record on one node. A test run damages only one record, because more damage could destroy the last
+   * copy of a chosen value.
+   */
   private damage(id: string, choice: number): void {
     const { disk } = this.cluster.node(id);
     const held = [...disk.accepted.keys()].filter((slot) => slot > disk.trimmedThroughSlot);
@@ -304,7 +307,10 @@ class MemberChanges {
     return this.left.has(id);
   }
 
-  /** Returns the removed members whose disks are no longer needed, according to this status. */
+  /**
+   * Returns the removed members whose disks may be wiped, because the given replica status shows that the group no
+   * longer needs their data.
+   */
   unneeded({ set, setIsSettled }: ReplicaStatus): NodeId[] {
     return [...this.left].filter(([, version]) => setIsSettled && version <= set.version).map(([id]) => id);
   }

@@ -4,7 +4,7 @@ import { anyStepWithSnapshots, Schedule, tightOptions } from './schedule.spec-su
 
 const steps = fc.array(anyStepWithSnapshots, { minLength: 60, maxLength: 500, size: 'max' });
 
-/** Events that the schedules must trigger, or the test proves nothing. */
+/** The counters that must rise during the random test runs. If one stays at 0, the runs never exercised that case. */
 const MUST_REACH: readonly (keyof ReplicaCounters)[] = [
   'slotsTrimmed',
   'snapshotsInstalled',

@@ -20,10 +20,10 @@ export interface SoloOptions {
   readonly options?: Partial<ReplicaOptions>;
   readonly durable?: DurableState;
   readonly learners?: readonly NodeId[];
-  /** If true, the replica starts without knowing any peer's storage id. */
+  /** If true, the replica starts without knowing the id of any peer's disk (its storage id). */
   readonly strangers?: boolean;
   readonly featureLevel?: number;
-  /** The replica's node id, for example a learner's. Default c1. */
+  /** The node id of the replica under test. Default c1. Set it to test another node, such as a non-voting one. */
   readonly nodeId?: NodeId;
 }
 

@@ -37,7 +37,8 @@ const BODIES: readonly Command[] = [
   { type: 'retryJob', jobId: 'j', ifRevision: 4, part: 17 },
 ];
 
-// Golden commands for workflows, arrays and resources (feature level 8). Their bytes are in testdata/commands.txt.
+// Sample commands for workflows, arrays and resources (feature level 8). Tests compare their encoding with the bytes
+// recorded in testdata/commands.txt.
 export const GOLDEN_CHILD_JOB_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

@@ -28,7 +28,10 @@ export function unsignedFromWire(value: string | number, field: string): number 
 const COUNTER_BITS = 48n;
 const COUNTER_END = 2 ** 48;
 const GENERATION_END = 2 ** 16;
-/** A fencing token whose generation is below this value fits in a safe JavaScript integer, so it needs no BigInt. */
+/**
+ * A fencing token is generation * 2^48 + counter. With a generation below this value, the token is a safe JavaScript
+ * integer and needs no BigInt.
+ */
 const SAFE_GENERATION_END = 2 ** 5;
 
 /** Formats a fencing token as a single decimal number. */

@@ -45,7 +45,10 @@ function shownSpec(spec: JobSpec): JobSpec {
   return stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
 }
 
-/** Converts a job's origin (the schedule and scheduled time, or the submitter and file) for job and event messages. */
+/**
+ * Converts where a job came from to the fields of the API's job and event messages: either its schedule and scheduled
+ * time, or its submitter and job file.
+ */
 export function originToWire({ firing, source }: Pick<JobRecord, 'firing' | 'source'>): WireOrigin {
   return {
     ...(firing === undefined ? {} : { scheduleId: firing.scheduleId, nominalMs: firing.nominalMs }),

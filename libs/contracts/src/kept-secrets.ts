@@ -7,7 +7,10 @@ import type { WireExecTask, WireHttpTask, WireJobSpec, WireStep } from '@synod/w
 
 const MASK_BYTES = Buffer.from(SECRET_MASK);
 
-/** Whether any value in the spec, its steps or its on-failure job is the secret mask. */
+/**
+ * Whether the spec, its workflow steps or its on-failure job contain `SECRET_MASK`, the placeholder that hides a secret
+ * value.
+ */
 export function hasMasks(wire: WireJobSpec): boolean {
   return [wire, wire.onFailure, ...(wire.workflow?.steps ?? []).map(({ job }) => job)].some((job) => {
     const { exec, http, handler } = job ?? {};

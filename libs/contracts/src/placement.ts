@@ -31,9 +31,9 @@ const WIRE_NAMES: Readonly<Record<keyof PlacementOptions, string>> = {
 };
 
 /**
- * Reads a job's placement policy from a request. If the job names none, the result is `leastLoaded`, and the queue's
- * policy may replace it later. If the job explicitly names `leastLoaded`, `ownPlacement` is set to prevent that
- * replacement.
+ * Reads a job's placement policy (how its worker is chosen) from a request. A job that names no policy gets
+ * `leastLoaded`, which the queue's policy may override later. If the job explicitly names `leastLoaded`, `ownPlacement`
+ * is set so that the queue's policy doesn't override it.
  */
 export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementRequest {
   const policy = readPolicy(wire.placement, violations, prefix, 'placement');
@@ -45,7 +45,9 @@ export function readPlacement(wire: WirePlacement, prefix: string, violations: V
   };
 }
 
-/** Reads an optional placement. Returns undefined if no policy is given. */
+/**
+ * Reads a placement policy (how workers are chosen) and its options. Returns undefined if the request names no policy.
+ */
 export function readGivenPlacement(wire: WirePlacement, prefix: string, violations: Violations): Placement | undefined {
   const wish = readPlacement(wire, prefix, violations);
   if (isPlacementOpen(wish)) return undefined;
@@ -88,7 +90,7 @@ function readOptions(
   return given;
 }
 
-/** Whether the job names no policy and so uses its queue's placement. */
+/** True if the job names no placement policy of its own, so that its queue's policy chooses the worker. */
 export function isPlacementOpen({ placement, ownPlacement }: PlacementRequest): boolean {
   return placement === 'leastLoaded' && ownPlacement !== true;
 }

@@ -2,8 +2,8 @@ import type { Clock, Logger } from '@synod/base';
 import type { StoreHealth } from './node-store.js';
 
 /**
- * Derives a store's health from its components (renewals and watches). The store is unhealthy while any component is
- * failing.
+ * Tracks the health of a node store, such as Consul. Each ongoing activity, such as renewing a registration or watching
+ * for changes, is a "component". The store is unhealthy while any component is failing.
  */
 export class HealthTracker {
   private readonly failing = new Map<string, string>();
@@ -30,12 +30,18 @@ export class HealthTracker {
     this.update();
   }
 
-  /** Records that a component works again or has been stopped. */
+  /**
+   * Records that an activity on the store (such as a watch) is no longer failing, because it works again or was
+   * stopped.
+   */
   recovered(component: string): void {
     if (this.failing.delete(component)) this.update();
   }
 
-  /** Freezes the health status, so that components stopping during shutdown are not reported as a recovery. */
+  /**
+   * Stops updating the health status. Otherwise, stopping a failing watch or renewal during shutdown would be reported
+   * as a recovery.
+   */
   close(): void {
     this.closed = true;
     this.listeners.clear();

@@ -3,7 +3,7 @@ import { assert } from '@synod/base';
 import type { MetricLabels, Metrics } from '@synod/base';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
-/** The {@link Metrics} port, plus what is needed to serve `/metrics`. */
+/** The {@link Metrics} interface, extended with what is needed to serve the `/metrics` endpoint. */
 export interface ExposedMetrics extends Metrics {
   /**
    * Registers a gauge that is computed on each scrape. `read` returns the current values with their labels; series that
@@ -12,7 +12,7 @@ export interface ExposedMetrics extends Metrics {
   observed(name: string, help: string, labelNames: readonly string[], read: () => Iterable<ObservedValue>): void;
   /** Renders all metrics in Prometheus' text format. */
   exposition(): Promise<string>;
-  /** The `Content-Type` of the text from `exposition`. */
+  /** The HTTP `Content-Type` of the text that `exposition()` returns. */
   readonly contentType: string;
 }
 

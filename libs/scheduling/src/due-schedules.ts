@@ -30,11 +30,14 @@ const MAX_PER_SCHEDULE = 250;
  */
 export class DueSchedules {
   private readonly upcoming = new Map<string, Upcoming>();
-  /** Upcoming runs, earliest first. Entries that are no longer in `upcoming` are stale and are skipped. */
+  /**
+   * The schedules' next runs, earliest first. An entry that is no longer in the `upcoming` map is outdated and is
+   * skipped.
+   */
   private heap = new Heap<Upcoming>(isBefore);
   private readonly unsettled = new Set<string>();
 
-  /** `timesOf` parses a schedule's timing, and returns undefined if it is invalid. */
+  /** `timesOf` parses a schedule's cron expression or interval, and returns undefined if the text is invalid. */
   constructor(private readonly timesOf: (timing: string) => NominalTimes | undefined) {}
 
   /** Forgets all schedules. */

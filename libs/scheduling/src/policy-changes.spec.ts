@@ -139,7 +139,7 @@ describe('changes of policy and workers', () => {
         cluster.machine.checkInvariants();
         jobs += submitted.length;
       }),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
+      // Fix the seed, because the assertion below depends on which random test cases are generated.
       { numRuns: 60, seed: 1 },
     );
     expect(jobs).toBeGreaterThan(500);

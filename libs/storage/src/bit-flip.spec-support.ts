@@ -22,8 +22,10 @@ export async function writeSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit, copies the log and flips that bit in the copy. The copy is then opened, read, written to, reopened and
- * read again. Reports `start <bit>` and then `right`, `unknown`, `refused <code>` or `wrong <why>`.
+ * Tests how the log store copes with a flipped bit. For each bit offset in `bits`, it copies the log in the directory
+ * `subject` and flips that bit. It then opens, reads, appends to, reopens and rereads the copy. It passes two lines per
+ * bit to `say`: `start <bit>`, and the outcome. The outcome is `right` (all data is intact), `unknown` (the store
+ * reports some slots as unreadable), `refused <code>` (the store failed with an error) or `wrong <why>` (a bug).
  */
 export async function flipAndCheck(
   subject: string,
@@ -77,7 +79,10 @@ async function visit(directory: string, batches: number, then: (log: LogStore) =
   return outcome;
 }
 
-/** Checks that each written slot either has the value last written to it, or is reported as unknown by the log. */
+/**
+ * Checks each written log slot. The log must either return the value last written there, or report the slot as
+ * unreadable.
+ */
 function compare(log: LogStore, batches: number): string {
   const model = modelAfter(FLIP_SEED, batches);
   const recovered = log.recover();

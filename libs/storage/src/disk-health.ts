@@ -37,7 +37,7 @@ export interface Watermarks {
   readonly fullBytes: number;
 }
 
-/** Returns the `low` and `full` watermarks for a disk of this size. */
+/** Returns the amounts of free space below which a disk of this size counts as `low` and as `full`. */
 export function watermarksOf(totalBytes: number, options: DiskHealthOptions = {}): Watermarks {
   const lowBytes = options.lowBytes ?? Math.min(512 * MEBIBYTE, totalBytes / 10);
   return { lowBytes, fullBytes: Math.min(lowBytes, options.fullBytes ?? Math.min(64 * MEBIBYTE, totalBytes * 0.03)) };

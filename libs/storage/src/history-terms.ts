@@ -17,15 +17,15 @@ const PLACE_BYTES = 4;
 const TERM_BYTES = 2;
 
 /**
- * The search index for the jobs of one write that were submitted within one span (a range of adjacent log slots). It
- * maps each search term to the encoded positions of the jobs that have the term.
+ * A piece of the job history's search index. It covers the jobs that one write stored and that were submitted within
+ * one span (a range of adjacent log slots). It maps each search term to the encoded ids of the jobs that have the term.
  */
 export interface SpanTerms {
   readonly span: number;
   readonly places: ReadonlyMap<number, Buffer>;
 }
 
-/** Builds the term index for these blocks. */
+/** Builds the search index entries for these blocks of finished jobs. */
 export function termsOfBlocks(blocks: readonly HistoryBlock[]): readonly SpanTerms[] {
   const spans = new Map<number, Map<number, number[]>>();
   for (const { jobs, terms } of blocks) {
@@ -55,9 +55,9 @@ function encode(places: readonly number[]): Buffer {
 }
 
 /**
- * Builds the key of a row in the search index. Keys sort by search term, then by `span` (the number of a range of
- * adjacent log slots), then by `first`. `first` is the key of the first block in the write that added the row; it keeps
- * the rows of different writes apart.
+ * Builds the key of a row in the job history's search index. Keys sort by search term, then by `span` (the index of a
+ * range of adjacent log slots), then by `first`. `first` identifies the write that added the row, so that different
+ * writes never overwrite each other's rows.
  */
 export function termKey(term: number, span: number, first: Buffer): Buffer {
   const key = Buffer.allocUnsafe(TERM_BYTES);
@@ -67,15 +67,16 @@ export function termKey(term: number, span: number, first: Buffer): Buffer {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Returns the number of the slot range (span) in which a search for jobs older than `below` starts. */
+/** Returns the index of the range of log slots (span) in which a search for jobs older than `below` starts. */
 export function spanOf(below: JobPlace | undefined): number {
   return below === undefined ? 2 ** 45 : Math.floor(below.slot / SLOTS_PER_SPAN);
 }
 
 /**
- * Searches one span (range of adjacent log slots): the newest span, at or below `span`, in which each list in `terms`
- * has a matching term. Returns the jobs in that span that match every list, or undefined if there is no such span.
- * `unsealed` verifies an index row's checksum and returns its content.
+ * Performs one step of a search of the job history. A job matches if it has at least one search term from each list in
+ * `terms`. The step finds the newest span (range of adjacent log slots) that may hold a match, among those with an
+ * index up to `span`. It returns the matching jobs of that span, or undefined if there is no such span. `unsealed`
+ * verifies an index row's checksum and returns the row's content.
  */
 export function jobsOfSpan(
   tree: Tree,
@@ -109,8 +110,9 @@ export function jobsOfSpan(
 }
 
 /**
- * Returns the number of the newest span (range of adjacent log slots), at or below `from`, in which each list in
- * `terms` has at least one matching term.
+ * Finds the newest span (range of adjacent log slots) that may hold a matching job. That span must contain at least one
+ * search term from each list in `terms`. Only spans with an index up to `from` are considered. Returns the span's
+ * index.
  */
 function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefined {
   let span = from;
@@ -126,7 +128,10 @@ function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefin
   return span;
 }
 
-/** Returns the newest range of slots (span), at or below `from`, that contains `term`; -1 if there is none. */
+/**
+ * Returns the index of the newest span (range of log slots) that has a job with the search term `term`. Only spans with
+ * an index up to `from` are considered. Returns -1 if there is none.
+ */
 function highestSpan(tree: Tree, term: number, from: number): number {
   const range = { start: termKey(term, from + 1, NOTHING), end: termKey(term, 0, NOTHING), reverse: true, limit: 1 };
   for (const key of tree.getKeys(range)) return readUint64(key, TERM_BYTES) ?? -1;

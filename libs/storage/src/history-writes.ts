@@ -6,22 +6,24 @@ import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
 /**
- * Job history that was written without search terms is indexed later, in batches. This is the most writes in one batch.
+ * The most writes to the job history that are added to the search index in one batch. Such batches index the history
+ * that was written without search terms.
  */
 const INDEXED_AT_ONCE = 200;
-/** A batch also ends once its job records reach this size. */
+/** A batch of history that is being added to the search index ends once its job records total this many bytes. */
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
 
 /**
- * A summary of one write to the job history. A write stores one or more blocks of job records. Their keys start at the
- * key of this summary, and end before the key of the next summary.
+ * A summary of one write to the job history. A write stores one or more blocks of job records. The database keys of
+ * those blocks lie between the key of this summary (inclusive) and the key of the next summary.
  */
 export interface Written {
   readonly blocks: number;
   readonly jobs: number;
   readonly finishedAtMs: number;
   /**
-   * The rows that the write added to the job index. Each row covers the jobs submitted in a range of adjacent slots.
+   * The numbers of the rows that this write added to the index of job ids. Each row covers the jobs that were submitted
+   * in one range of adjacent log slots.
    */
   readonly rows: readonly number[];
   /**
@@ -37,14 +39,16 @@ export function namesOf(spans: readonly SpanTerms[]): NonNullable<Written['terms
 
 export interface DescribedWrites {
   readonly writes: readonly { readonly key: Buffer; readonly written: Written; readonly terms: readonly SpanTerms[] }[];
-  /** The key of the next write to examine; undefined if there is none. */
+  /**
+   * The database key of the history write at which the next batch of indexing starts. Undefined if no writes remain.
+   */
   readonly next: Buffer | undefined;
 }
 
 /**
- * Finds a batch of writes, starting at key `from`, that are not yet in the search index, and computes their search
- * terms. Yields to the event loop after each block of job records. Returns undefined if the store was closed in the
- * meantime.
+ * Computes the search terms for one batch of job history that is not yet in the search index. The batch starts at the
+ * database key `from`. Yields to the event loop after each block of job records. Returns undefined if the store was
+ * closed in the meantime.
  */
 export async function writesWithoutTerms(
   trees: { readonly writes: Tree; readonly blocks: Tree },

@@ -64,7 +64,10 @@ interface EncodedChange {
   readonly keyBytes: Buffer;
   /** The record's new content, or undefined to delete the record. */
   readonly record: Buffer | undefined;
-  /** True if this key sorts after every key in the tree, including the keys that the preceding changes add. */
+  /**
+   * True if this key sorts after every other key in the LMDB tree, including the keys added by earlier changes in the
+   * same list.
+   */
   readonly isHighest: boolean;
 }
 
@@ -87,15 +90,15 @@ interface Step {
   readonly outcome: Outcome | undefined;
 }
 
-/** The number of durable records in one record tree, and the sum of their checksums. */
+/** The number of records that one LMDB tree has on disk, and the sum of their checksums. */
 interface Totals {
   readonly records: number;
   readonly recordSum: number;
 }
 
 /**
- * Opens the checkpoint store in `directory`, or creates an empty one. A damaged checkpoint counts as absent. Rejects
- * with `directoryLocked`.
+ * Opens the checkpoint store in `directory`, or creates an empty one. A damaged checkpoint is treated as if there were
+ * none. Rejects with `directoryLocked` if the directory is already in use.
  */
 export async function openCheckpointStore(options: OpenCheckpointStoreOptions): Promise<CheckpointStore> {
   const path = join(options.directory, 'image');
@@ -134,12 +137,16 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
   readonly #readings = new Set<LmdbCheckpointReading>();
-  /** The manifest that is on disk. Undefined if there is no complete checkpoint. */
+  /**
+   * The manifest (the record that describes the checkpoint) as it is on disk. Undefined if there is no complete
+   * checkpoint.
+   */
   #manifest: CheckpointManifest | undefined;
   #absence: CheckpointAbsence | undefined;
   /**
-   * The number of records and the sum of their checksums, for each of the two LMDB trees. Only one tree holds the
-   * current checkpoint. The other tree's totals are meaningless until it is cleared to receive a new checkpoint.
+   * The number of records and the sum of their checksums, for each of the store's two LMDB trees. One tree holds the
+   * current checkpoint, and the other is a spare for building a replacement. The spare's totals are meaningless until
+   * the spare is cleared.
    */
   readonly #totals: [Totals, Totals];
   /** The log slot of the most recent batch of changes, whether that batch is still queued or already on disk. */
@@ -206,8 +213,8 @@ class LmdbCheckpointStore implements CheckpointStore {
     if (this.#isClosed) return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
     assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
-    // A full queue is a bug in the caller, so assert. Merely rejecting this batch would be unsafe: a later batch could
-    // still be written, and the checkpoint would then lack this batch's changes.
+    // A full write queue is a bug in the caller, so fail with an assertion. Rejecting only this batch would be unsafe.
+    // A later batch could still be written, and the checkpoint would then lack this batch's changes.
     assert(this.#commits.queued < MAX_QUEUED_BATCHES, 'the host waits for batches before it writes more');
     const changes = batch.changes.map(({ key, bytes }) => encodeChange(key, bytes, false));
     const clear = this.#manifest === undefined && this.#commits.queued === 0;

@@ -25,20 +25,23 @@ export interface SpoolOptions {
 
 export interface SpoolEntry {
   readonly key: string;
-  /** Undefined if the record is damaged: the key exists, but its value is lost. */
+  /** The stored value. Undefined if the record is damaged, so that only its key could be read. */
   readonly value: Uint8Array | undefined;
 }
 
 /** A small durable map in which an agent stores its running attempts and unacknowledged results. */
 export interface Spool {
-  /** Puts and deletes resolve after the flush. Each call is atomic, and calls in the same tick share a flush. */
+  /**
+   * Stores a value, and resolves once it is on disk. Every put or delete call is atomic. Calls in the same event loop
+   * tick share one disk flush.
+   */
   put(key: string, value: Uint8Array): Promise<void>;
   putMany(entries: readonly (readonly [key: string, value: Uint8Array])[]): Promise<void>;
   delete(key: string): Promise<void>;
   deleteMany(keys: readonly string[]): Promise<void>;
   /** Returns all durable entries, in byte order of their keys. */
   entries(): readonly SpoolEntry[];
-  /** `count` and `bytes` include writes that are still queued. */
+  /** Returns statistics on the stored records. `count` and `bytes` include writes that are not yet on disk. */
   stats(): { readonly count: number; readonly bytes: number; readonly oldestOutstandingFlushMs: number };
   close(): Promise<void>;
 }
@@ -68,7 +71,7 @@ class LmdbSpool implements Spool {
   readonly #directory: string;
   readonly #maxCount: number;
   readonly #maxBytes: number;
-  /** Size of each record, queued ones included. */
+  /** The size in bytes of each record, by key. Includes records that are not yet on disk. */
   readonly #sizes = new Map<string, number>();
   #bytes = 0;
   #isClosed = false;

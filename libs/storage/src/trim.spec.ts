@@ -15,7 +15,10 @@ async function openLog(): Promise<LogStore> {
   return log;
 }
 
-/** Counts the entries and digests in the file, including trimmed ones. The store must be closed. */
+/**
+ * Counts the log entries and digests in the database file, including those that are trimmed but not yet deleted. The
+ * store must be closed.
+ */
 async function countOnDisk(): Promise<{ entries: number; digests: number }> {
   const environment = openEnvironment<LogTreeName>({
     path: join(directory, 'log'),

@@ -24,7 +24,7 @@ export interface Operation<I, O> {
   readonly calledAt: number;
   readonly returnedAt: number | undefined;
   /**
-   * An estimate of when the operation took effect, relative to the others. It only speeds up the search for a valid
+   * An estimate of this operation's position in the true order of execution. It only speeds up the search for a valid
    * order: operations with lower hints are tried first.
    */
   readonly hint?: number | undefined;
@@ -34,18 +34,21 @@ export interface Operation<I, O> {
 export interface SequentialModel<S, I, O> {
   initial(): S;
   /**
-   * Returns the state after the operation, or undefined if the operation can't produce `output`. An undefined `output`
-   * is unknown and matches anything.
+   * Returns the state after the operation, or undefined if the operation can't produce `output`. Pass undefined as
+   * `output` if the client got no answer; any output is then accepted.
    */
   apply(state: S, input: I, output: O | undefined): S | undefined;
   /** Returns a string that is equal for two states exactly when the states are equal. */
   stateKey(state: S): string;
-  /** Returns the operation's key. Operations with different keys are independent. By default all share one key. */
+  /**
+   * Returns the key that the operation acts on. Operations on different keys are checked separately. If this method is
+   * absent, all operations are checked together.
+   */
   partition?(input: I): string;
 }
 
 export interface LinearizabilityOptions {
-  /** The most operations that the search tries in each partition. Default 1,000,000. */
+  /** The search gives up after trying this many operations for one key (see `partition`). Default 1,000,000. */
   readonly maxSteps?: number;
 }
 
@@ -55,9 +58,12 @@ export type LinearizabilityResult<I, O> =
       readonly kind: 'notLinearizable' | 'undecided';
       readonly steps: number;
       readonly partition: string;
-      /** The longest valid order that the search found. */
+      /** The longest sequence of operations that the search could put into a valid order before it got stuck. */
       readonly longestOrder: readonly Operation<I, O>[];
-      /** The operation with the earliest return that could not be added to `longestOrder`. */
+      /**
+       * The operation at which the search got stuck. Among the operations missing from `longestOrder`, it returned
+       * first.
+       */
       readonly stuckAt: Operation<I, O> | undefined;
     };
 
@@ -100,7 +106,7 @@ function partitionsOf<S, I, O>(
  * has not ordered yet.
  */
 interface Entry {
-  /** Index of the operation. */
+  /** The index, in the list of operations being checked, of the operation that this call or return belongs to. */
   readonly id: number;
   readonly isCall: boolean;
   readonly at: number;
@@ -207,7 +213,10 @@ class Search<S, I, O> {
     if (this.returns[id] !== undefined) this.answeredLeft += 1;
   }
 
-  /** False if the same set of operations has already led to the same state, so that this branch can be pruned. */
+  /**
+   * Whether the search is here for the first time. Returns false if the same set of operations has already led to
+   * `state`, so that the search can skip this branch.
+   */
   private isNew(state: S): boolean {
     let hash = 0x811c9dc5;
     for (const word of this.placed) hash = Math.imul(hash ^ word, 0x01000193) >>> 0;

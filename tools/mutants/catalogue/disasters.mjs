@@ -1,5 +1,5 @@
-// Deliberate bugs that the tests must catch, in recovering a group from its surviving members or restoring it from a
-// backup (pitfall P24).
+// Deliberate bugs that the tests must catch. They break the recovery of a cluster from its surviving members, or its
+// restore from a backup (pitfall P24 in docs/internals/mutants.md).
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 

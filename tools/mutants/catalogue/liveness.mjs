@@ -1,4 +1,4 @@
-// Deliberate bugs that stop the cluster from making progress (pitfalls P17 to P20).
+// Deliberate bugs that stop the cluster from making progress (pitfalls P17 to P20 in docs/internals/mutants.md).
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 export const LIVENESS_MUTANTS = [

@@ -4,17 +4,17 @@ import { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } from '../places.mj
 
 const TESTS = tests('libs/consensus', 'members.spec', 'members.properties.spec');
 /**
- * The default expectations for these mutants. `dies` lists the checks that should catch the bug. `quiet` lists the
- * checks that must still pass, which shows that the bug needs a fault to appear. The fault-free simulation never
- * changes members, so `quiet` also has a unit test that does.
+ * The default test expectations for the deliberate bugs in this file. `dies` lists the checks that should catch the
+ * bug. `quiet` lists fault-free checks that must still pass, to show that the bug appears only after a fault. `quiet`
+ * includes a unit test that changes members, because the fault-free simulation never changes them.
  */
 const MEMBERS = {
   dies: [SIMULATOR, TESTS],
   quiet: [FAULT_FREE_SIMULATOR, testsNamed('libs/consensus', 'members grow from one to five', 'members.spec')],
 };
 /**
- * The expectations for bugs that appear only when several rare events coincide. The unit tests arrange those events on
- * purpose, so they run before the simulator.
+ * The checks that should catch a bug that appears only when several rare events coincide. The unit tests arrange such
+ * events on purpose, so the unit tests are run before the random simulator.
  */
 const COINCIDENCES = { ...MEMBERS, dies: [TESTS, SIMULATOR] };
 const MEMBERSHIP_SYNC = consensus('membership-sync.ts');

@@ -1,5 +1,5 @@
-// Deliberate bugs (mutants) in job delays, deadlines and retries, with ids that start with P21, and in queue limits,
-// with ids that start with P22.
+// Deliberate bugs (mutants) that the tests must catch. Those with ids P21… break job delays, deadlines and retries.
+// Those with ids P22… break queue limits.
 import { edit, mutant } from '../mutant.mjs';
 import { testsNamed, tests } from '../places.mjs';
 

@@ -1,4 +1,4 @@
-// Deliberate bugs that make a command apply twice (pitfall P9).
+// Deliberate bugs that cause a command to be applied twice (pitfall P9 in docs/internals/mutants.md).
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 

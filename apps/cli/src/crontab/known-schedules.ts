@@ -4,13 +4,18 @@ import type { CrontabEntry } from './parse-crontab.js';
 
 /** Identifies the schedules imported from one crontab file. */
 export interface CrontabSource {
-  /** The prefix of the schedule ids. */
+  /** The text with which the id of every schedule imported from this file starts. */
   readonly prefix: string;
-  /** The prefix of the schedule ids that older versions generated. They shortened long names without adding a hash. */
+  /**
+   * The id prefix that older Synod versions gave to this file's schedules. Those versions shortened long names without
+   * adding a hash.
+   */
   readonly olderPrefix: string;
   /** The crontab file, as stored in the `file` label of each imported schedule's job. */
   readonly file: string;
-  /** The value of the label `host`: the host that the jobs are pinned to, if any. */
+  /**
+   * The host on which the imported jobs must run, as stored in their `host` label. Undefined if any host may run them.
+   */
   readonly host: string | undefined;
 }
 
@@ -19,8 +24,8 @@ export function isImported({ spec }: Schedule): boolean {
 }
 
 /**
- * Whether an import of this file created the schedule. Schedules from older versions lack the `file` and `host` labels,
- * and are matched by id.
+ * Whether the schedule was created by importing the given crontab file. Schedules imported by older Synod versions lack
+ * the `file` and `host` labels, so they are recognized by their id instead.
  */
 export function isOfFile(schedule: Schedule, { prefix, olderPrefix, file, host }: CrontabSource): boolean {
   const { scheduleId, spec } = schedule;
@@ -59,7 +64,8 @@ function lineOfEntry({ expression: time, command, stdin = '' }: CrontabEntry): L
 const MATCH_KEYS: readonly (readonly [keyOf: (line: Line) => string, isUnsure: boolean])[] = [
   [({ time, command }) => `${time} ${command}`, false],
   [({ command }) => command, false],
-  // Matches a line whose arguments were edited. If several lines or schedules share this key, none of them is matched.
+  // Match by time and program name, to recognize a line whose arguments were edited. This match is only a guess, so it
+  // is skipped if several lines or several schedules have the same time and program.
   [({ time, program }) => `${time} ${program}`, true],
 ];
 

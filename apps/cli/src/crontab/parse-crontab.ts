@@ -2,22 +2,25 @@
 export interface CrontabEntry {
   /** The line number, starting at 1. */
   readonly line: number;
-  /** Five fields, or a macro such as `@daily`. */
+  /** When the job runs: five cron time fields, or a macro such as `@daily`. */
   readonly expression: string;
   /** The value of the user column. Undefined if the crontab has no such column. */
   readonly user: string | undefined;
   /** The shell command, with `\%` unescaped to `%` and `\\` to `\`. */
   readonly command: string;
-  /** The text after the first `%`, with further `%` turned into newlines. Undefined if there is none. */
+  /**
+   * The command's standard input: the text after the line's first `%`, with each later `%` turned into a newline.
+   * Undefined if the line has no `%`.
+   */
   readonly stdin: string | undefined;
-  /** The variables in effect for this line, including MAILTO and CRON_TZ. */
+  /** The environment variables that the crontab sets above this line, including MAILTO and CRON_TZ. */
   readonly settings: Readonly<Record<string, string>>;
 }
 
 export interface CrontabProblem {
   readonly line: number;
   readonly message: string;
-  /** For a line that couldn't be parsed: its text up to the end of the command. */
+  /** The text of the line that couldn't be parsed, without the standard input that follows a `%`. */
   readonly text?: string;
 }
 

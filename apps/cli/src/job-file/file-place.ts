@@ -18,7 +18,10 @@ export class FilePlace {
     return name === '' ? inner : inner.called(name);
   }
 
-  /** Returns the location of a field path from a validation error, such as `exec.args[2]`, labelled with that path. */
+  /**
+   * Returns the location in the job file of the field that a validation error names, such as `exec.args[2]`. Error
+   * messages show `field` as the location's label.
+   */
   field(field: string): FilePlace {
     const keys = field.split(/[.[\]]+/).filter((part) => part !== '');
     const place = keys.reduce<FilePlace>((at, key) => at.at(/^\d+$/.test(key) ? Number(key) : key, ''), this);

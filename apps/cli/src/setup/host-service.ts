@@ -34,8 +34,8 @@ export class HostService {
   }
 
   /**
-   * Creates the service's directory. Throws without changing anything if the unit isn't installed or is already
-   * configured.
+   * Creates the directory for the service's certificate. Throws, without changing anything, if the systemd unit isn't
+   * installed or is already configured.
    */
   async prepare(): Promise<void> {
     const { unit, configFile, directory } = this;

@@ -1,4 +1,7 @@
-/** Aborts a signal when a stream has delivered nothing for too long. The stream's total duration is not limited. */
+/**
+ * A timeout that fires when a stream has delivered nothing for too long. It aborts `signal` when it fires. The stream's
+ * total duration is not limited.
+ */
 export class IdleTimeout {
   private readonly controller = new AbortController();
   private timer: NodeJS.Timeout | undefined;

@@ -7,7 +7,10 @@ import type { CliSession } from '../session/session.js';
 const every = option.durationMs({ summary: '', minMs: 200, maxMs: 3_600_000 });
 const DEFAULT_EVERY_MS = 2_000;
 
-/** The value of `--watch`: an interval in milliseconds, or true if none was given. */
+/**
+ * The parsed `--watch` flag. `watch` is the refresh interval in milliseconds, or true if the flag was given without an
+ * interval.
+ */
 export interface WatchFlags {
   readonly watch?: number | true;
 }

@@ -48,7 +48,9 @@ export class Pacer {
     this.plan();
   }
 
-  /** Refreshes immediately, even while the pacer is inactive, because the user is waiting for the result. */
+  /**
+   * Refreshes immediately, even while automatic refreshes are paused. Use it when the user is waiting for the result.
+   */
   now(): void {
     this.wanted = 'now';
     this.gapMs = MIN_GAP_MS / 2;
@@ -76,8 +78,8 @@ export class Pacer {
 
   private async run(): Promise<void> {
     this.gapMs = this.wanted === 'idle' ? MIN_GAP_MS : Math.min(2 * this.gapMs, this.pace.busyMs);
-    // Slow responses lengthen the pause between refreshes only while changes keep arriving (`isBusy`). A single slow
-    // response, such as one during a leader election, shouldn't delay the next refresh.
+    // `isBusy` is true while changes keep arriving. Only then does a slow response lengthen the pause before the next
+    // refresh. At other times, one slow response (as during a leader election) shouldn't delay the next refresh.
     const isBusy = this.gapMs === this.pace.busyMs;
     this.wanted = 'idle';
     this.isRunning = true;

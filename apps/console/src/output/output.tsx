@@ -26,7 +26,8 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
     setTyped(text);
     if (text === '' && view.search !== '') setView({ ...view, search: '', at: 'end' });
   };
-  // A line's position is only meaningful in its own stream, so switch the view to that stream.
+  // Shows the output around a line. The line's position is an offset in either stdout or stderr, so switch the view to
+  // that stream.
   const showAround = ({ stream = 'stdout', position }: Line) =>
     setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);

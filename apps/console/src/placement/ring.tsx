@@ -3,7 +3,10 @@ import { percent } from '../text/format.js';
 
 const RADIUS = 84;
 const MOST_NAMED = 12;
-/** Stepping the hue by the golden angle keeps colours distinct for any number of workers. */
+/**
+ * The difference in hue, in degrees, between consecutive workers' colours. The golden angle keeps the colours distinct
+ * for any number of workers.
+ */
 const GOLDEN_ANGLE = 137.5;
 
 function pointAt(place: number): string {
@@ -11,7 +14,10 @@ function pointAt(place: number): string {
   return `${(RADIUS * Math.sin(angle)).toFixed(2)} ${(-RADIUS * Math.cos(angle)).toFixed(2)}`;
 }
 
-/** Draws the hash ring with one colour per worker, highlighting the arcs of the worker that owns the key. */
+/**
+ * Draws the hash ring with one colour per worker. The arcs of `owner`, the worker that gets the job's placement key,
+ * are highlighted.
+ */
 export function Ring({ ringOwners, keyPlace, owner }: Placement) {
   const { length } = ringOwners;
   if (length === 0) return <p class="empty">No worker is online, so the ring is empty.</p>;

@@ -5,15 +5,21 @@ import type { OwnStatus } from './member-status.js';
 /** The fields that a feature contributes to `synod cluster status`. */
 export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'backup'>>;
 
-/** What a feature hands to the kernel. Features start in the order of their list, and stop in reverse. */
+/**
+ * The callbacks through which the coordinator's core (the kernel) runs one feature. Features start in the order in
+ * which they are listed, and stop in reverse order.
+ */
 export interface FeatureHooks {
-  /** The kernel runs these while this coordinator leads. */
+  /** Background tasks that run only while this coordinator is the leader. */
   readonly leaderTasks?: readonly LeaderTask[];
-  /** Registers the feature's metrics. Called once, before the start. */
+  /** Registers the feature's metrics. Called once, before the coordinator starts. */
   readonly metrics?: (registry: ExposedMetrics) => void;
   readonly status?: () => FeatureStatus;
 
-  /** Runs when the state is loaded, before the gRPC server listens. A rejection fails the start. */
+  /**
+   * Runs after the replicated state is loaded and before the gRPC server listens. If it rejects, the coordinator fails
+   * to start.
+   */
   readonly prepare?: () => Promise<void>;
   /** Runs right after the replica has started. There may be no leader yet. */
   readonly start?: () => void;
@@ -21,6 +27,9 @@ export interface FeatureHooks {
   readonly removed?: () => void;
   /** First step of a shutdown: take no new work. The replica still runs, and calls in progress get time to finish. */
   readonly drain?: () => Promise<void> | void;
-  /** Last step of a shutdown: release what is left. Proposals are refused by now. Also called after a failed start. */
+  /**
+   * The last step of a shutdown, in which the feature releases its remaining resources. Commands can no longer be
+   * proposed at this point. Also called if the coordinator failed to start.
+   */
   readonly stop?: () => Promise<void> | void;
 }

@@ -21,23 +21,29 @@ import type { AppliedListener, ReplacedListener } from './state/replicated-state
 export interface KernelLeadership {
   /** True while this coordinator leads and has applied all entries from earlier leaders. */
   readonly serving: boolean;
-  /** Undefined while no leader is known. */
+  /** The id of the current leader. Undefined while no leader is known. */
   readonly leader: NodeId | undefined;
-  /** A follower's stream to the leader. */
+  /** The stream that connects this coordinator to the leader while this coordinator is a follower. */
   readonly link: Pick<LeaderLink, 'isUp' | 'relayHeartbeats' | 'workersHeard'>;
   onChange(listener: (leadership: Leadership) => void): void;
-  /** Resolves at the next change of leadership, or after a short time without one. */
+  /** Resolves at the next change of leadership, or after a short timeout. */
   nextChange(): Promise<void>;
-  /** Resolves when a quorum has confirmed this leader in a round that began after the call. Rejects on a follower. */
+  /**
+   * Checks that this coordinator is still the leader. Resolves once a quorum has confirmed that in reply to messages
+   * sent after this call. Rejects on a follower.
+   */
   confirm(): Promise<unknown>;
-  /** Like `confirm`, but returns the confirmed ballot. Rejects if the ballot changed during the round. */
+  /**
+   * Like `confirm`, but resolves with the leader's Paxos ballot. Rejects if the ballot changes before the confirmation
+   * arrives.
+   */
   confirmBallot(): Promise<Ballot>;
 }
 
 /** The core services that features use: the replicated state, ways to change and read it, and the group's status. */
 export interface Kernel {
   readonly identity: LogIdentity;
-  /** Grows with each start of this coordinator. */
+  /** A number that increases each time this coordinator starts. */
   readonly incarnation: number;
 
   /** The applied state. It may lag behind the leader: await `reads.pass()` first for a linearizable read. */
@@ -45,9 +51,15 @@ export interface Kernel {
   readonly reads: Pick<ReadGate, 'pass'>;
   /** The store of finished jobs, which are moved there from the replicated state. */
   readonly history: History;
-  /** Finds a job in the state or the history. While the local history is incomplete, it also asks other members. */
+  /**
+   * Finds a job in the replicated state or in the history of finished jobs. While this coordinator's history is
+   * incomplete, it also asks the other coordinators.
+   */
   readonly findJob: FindJob;
-  /** True while finished jobs that this member missed are still being fetched. */
+  /**
+   * True while this coordinator's job history is incomplete, and the missing jobs are being fetched from other
+   * coordinators.
+   */
   hasHistoryGap(): boolean;
 
   /** Proposes a command to whichever member leads, and resolves when this replica has applied it. */
@@ -55,7 +67,9 @@ export interface Kernel {
   /** Proposes a command only if this coordinator is the leader. Unlike `propose`, it never forwards or retries. */
   readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;
 
-  /** Listeners run synchronously, in the order in which they were added. */
+  /**
+   * Registers a listener for applied log entries. Listeners run synchronously, in the order in which they were added.
+   */
   onApplied(listener: AppliedListener): void;
   onReplaced(listener: ReplacedListener): void;
   /** Lets a caller wait for the next change of one job. */

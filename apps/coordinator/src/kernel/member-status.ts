@@ -17,9 +17,9 @@ export interface SnapshotProgress {
 }
 
 /**
- * The reason why this cluster is out of date, which shows when a worker has seen a newer state than the cluster has.
- * `oldCopies`: the coordinators run on old copies of their disks. `leftBehind`: another cluster, restored from a
- * backup, has replaced this one.
+ * Why this cluster's state is out of date. The problem is detected when a worker has seen a newer state than the
+ * cluster has. `oldCopies` means that the coordinators run on old copies of their disks. `leftBehind` means that
+ * another cluster, restored from a backup, has replaced this one.
  */
 export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
@@ -38,7 +38,10 @@ export interface OwnStatus {
   readonly disk: DiskState;
   readonly diskFreeBytes: number;
   readonly snapshot: SnapshotProgress | undefined;
-  /** True while this coordinator is fetching finished jobs that it missed because it caught up from a snapshot. */
+  /**
+   * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
+   * the jobs that finished while it was behind.
+   */
   readonly historyGap: boolean;
   readonly outdated: OutdatedCluster | undefined;
   /** The external stores that this coordinator uses. */
@@ -47,9 +50,9 @@ export interface OwnStatus {
   readonly httpAddress?: string | undefined;
   /** This coordinator's TLS certificate; undefined without TLS. */
   readonly certificate: { readonly expiresAtMs: number; readonly problem: string } | undefined;
-  /** Undefined before the replica has started. */
+  /** The status of this coordinator's Paxos replica. Undefined before the replica has started. */
   readonly replica: ReplicaStatus | undefined;
-  /** Null when this coordinator has no scheduled backups. */
+  /** The status of this coordinator's scheduled backups. Null if none are configured. */
   readonly backup: WireBackupStatusInput | null;
   readonly nowMs: number;
 }
@@ -160,5 +163,5 @@ function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   return Math.round(-median) + 0;
 }
 
-/** The leadership shown in the status until the replica first reports a role. */
+/** The role, leader and ballot that the status shows until the Paxos replica first reports its real role. */
 export const NO_LEADERSHIP = { role: 'follower', leader: undefined, ballot: ZERO_BALLOT } as const;

@@ -14,7 +14,7 @@ const OPTIONS: CampaignOptions = { seed: 1, runs: 10, repeats: 2, stopAtFirstFai
 const campaign = (world = fakeWorld(), options: Partial<CampaignOptions> = {}, simulators?: Simulators) =>
   runCampaign(world, { ...OPTIONS, ...options }, simulators ?? simulateHere(world));
 
-/** Simulators that finish runs out of order, as threads do. */
+/** Returns fake simulators that finish their runs out of order, as real worker threads may. */
 function backwards(world: ReturnType<typeof fakeWorld>, jobs: number): Simulators {
   const here = simulateHere(world);
   let waiting: (() => void)[] = [];

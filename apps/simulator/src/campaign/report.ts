@@ -3,7 +3,7 @@ import type { CampaignReport } from './campaign.js';
 
 type Descriptions = Pick<World, 'mustReach' | 'faultDescriptions'>;
 
-/** Formats a campaign's report for the terminal. */
+/** Formats the report on a series of simulation runs for the terminal. */
 export function formatReport(report: CampaignReport, { mustReach }: Descriptions): string {
   const { healedAfterMs, latencyMs } = report;
   const lines = [
@@ -28,7 +28,7 @@ export function formatReport(report: CampaignReport, { mustReach }: Descriptions
   return `${lines.join('\n')}\n`;
 }
 
-/** Formats a campaign's report as Markdown. */
+/** Formats the report on a series of simulation runs as Markdown. */
 export function formatMarkdown(report: CampaignReport, { mustReach, faultDescriptions }: Descriptions): string {
   const sizes = Object.entries(report.runsBySize).map(([size, runs]) => `${runs} of ${size}`);
   const failures = report.failures.map(
@@ -68,7 +68,10 @@ export function formatMarkdown(report: CampaignReport, { mustReach, faultDescrip
   return `${lines.join('\n')}\n`;
 }
 
-/** Describes how many of the required events were reached, and how often the rarest one occurred. */
+/**
+ * Summarizes coverage: how many of the events that the simulation runs must trigger did occur, and how often the rarest
+ * one occurred.
+ */
 function reached({ mustReach }: CampaignReport, texts: Descriptions['mustReach']): string {
   const counts = Object.entries(mustReach).sort(([, left], [, right]) => left - right);
   const rarest = counts[0];

@@ -1,4 +1,7 @@
-/** A running 64-bit digest (two lanes of FNV-1a). It is only meant to detect whether two runs were identical. */
+/**
+ * A running 64-bit hash, made of two 32-bit FNV-1a hashes. Its only purpose is to detect whether two simulation runs
+ * were identical.
+ */
 export class Digest {
   private low = 0x811c9dc5;
   private high = 0xcbf29ce4;

@@ -22,7 +22,9 @@ interface KnownTask {
   spec: JobSpec;
   readonly submittedNotBeforeMs: number;
   failures: number;
-  /** True once the job has been manually retried or redriven, after which its delay no longer applies. */
+  /**
+   * True once a user has retried the job, alone or in bulk (a redrive). The job's start delay no longer applies then.
+   */
   wasRetried: boolean;
 }
 
@@ -39,9 +41,9 @@ export interface QueueCheckerModules {
 export class QueueChecker {
   private readonly settings = new Map<string, QueueSettings>();
   private readonly paused = new Set<string>();
-  /** The settings of each queue revision, keyed by queue name and revision. */
+  /** Every version of each queue's settings, keyed by queue name and revision number. */
   private readonly bySetting = new Map<string, QueueSettings>();
-  /** Counts of running jobs, keyed by queue name, and also by queue name plus limit key. */
+  /** The number of running jobs for each queue, and for each combination of queue and `limitKey`. */
   private readonly running = new Map<string, number>();
   private readonly starts = new Map<string, Start[]>();
   private readonly tasks = new Map<string, KnownTask>();

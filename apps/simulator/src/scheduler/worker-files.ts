@@ -27,7 +27,7 @@ export class WorkerFiles {
     return text === undefined ? undefined : JSON.parse(text);
   }
 
-  /** Returns the interface through which the agent reads the files that its guards wrote. */
+  /** Returns the interface through which the agent reads the attempts' files, such as their output and results. */
   attemptFiles(): AttemptFiles {
     const { directory } = this;
     const paths = (key: string) => attemptDirectory(directory, key);

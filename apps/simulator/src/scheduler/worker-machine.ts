@@ -48,7 +48,7 @@ interface RunningAgent {
   readonly session: WorkerSession;
   readonly heartbeats: Heartbeats;
   socket: LocalSocket | undefined;
-  /** True during a graceful shutdown, when the agent must not start a new guard. */
+  /** True during the agent's graceful shutdown. The agent must not start a new guard (job supervisor process) then. */
   stopping: boolean;
 }
 
@@ -63,8 +63,8 @@ export class WorkerMachine {
   readonly table: ProcessTable;
   guard: GuardProcess | undefined;
   /**
-   * When the guard (the process that supervises the jobs) last resumed after being frozen, or Infinity while it is
-   * frozen. A frozen guard can't kill jobs, so the checks must not expect it to do so before this time.
+   * When the guard (the process that supervises the jobs) last resumed after being frozen. Infinity while it is frozen.
+   * A frozen guard can't kill jobs, so the simulation's checks expect no kills before this time.
    */
   guardResumedAtMs = 0;
   private running: RunningAgent | undefined;
@@ -169,7 +169,10 @@ export class WorkerMachine {
     this.obtainGuard(running, () => session.start());
   }
 
-  /** Kills the agent, as SIGKILL does. Its guard sees the socket close. */
+  /**
+   * Kills the agent, as SIGKILL does. The guard (the process that supervises the jobs) sees its socket to the agent
+   * close.
+   */
   crashAgent(machineIsUp = true): void {
     const { running } = this;
     if (running === undefined || !running.process.alive) return;
@@ -220,7 +223,10 @@ export class WorkerMachine {
     ).stop();
   }
 
-  /** Disconnects from the guard or asks it to exit, mirroring the agent's `GuardLink`. */
+  /**
+   * Disconnects the agent from its guard (the process that supervises the jobs). With `retire`, asks the guard to exit
+   * instead. Mirrors the real agent's `GuardLink`.
+   */
   private leaveGuard({ process, socket }: RunningAgent, how: 'leave' | 'retire'): Promise<void> {
     if (socket === undefined) return Promise.resolve();
     if (how === 'leave') {
@@ -244,8 +250,8 @@ export class WorkerMachine {
   }
 
   /**
-   * Connects to the running guard or starts a new one, as the real `GuardLink` does. Calls `first` once a guard has
-   * answered with its welcome message.
+   * Connects the agent to its guard (the process that supervises the jobs), and starts a guard if none is running.
+   * Calls `first` once a guard has answered with its welcome message. Mirrors the real `GuardLink`.
    */
   private obtainGuard(running: RunningAgent, first: () => void): void {
     const { process } = running;
@@ -260,7 +266,7 @@ export class WorkerMachine {
     const socket = guard?.connect(process);
     if (guard === undefined || socket === undefined) return;
     const cancel = process.after(GUARD_WELCOME_TIMEOUT_MS, () => {
-      // The guard didn't respond, so it is assumed to be frozen and is replaced.
+      // The guard (the process that supervises the jobs) didn't respond. Assume that it is frozen, and replace it.
       this.modules.event('guardReplaced');
       guard.die();
     });
@@ -299,7 +305,8 @@ export class WorkerMachine {
   }
 
   /**
-   * Kills the processes that a dead guard left behind, and waits until they are gone. Mirrors the agent's `orphans.ts`.
+   * Kills the job processes that outlived their supervising guard process, and waits until they are gone. Mirrors the
+   * agent's `orphans.ts`.
    */
   private async endOrphans(process: SimulatedProcess, orphans: readonly Orphan[]): Promise<void> {
     const keys = new Set(orphans.map(({ key }) => key));

@@ -5,7 +5,7 @@ import type { JobProcess } from './process-table.js';
 import type { QueueCheckerModules } from './queue-checker.js';
 import { OFFERED } from './workflow-shapes.js';
 
-/** An attempt that holds resources, according to the log. */
+/** An attempt that currently has worker resources reserved, according to the replicated log. */
 interface Holder {
   readonly workerId: string;
   readonly attempt: number;
@@ -99,8 +99,8 @@ export class WorkflowChecker {
     if (part === undefined || parent === undefined) return;
     parent.known.set(childName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
     parent.live -= 1;
-    // Mark the steps that this outcome causes to be skipped right away. If the workflow were cancelled first, the model
-    // would wrongly expect those steps to be cancelled.
+    // This outcome may cause later steps to be skipped. Mark those steps in the model now. Otherwise a later
+    // cancellation of the workflow would make the model wrongly expect them to be cancelled.
     if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(childName(part));
   }
 

@@ -42,9 +42,9 @@ function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
 }
 
 /**
- * Adds the result that the command left to the attempt's final report. If that result can't be read, a successful
- * attempt becomes failed (or lost, if the host is at fault). Otherwise later workflow steps would run without the
- * result.
+ * Adds the content of the command's result file to the attempt's final report. If the file can't be read, a successful
+ * attempt is reported as failed, so that later workflow steps don't run without the result. When the worker's host
+ * caused the read error, the attempt is reported as lost instead.
  */
 function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
@@ -82,8 +82,8 @@ export class GuardedAttempt implements GuardedWork {
   #unitStops = false;
   #hungUpUntilMs = -Infinity;
   /**
-   * Ends the short wait, after the command's exit, for a stop signal or stop request that would explain the exit.
-   * Undefined outside that wait.
+   * Set only while `#awaitStopSignal` waits, after the command's exit, to learn whether the whole service is being
+   * stopped. Calling this function ends that wait.
    */
   #onStopSignal: (() => void) | undefined;
   #timeout: CancelTimer | undefined;
@@ -132,9 +132,10 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Stops the attempt. If this is called several times, the first call determines the attempt's outcome, and later
-   * calls can only make the stop faster. If the command has already exited, only its leftover processes are stopped.
-   * The command's own outcome then stands, unless a service manager such as systemd may have caused the exit.
+   * Stops the attempt. The first call determines the attempt's outcome, and later calls can only make the stop faster.
+   * If the command has already exited, only its leftover processes are stopped, and its exit status normally determines
+   * the outcome. The exception is an exit that a service manager such as systemd may have caused: then `order`
+   * determines the outcome.
    */
   stop(order: StopOrder): void {
     if (this.ended) return;
@@ -149,10 +150,10 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Called when this process (the guard) receives a stop signal. A service manager such as systemd signals every
-   * process of a service, so the command probably got the signal too. If the command now fails, the attempt therefore
-   * counts as lost instead of failed. SIGHUP doesn't stop the service, so after SIGHUP this rule applies only for
-   * `UNIT_STOP_MS`.
+   * Called when this process, which supervises the command, receives a stop signal. A service manager such as systemd
+   * signals every process of a service, so the command probably got the signal too. A failure of the command is
+   * therefore reported as lost instead of failed from now on. SIGHUP doesn't stop the service, so it has that effect
+   * only for the next `UNIT_STOP_MS`.
    */
   unitStops(signal: NodeJS.Signals): void {
     if (signal === 'SIGHUP' && this.#exit === undefined) {

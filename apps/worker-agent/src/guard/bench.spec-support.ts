@@ -33,7 +33,10 @@ export const order: StartOrder = {
   killGraceMs: 0,
 };
 
-/** A guard with a fake host and a manual clock. Firing its timers late simulates a frozen process. */
+/**
+ * A test setup for the guard (the process that runs the jobs), with a fake host and a manual clock. A test simulates a
+ * frozen guard by firing the timers late.
+ */
 export class Bench {
   nowMs = 10_000;
   launched = 0;

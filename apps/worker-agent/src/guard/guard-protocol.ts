@@ -7,10 +7,16 @@ import type { ExecLimits } from '@synod/jobs';
  */
 export const GUARD_PROTOCOL_VERSION = 1;
 
-/** A longer line closes the connection. The limit leaves room for a job's stdin (256 KiB) and environment. */
+/**
+ * The longest allowed message line. A longer line closes the connection. The limit leaves room for a job's stdin (256
+ * KiB) and environment.
+ */
 export const MAX_LINE_BYTES = 16 * 1024 * 1024;
 
-/** The features added since the protocol's first version. The guard announces them in `welcome`. */
+/**
+ * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
+ * its capabilities in its `welcome` message.
+ */
 export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
@@ -21,11 +27,14 @@ export interface HttpRules {
    * internal services.
    */
   readonly privateRedirects: boolean;
-  /** Refuse private networks even for the job's own URL. Default false, since calling internal services is common. */
+  /**
+   * If true, even the job's own URL may not point to a private network. Default false, since calling internal services
+   * is common.
+   */
   readonly forbidPrivate: boolean;
 }
 
-/** The request of an `http` attempt. */
+/** The HTTP request that an attempt of an `http` job sends. */
 export interface RequestOrder {
   readonly method: string;
   readonly url: string;
@@ -50,7 +59,10 @@ export interface StartOrder {
   readonly workerId: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** The task's variables, which are added to the guard's own environment. */
+  /**
+   * The job's environment variables. The command gets them in addition to the variables of the guard process that
+   * starts it.
+   */
   readonly env: Readonly<Record<string, string>>;
   /** The working directory. Empty means the attempt's own directory. */
   readonly cwd: string;
@@ -60,14 +72,17 @@ export interface StartOrder {
   readonly user: string;
   /** How long the attempt may run before it is stopped. 0 means no limit. */
   readonly timeoutMs: number;
-  /** The time between SIGTERM and SIGKILL. */
+  /** When the command is stopped, it gets SIGTERM first and SIGKILL this much later. */
   readonly killGraceMs: number;
   /**
    * The attempt is killed when this much time has passed since the agent sent its last acknowledged heartbeat. 0 means
    * no limit.
    */
   readonly leaseMs: number;
-  /** Resource limits of the process. Requires the guard feature `limits`. */
+  /**
+   * The resource limits of the command's process. Only a guard that lists `limits` in its `welcome` message supports
+   * this field.
+   */
   readonly limits?: ExecLimits;
   /** Absolute paths of the allowed commands. If absent, any command may run. */
   readonly allowCommands?: readonly string[];
@@ -78,15 +93,25 @@ export interface StartOrder {
   readonly confined?: boolean;
   /** Parent of the working directories of attempts that run as another user. Default: a temporary directory. */
   readonly workDirectory?: string;
-  /** The path of each secret's file, by variable or header name. Requires the guard feature `secrets`. */
+  /**
+   * The path of each secret's file, by environment variable or HTTP header name. Only a guard that lists `secrets` in
+   * its `welcome` message supports this field.
+   */
   readonly secretFiles?: Readonly<Record<string, string>>;
   /**
-   * Secret values, in base64, to mask in the command's output or HTTP response, in addition to those in `secretFiles`.
+   * Secret values, in base64, that must be masked in the command's output or the HTTP response. The secrets in
+   * `secretFiles` are masked as well.
    */
   readonly hidden?: readonly string[];
-  /** For a workflow step: the results of earlier steps, by step name. Requires the guard feature `results`. */
+  /**
+   * For a workflow step: the results of earlier steps, by step name. Only a guard that lists `results` in its `welcome`
+   * message supports this field.
+   */
   readonly results?: Readonly<Record<string, string>>;
-  /** The HTTP request to send instead of starting a process. Requires the guard feature `http`. */
+  /**
+   * The HTTP request to send instead of starting a process. Only a guard that lists `http` in its `welcome` message
+   * supports this field.
+   */
   readonly request?: RequestOrder;
 }
 
@@ -94,7 +119,7 @@ export interface StartOrder {
 export interface StopOrder {
   readonly outcome: 'cancelled' | 'lost' | 'timedOut';
   readonly message: string;
-  /** SIGKILL at once, without grace. */
+  /** If true, the processes get SIGKILL at once, without a SIGTERM and a grace period first. */
   readonly immediate: boolean;
 }
 
@@ -103,15 +128,17 @@ export type EndOutcome = 'succeeded' | 'failed' | 'timedOut' | 'cancelled' | 'lo
 /** How an attempt ended. By the time this is sent, its process group is gone and its files are complete. */
 export interface AttemptEnding {
   readonly outcome: EndOutcome;
-  /** Null if a signal killed the command, or if it never ran. */
+  /** The command's exit code. Null if the command was killed by a signal or never ran. */
   readonly exitCode: number | null;
   /** The signal that killed the command, or an empty string. */
   readonly signal: string;
   readonly message: string;
-  /** Unix time in milliseconds, or null if the attempt never started. */
+  /** When the attempt started, as Unix time in milliseconds. Null if it never started. */
   readonly startedAtMs: number | null;
   readonly finishedAtMs: number;
-  /** The HTTP response, or the content of the command's `$SYNOD_RESULT`, in base64. */
+  /**
+   * The attempt's result, in base64: the HTTP response, or what the command wrote to the file named by `$SYNOD_RESULT`.
+   */
   readonly result?: string;
   /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */
   readonly errorType?: HostFault;
@@ -119,17 +146,20 @@ export interface AttemptEnding {
   readonly tails?: { readonly stdout?: string; readonly stderr?: string };
 }
 
-/** `notStarted`: the command certainly never ran. `hostFailed`: the command may have run. */
+/**
+ * How a problem with the worker's host ended an attempt. With `notStarted`, the command certainly never ran. With
+ * `hostFailed`, it may have run.
+ */
 export type HostFault = 'notStarted' | 'hostFailed';
 
-/** The process of an attempt; also the content of its `started.json`. */
+/** Describes the process that runs an attempt. The same data is stored in the attempt's `started.json` file. */
 export interface AttemptProcess {
   readonly key: string;
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
   readonly leaseMs: number;
-  /** The id of both the process and its process group. 0 for an HTTP request. */
+  /** The process id, which is also the id of its process group. 0 for an HTTP job, which has no process. */
   readonly pid: number;
   /** Distinguishes the process from a later process with the same pid. See `ProcessIdentity`. */
   readonly identity: string;
@@ -138,7 +168,10 @@ export interface AttemptProcess {
   readonly cgroup?: string;
 }
 
-/** The guard's view of an attempt. `process` is null if the attempt has not started, or failed to start. */
+/**
+ * The current state of an attempt, as the guard (the process that runs the jobs) reports it. `process` is null until
+ * the attempt has started successfully.
+ */
 export interface AttemptSnapshot {
   readonly key: string;
   readonly jobId: string;
@@ -149,11 +182,17 @@ export interface AttemptSnapshot {
   readonly ending: AttemptEnding | null;
 }
 
-/** The connection details with which the guard reports to the coordinators itself if its agent has died. */
+/**
+ * How to reach the coordinators. If the agent dies, its guard (the process that runs the jobs) uses these details to
+ * report to the coordinators directly.
+ */
 export interface ReportTarget {
   readonly addresses: readonly string[];
   readonly security: Readonly<Record<string, string | boolean>>;
-  /** The worker's description. The guard sends it when it opens a session with a coordinator in place of the agent. */
+  /**
+   * The worker's description. If the agent has died, the guard process opens a session with a coordinator itself and
+   * sends this description.
+   */
   readonly worker: {
     readonly labels: Readonly<Record<string, string>>;
     readonly capacity: number;
@@ -163,7 +202,10 @@ export interface ReportTarget {
 }
 
 export type AgentMessage =
-  /** The first message. The guard answers with `welcome`, and closes the connection of any older agent process. */
+  /**
+   * The agent's first message to its guard (the process that runs the jobs). The guard answers with `welcome`, and
+   * disconnects any older agent process.
+   */
   | {
       readonly type: 'hello';
       readonly version: number;
@@ -172,12 +214,12 @@ export type AgentMessage =
       readonly target: ReportTarget;
     }
   | { readonly type: 'target'; readonly target: ReportTarget }
-  /** Starts an attempt. Sending the same order twice is harmless. */
+  /** Starts an attempt. Sending this message twice for the same attempt is harmless. */
   | { readonly type: 'start'; readonly order: StartOrder; readonly heardAtMs: number }
   | { readonly type: 'stop'; readonly key: string; readonly stop: StopOrder }
   /**
-   * Extends the attempts' leases, because the cluster has acknowledged a heartbeat. Leases now count from `heardAtMs`,
-   * the time since boot at which that heartbeat was sent.
+   * Says that the cluster has acknowledged a heartbeat, which extends the leases of the running attempts. The leases
+   * now count from `heardAtMs`: when that heartbeat was sent, in milliseconds since the host booted.
    */
   | { readonly type: 'heard'; readonly heardAtMs: number }
   /** The agent has saved the results of these attempts to disk, so the guard no longer needs to keep them. */
@@ -191,7 +233,10 @@ export type GuardMessage =
       readonly version: number;
       readonly pid: number;
       readonly attempts: readonly AttemptSnapshot[];
-      /** The guard's {@link GUARD_FEATURES}. Guards of the first release don't send this field. */
+      /**
+       * The optional capabilities that this guard process supports (see {@link GUARD_FEATURES}). A guard from Synod's
+       * first release omits this field.
+       */
       readonly features?: readonly string[];
     }
   | { readonly type: 'started'; readonly process: AttemptProcess }

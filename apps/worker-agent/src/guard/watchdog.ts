@@ -15,18 +15,21 @@ export interface WatchedLease {
    * processes by a marker variable in their environment.
    */
   readonly process: AttemptProcess | null;
-  /** Directory of the attempt. */
+  /** The directory that holds the attempt's files. */
   readonly root: string;
 }
 
-/** A fallback that kills attempts with an expired lease if the guard process is dead or frozen. */
+/**
+ * Kills attempts whose lease has expired. It is a fallback for when the guard, the process that normally kills them, is
+ * dead or frozen.
+ */
 export interface LeaseWatch {
   /**
    * Starts watching the lease of an attempt that is about to start. This is synchronous, so that the lease is enforced
    * even if the guard process dies right after starting the command.
    */
   add(lease: WatchedLease): void;
-  /** Replaces the set of watched leases. */
+  /** Replaces the list of attempts that are to be killed when their leases expire. */
   watch(leases: readonly WatchedLease[]): void;
 }
 
@@ -106,7 +109,7 @@ export class Watchdog implements LeaseWatch {
     this.#leases = leases;
     if (!needsWrite || this.#isWriting || !existsSync('/proc/uptime')) return;
     this.#isWriting = true;
-    // Batch all changes of this event loop turn into one write.
+    // Defer writing the file of lease deadlines, so that all changes in this event loop turn share one write.
     setImmediate(() => this.#write());
   }
 
@@ -131,8 +134,8 @@ export class Watchdog implements LeaseWatch {
       write();
       this.#shell ??= this.#start();
     } catch (error) {
-      // The file of lease deadlines may be out of date now, for example because the disk is full. Stop the watchdog, or
-      // it would kill attempts whose leases have been extended.
+      // Writing the file of lease deadlines failed, for example because the disk is full. Stop the watchdog. Otherwise
+      // it would read the old deadlines and kill attempts whose leases have been extended.
       this.modules.log.warn({ error: messageOf(error) }, 'no watchdog: leases are kept by this guard alone');
       this.stop();
     }
@@ -143,7 +146,7 @@ export class Watchdog implements LeaseWatch {
       stdio: 'ignore',
       detached: true,
     });
-    // If the shell exits, the next heartbeat starts a new shell.
+    // If the watchdog's shell exits, forget it, so that a new shell is started at the worker's next heartbeat.
     shell.once('exit', () => (this.#shell = undefined));
     shell.once('error', (error) => {
       this.#shell = undefined;

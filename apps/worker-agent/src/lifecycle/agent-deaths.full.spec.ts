@@ -204,8 +204,8 @@ describe('SIGTERM', () => {
     const stopped = stop(agent);
     await eventually('it says that it drains', () => session.draining === 'its agent is replaced');
     session.assign('late', 1, FOREVER);
-    // Acknowledge the agent's drain announcement only after that assignment, so that the job arrives while the agent is
-    // already stopping.
+    // The agent has announced that it is stopping. Acknowledge that announcement only after sending the assignment
+    // above, so that the job reaches an agent that is already stopping.
     session.send({ reportsAcknowledged: { sequences: session.sequences } });
     await stopped;
     await processOf(data, 'late');

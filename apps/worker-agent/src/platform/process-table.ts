@@ -31,7 +31,10 @@ function currentBoot(): string {
   return bootId;
 }
 
-/** Returns undefined if the process is gone. Throws if /proc can't be read, as when file descriptors run out. */
+/**
+ * Reads a process's details from /proc. Returns undefined if the process is gone. Throws on other read errors, such as
+ * running out of file descriptors.
+ */
 function processFacts(pid: number): ProcessFacts | undefined {
   const stat = readProcess(pid, 'stat');
   if (stat === undefined) return undefined;
@@ -90,18 +93,20 @@ export function livingProcesses(pids: readonly number[] = allPids()): ProcessFac
   });
 }
 
-/** Sends a signal to a whole group; false when the group is gone. */
+/** Sends a signal to every process in a process group. Returns false if the group no longer exists. */
 export function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
   try {
     process.kill(-group, signal);
     return true;
   } catch (error) {
-    // EPERM means that the group is alive but belongs to another user.
+    // EPERM means that the process group exists but belongs to another user.
     return errnoOf(error) === 'EPERM';
   }
 }
 
-/** Environment that a live process was started with; empty when it may not be read or is gone. */
+/**
+ * Returns the environment variables that a process was started with. Empty if the process is gone or access is denied.
+ */
 export function environmentOf(pid: number): string[] {
   return readProcess(pid, 'environ')?.split('\0') ?? [];
 }

@@ -35,7 +35,9 @@ function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpe
   return { ...spec, timing: Object.fromEntries(timingFields) as unknown as ScheduleTiming };
 }
 
-/** Converts a schedule's timing to its protobuf form. @throws SynodClientError `invalidArgument` */
+/**
+ * Converts a schedule's cron expression or interval to its protobuf form. @throws SynodClientError `invalidArgument`
+ */
 export function timingToWire(timing: ScheduleTiming): WireTimingInput {
   return writeTiming(givenTiming(timing));
 }

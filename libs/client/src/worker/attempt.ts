@@ -30,12 +30,18 @@ export interface HandlerContext {
   readonly fencingToken: string;
   readonly payload: Uint8Array;
   readonly spec: JobSpec;
-  /** In a workflow, the results of earlier successful steps, by name. JSON is parsed, and other text stays a string. */
+  /**
+   * If the job is a workflow step: the results of the earlier successful steps, by step name. JSON results are parsed,
+   * and other results stay strings.
+   */
   readonly results: Readonly<Record<string, unknown>>;
-  /** In an array, a `forEach` or a broadcast, this task's zero-based index. `arraySize` is the number of tasks. */
+  /** This task's zero-based index, if the job is one task of an array job, a `forEach` step or a broadcast. */
   readonly arrayIndex: number | undefined;
   readonly arraySize: number | undefined;
-  /** In a `forEach`, this task's item. A string is passed unchanged, and any other value is encoded as JSON. */
+  /**
+   * The list item to process, if the job is one task of a workflow's `forEach` step. A string item is passed unchanged.
+   * Any other item is encoded as JSON.
+   */
   readonly item: string | undefined;
   /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
   readonly gpus: readonly number[];
@@ -58,7 +64,7 @@ const NO_PAYLOAD = new Uint8Array(0);
 
 /**
  * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
- * per second, so properties are computed lazily where possible.
+ * of these objects per second, so their properties are computed lazily where possible.
  */
 export class HeldAttempt implements HandlerContext {
   readonly jobId: string;

@@ -3,7 +3,7 @@ import { DEFAULT_TTL_MS, DiscoveryError } from '../node-store.js';
 import type { NodeKind } from '../node-store.js';
 import type { ConsulService } from './consul-client.js';
 
-/** Consul allows 64 metadata entries per service, with values of up to 512 characters. */
+/** The longest value that Consul allows in one metadata entry of a service. A service may have 64 such entries. */
 const MAX_VALUE_CHARS = 512;
 const MAX_LABEL_CHUNKS = 50;
 
@@ -52,7 +52,8 @@ export function nodeToService(prefix: string, node: NodeRecord): ConsulService {
 }
 
 function labelChunks(node: NodeRecord): Record<string, string> {
-  // Consul's limit is in bytes, so escape non-ASCII characters to make each character one byte.
+  // Consul limits the size of a metadata value in bytes. Escape non-ASCII characters, so that the text's length equals
+  // its size in bytes.
   const text = JSON.stringify(node.labels).replace(
     /[\u0080-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -32,13 +32,17 @@ export class Liveness {
     for (const node of nodes) {
       gone.delete(node.nodeId);
       const entry = this.renewalsById.get(node.nodeId);
-      // A different record object means that the node registered again, which counts as a renewal.
+      // If the node's record is a different object than before, the node has registered again. Count that as renewing
+      // its registration.
       if (entry?.node !== node || becameLeader) this.renewalsById.set(node.nodeId, { node, atMs: nowMs });
     }
     for (const nodeId of gone) this.renewalsById.delete(nodeId);
   }
 
-  /** The nodes that were not renewed within their TTL. Always empty unless this replica leads. */
+  /**
+   * Returns the nodes that didn't renew their registration within its time to live. Always empty on a replica that
+   * isn't the leader.
+   */
   expired(): readonly NodeRecord[] {
     if (!this.leading) return [];
     const nowMs = this.clock.monotonicMs();

@@ -11,11 +11,17 @@ import { fromRpc } from './remote-errors.js';
 
 export type RegistryClient = InstanceType<typeof services.RegistryService>;
 
-/** The initial and maximum backoff before reconnecting after a stream ends. */
+/**
+ * The first delay before reconnecting after a stream ends. Repeated failures increase the delay up to
+ * `LONGEST_RETRY_MS`.
+ */
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 2_000;
 
-/** Streams the membership from one of several servers, and fails over to the next server when the stream ends. */
+/**
+ * Streams the list of registered nodes from one of several servers. When the stream ends, it connects to the next
+ * server.
+ */
 export class MembershipStream {
   private stream: { cancel(): void } | undefined;
   private failures = 0;

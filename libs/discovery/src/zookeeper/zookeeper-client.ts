@@ -13,7 +13,10 @@ const READ = 1;
 export class ZooKeeperClient {
   constructor(
     private readonly session: Pick<ZooKeeperSession, 'call'>,
-    /** If the session is authenticated, created paths are writable only by that user and readable by everyone. */
+    /**
+     * True if the session is authenticated as a user. Paths that it creates are then writable only by that user, and
+     * readable by everyone.
+     */
     private readonly hasUser: boolean,
   ) {}
 

@@ -1,6 +1,12 @@
-/** Items in a full chunk. Larger chunks make inserts slower; smaller chunks make searches slower. */
+/**
+ * The maximum number of items in one chunk (internal array). Larger chunks slow down inserts, and smaller chunks slow
+ * down searches.
+ */
 const CHUNK_SIZE = 256;
-/** A chunk that shrinks to this size is merged with a neighbour if both together fit into half a chunk. */
+/**
+ * A chunk (internal array) that shrinks to this many items is merged with a neighbour, provided that the merged chunk
+ * is at most half full.
+ */
 const SPARSE_SIZE = CHUNK_SIZE / 8;
 
 /**
@@ -137,7 +143,10 @@ export class OrderedSequence<Item extends Place, Place> {
     this.chunks.splice(chunkAt, 2, chunk.concat(next));
   }
 
-  /** Returns the index of the first chunk whose last item is not before `place`, or the number of chunks if none is. */
+  /**
+   * Returns the index of the chunk where the sort key `place` belongs: the first chunk whose last item sorts at or
+   * after `place`. Returns the number of chunks if `place` sorts after all items.
+   */
   private chunkOf(place: Place): number {
     let low = 0;
     let high = this.chunks.length;

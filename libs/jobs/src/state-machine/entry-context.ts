@@ -16,7 +16,10 @@ export interface EntryContext {
   readUnits?: number;
 }
 
-/** Adds an event about a job to the entry. For a child job, the event also records the job's place in its parent. */
+/**
+ * Records an event about a job for the log entry being applied. For a workflow step or array task, the event also says
+ * which step or task it is.
+ */
 export function emitJobEvent(
   entry: EntryContext,
   { part }: { readonly part: ChildPlace | undefined },

@@ -11,9 +11,9 @@ export interface JobsOptions {
   /** The id of the Paxos group, which is part of each job id. 0 to 1,023, default 0. */
   readonly groupId: number;
   /**
-   * The starting value of the counters for log slots and fencing tokens. Default 0. After a restore from a backup, it
-   * must exceed every slot and token that was used before. It is ignored when the state is loaded from a checkpoint,
-   * which has its own counters.
+   * The starting value of the counters for log slots and fencing tokens. Default 0. After a restore from a backup, the
+   * value must exceed every slot and token used before. This option is ignored when the state is loaded from a
+   * checkpoint, which stores its own counters.
    */
   readonly base: number;
   /**
@@ -34,7 +34,8 @@ export interface JobsOptions {
    */
   readonly maxStagedJobs: number;
   /**
-   * The most unfinished jobs. Default 2,000,000. At the limit, submissions are refused and everything else continues.
+   * The maximum number of unfinished jobs. Default 2,000,000. At the limit, new submissions are refused, but all other
+   * commands still work.
    */
   readonly maxUnfinishedJobs: number;
   /**
@@ -47,14 +48,17 @@ export interface JobsOptions {
    * state, in UTF-16 code units. Default 64 * 2^20. The limit `maxFinishedJobs` applies as well.
    */
   readonly maxFinishedTextUnits: number;
-  /** The most dead letters: failed or expired jobs, kept separately so that they can be retried. Default 20,000. */
+  /** The maximum number of dead letters, which are failed or expired jobs kept for a manual retry. Default 20,000. */
   readonly maxDeadLetters: number;
   /**
    * The maximum total text size of the dead letters (failed or expired jobs that are kept for a retry), in UTF-16 code
    * units. Default 16 * 2^20.
    */
   readonly maxDeadLetterTextUnits: number;
-  /** The most queues that have settings. Default 10,000. Settings for further queues are refused. */
+  /**
+   * The maximum number of queues that may have stored settings. Default 10,000. At the limit, configuring another queue
+   * is refused.
+   */
   readonly maxQueues: number;
   /**
    * The most idempotency keys remembered. Default 100,000. The limit applies separately to two groups: keys with a
@@ -64,8 +68,8 @@ export interface JobsOptions {
   /** How long an idempotency key is remembered, by the state machine's clock. Default 24 h. */
   readonly idempotencyKeyLifetimeMs: number;
   /**
-   * The most records kept for workers that are lost or have left. Default 10,000. The longest offline are dropped
-   * first.
+   * The maximum number of offline workers (lost or shut down) that are remembered. Default 10,000. At the limit, the
+   * worker that has been offline longest is forgotten.
    */
   readonly maxOfflineWorkers: number;
   /**
@@ -108,9 +112,9 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
 };
 
 /**
- * How many replies the state machine remembers for each coordinator, so that it can answer a resent command without
- * applying it twice. A command is refused if its sequence number is this far behind that coordinator's newest. A
- * coordinator avoids the refusal by keeping fewer commands than this in flight.
+ * How many replies the state machine remembers for each coordinator. A resent command gets the remembered reply, and is
+ * not applied twice. A command is refused if its sequence number is at least this far below the newest one from the
+ * same coordinator. So a coordinator must keep fewer commands than this in flight.
  */
 export const CLIENT_SESSION_WINDOW = 4_096;
 

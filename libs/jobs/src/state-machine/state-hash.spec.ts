@@ -11,7 +11,7 @@ import {
   START_MS,
 } from '../testing/machine.spec-support.js';
 
-/** The state after these commands, all in one entry, in this order. */
+/** Returns the hash of the state after applying these commands, in order, as one log entry. */
 function hashAfter(...bodies: readonly Command[]): string {
   const driver = new Driver();
   driver.raiseLevel();

@@ -1,9 +1,8 @@
 /** The time allowed for killing an attempt once its lease has lapsed. */
 const KILL_BUDGET_MS = 500;
 /**
- * Dividing a duration by this number gives the most that two hosts' clocks are assumed to drift apart in that time (0.2
- * %). NTP can speed up or slow down each clock by 0.05 %, which explains half of that. The other half allows for
- * inaccurate oscillators.
+ * Two hosts' clocks are assumed to drift apart by at most 1/500 (0.2 %) of the elapsed time. NTP can speed up or slow
+ * down each clock by 0.05 %, which makes 0.1 % for two clocks. The other 0.1 % allows for inaccurate oscillators.
  */
 const DRIFT_DIVISOR = 500;
 const MIN_MARGIN_MS = 700;
@@ -40,8 +39,8 @@ export function workerLeaseMs(lostAfterMs: number): number {
 export class WorkerLease {
   #heardAtMs = NEVER_MS;
   /**
-   * Measures the gaps between heartbeats for the session that was opened last. `#nextSession` does the same for a
-   * session that is still being opened.
+   * Measures the longest gap between acknowledged heartbeats in the worker's current session with a coordinator.
+   * `#nextSession` measures the same for a session that is still being opened.
    */
   #session = new Silence(NEVER_MS);
   #nextSession = this.#session;
@@ -70,15 +69,18 @@ export class WorkerLease {
     return true;
   }
 
-  /** Whether an attempt with a lease of this length must end now. */
+  /**
+   * True if the last acknowledged heartbeat was sent at least `leaseMs` ago. An attempt with that lease must then be
+   * stopped.
+   */
   hasLapsed(leaseMs: number, nowMs: number): boolean {
     return nowMs - this.#heardAtMs >= leaseMs;
   }
 
   /**
-   * Whether the jobs assigned in the current session are certainly still this worker's. Returns false if, at any time
-   * since the session opened, no heartbeat was acknowledged for `leaseMs`. The coordinators may then have given the
-   * jobs to another worker, and this worker must open a new session to find out.
+   * Whether the jobs assigned in the current session certainly still belong to this worker. Returns false if the
+   * session has ever gone `leaseMs` without an acknowledged heartbeat. The coordinators may then have reassigned the
+   * jobs, and this worker must open a new session to find out.
    */
   isSure(leaseMs: number, nowMs: number): boolean {
     return this.#session.longestMs(nowMs) < leaseMs;

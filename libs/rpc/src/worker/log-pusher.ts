@@ -1,13 +1,13 @@
 import type { WireGetJobLogsResponseInput, WirePushLogsRequestInput, WireTailLogs } from '@synod/wire';
 
 /**
- * The most bytes of job output in one message. Messages are written one at a time. Even so, about 2 MiB can be pending
- * for a slow reader: 1 MiB in the buffer of grpc-js, and 1 MiB in transit.
+ * The most bytes of job output in one message. Although messages are written one at a time, about 2 MiB can pile up for
+ * a slow client: 1 MiB in the buffer of grpc-js, and 1 MiB in transit.
  */
 const CHUNK_BYTES = 64 * 1024;
 /**
- * The most logs that this worker streams at once. It ignores further requests, so the requesting coordinator times out
- * after a few seconds.
+ * The most job logs that this worker streams at once. The worker ignores further requests, and the requesting
+ * coordinator then times out after a few seconds.
  */
 const MAX_TAILS = 256;
 
@@ -59,13 +59,16 @@ export class LogPusher {
       .finally(() => this.#tails.delete(tail));
   }
 
-  /** Cancels all streams when the session ends. Readers request them again through the next session. */
+  /**
+   * Cancels all log streams. Called when the worker's session ends. Clients request the logs again through the next
+   * session.
+   */
   stop(): void {
     for (const tail of this.#tails) tail.stop();
   }
 }
 
-/** One reader of one attempt's log. */
+/** Streams the output of one attempt to one client that is reading it. */
 class LogTail {
   readonly #stream: PushStream;
   #over = false;
@@ -112,7 +115,10 @@ class LogTail {
     await this.#answered;
   }
 
-  /** Handles the end of the call, whether it succeeded or failed. Either way the reader is gone. */
+  /**
+   * Handles the end of the gRPC call that carries the log. Whether the call succeeded or failed, nobody is reading the
+   * log any more.
+   */
   #ended(): void {
     this.#over = true;
     this.#wake();

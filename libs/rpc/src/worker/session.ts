@@ -13,7 +13,10 @@ import { toRpcError } from '../status-details.js';
 import type { CoordinatorAddresses } from './coordinators.js';
 import type { ReportOutbox } from './reports.js';
 
-/** The part of the gRPC session stream that this file uses. `status` is the last event, on success or failure. */
+/**
+ * The methods of the gRPC session stream that this file uses. The stream always emits `status` as its last event, even
+ * after a failure.
+ */
 export interface SessionStream {
   on(event: 'data', listener: (message: WireSessionResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -40,12 +43,14 @@ export interface SessionModules {
 
 /** The callbacks through which a session talks to its worker. */
 export interface SessionOwner {
-  /** Builds the Hello for each new session: the worker's description and the attempts that it holds. */
+  /**
+   * Builds the Hello message that opens each session. The message describes the worker and lists its current attempts.
+   */
   hello(): WireHelloInput;
   welcomed(welcome: WireWelcome, address: string): void;
   /**
    * Handles a coordinator's message: an assignment, cancellation, eviction or log request. Throw if the message can't
-   * be understood. The sender is then a newer version or broken, so the session moves to another coordinator.
+   * be understood, as may happen with a newer or broken coordinator. Throwing moves the session to another coordinator.
    */
   received(message: WireSessionResponse, address: string): void;
   /**
@@ -61,14 +66,17 @@ export interface SessionOwner {
  */
 const WELCOME_TIMEOUT_MS = 5_000;
 
-/** A coordinator that acknowledges no report for this long is assumed to be cut off from the others. */
+/**
+ * If a coordinator acknowledges none of the worker's reports for this long, the worker assumes that this coordinator is
+ * cut off from the other coordinators.
+ */
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
 const GOODBYE_TIMEOUT_MS = 3_000;
 
 /**
- * The range of the random delay before a reconnect. The delay keeps all workers of a dead coordinator from arriving at
- * the next coordinator at once.
+ * The upper bound of the random delay before a reconnect. The delay keeps all workers of a dead coordinator from
+ * arriving at the next coordinator at once.
  */
 const RECONNECT_JITTER_MS = 200;
 
@@ -91,14 +99,17 @@ export class WorkerSession {
   #givenUp: { readonly cause: unknown } | undefined;
   #draining: string | undefined;
   /**
-   * The sequence number of the empty batch of reports that is sent right after a drain request. When the coordinator
-   * acknowledges that batch, the worker knows that the drain request is committed to the replicated log.
+   * The sequence number of the empty batch of reports that follows a drain request (a request to get no more jobs).
+   * Once the coordinator acknowledges that batch, the worker knows that the request is committed to the replicated log.
    */
   #drainSequence = 0;
   #drained: (() => void)[] = [];
   /** Why the worker temporarily can't take work, or undefined if it can. */
   #unhealthyReason: string | undefined;
-  /** Whether the worker has ever reported itself as unhealthy. If so, the cluster may still list it as unhealthy. */
+  /**
+   * True if the worker has ever reported itself as unhealthy. The cluster may then still have the worker marked as
+   * unhealthy.
+   */
   #reportedUnhealthy = false;
   #knowsReady = false;
   #retry: CancelTimer | undefined;
@@ -110,7 +121,7 @@ export class WorkerSession {
     readonly owner: SessionOwner,
   ) {}
 
-  /** Whether a coordinator has welcomed the worker and is still connected. */
+  /** True if a coordinator has accepted the worker's session and is still connected. */
   get isOpen(): boolean {
     return this.#open;
   }
@@ -142,8 +153,8 @@ export class WorkerSession {
 
   /**
    * Moves the session from the coordinator at the address `silent` to the one at `answering`. Does nothing if the
-   * session is no longer at `silent`. The move is needed when a coordinator is cut off from the other coordinators: its
-   * sessions stay open, but it never learns of new assignments for its workers.
+   * session is no longer at `silent`. A coordinator that is cut off from the other coordinators keeps its sessions open
+   * but learns of no new assignments, so its workers have to move.
    */
   leave(silent: string, answering: string): void {
     if (this.#stopped || this.#stream === undefined || this.#address !== silent) return;

@@ -11,10 +11,13 @@ import type { PlanRound } from '../plan-round.js';
 export class LoadHeap {
   private size = 0;
   private readonly workerIndexes: Int32Array;
-  /** Each entry's relative load at the time it was last positioned in the heap. */
+  /**
+   * For each heap entry, the worker's load relative to its capacity when the entry was last moved. The load may have
+   * risen since.
+   */
   private readonly keys: Float64Array;
 
-  /** Builds the heap from the `candidates` that have room. */
+  /** Builds the heap from those workers in `candidates` that have free capacity. */
   constructor(
     private readonly round: PlanRound,
     candidates: readonly number[],
@@ -91,7 +94,10 @@ export class LoadHeap {
     keys[at] = key;
   }
 
-  /** Orders by load. Ties go by worker index, starting at `tieBreakIndex` and wrapping around. */
+  /**
+   * Compares two workers by load. Equal loads are ordered by worker index, starting at `tieBreakIndex` and wrapping
+   * around.
+   */
   private isLess(leftKey: number, leftIndex: number, rightKey: number, rightIndex: number): boolean {
     if (leftKey !== rightKey) return leftKey < rightKey;
     const { tieBreakIndex } = this.round;

@@ -60,7 +60,8 @@ export class SubmissionPlan {
   }
 
   /**
-   * Returns a refusal message if no known worker could run the job. Offline workers count, because they may come back.
+   * Returns a refusal message if no known worker could run the job. Offline workers are considered too, because they
+   * may come back.
    */
   private refusalOf({ spec }: Subject): string | undefined {
     if (!hasDemands(spec) || spec.waitForWorker) return undefined;

@@ -10,9 +10,9 @@ import type { HypotheticalClass } from './hypothetical-view.js';
 /** A hypothetical change to a queue's workers or placement policy, whose effect is to be previewed. */
 export interface PlacementChange {
   readonly queue: string;
-  /** Workers that would join. */
+  /** The workers that the previewed change would add. */
   readonly add: readonly WorkerRecord[];
-  /** The ids of the workers that would leave. */
+  /** The ids of the workers that the previewed change would remove. */
   readonly remove: ReadonlySet<string>;
   /** The placement policy to assume for all of the queue's jobs. If undefined, each job keeps its own policy. */
   readonly placement: Placement | undefined;
@@ -21,8 +21,8 @@ export interface PlacementChange {
 export interface KeyMove {
   readonly key: string;
   /**
-   * The worker that the placement key hashes to before the change. `to` is the worker after it. Undefined if no worker
-   * fits.
+   * The id of the worker that gets jobs with this placement key before the previewed change. `to` is the worker after
+   * the change. Each is undefined if no worker can run the jobs.
    */
   readonly from: string | undefined;
   readonly to: string | undefined;
@@ -31,7 +31,9 @@ export interface KeyMove {
 export interface WorkerEffect {
   readonly worker: WorkerRecord;
   readonly change: 'stays' | 'joins' | 'leaves';
-  /** The fraction of all possible placement keys that hash to this worker, before and after the change. */
+  /**
+   * The fraction of all possible `placementKey` values that hash to this worker, before and after the previewed change.
+   */
   readonly shareBefore: number;
   readonly shareAfter: number;
   /** How many of the queue's ready jobs the scheduler would assign to this worker, before and after the change. */
@@ -55,16 +57,17 @@ export interface SimulatedPlacement {
   readonly movedShare: number;
   readonly leastShare: number;
   /**
-   * The number of ready jobs in the simulation. `placedBefore` counts those that get a worker before the change, and
-   * `placedAfter` those that get one after it. `movedJobs` counts those whose worker differs.
+   * The number of ready jobs that the preview considered. Among these, `placedBefore` get a worker without the
+   * previewed change, `placedAfter` get a worker with the change, and `movedJobs` get a different worker because of the
+   * change.
    */
   readonly jobs: number;
   readonly placedBefore: number;
   readonly placedAfter: number;
   readonly movedJobs: number;
-  /** The number of active attempts on the workers that would leave. */
+  /** The number of active attempts on the workers that the previewed change would remove. */
   readonly attemptsLeaving: number;
-  /** The effect on each worker, sorted by worker id. */
+  /** How the previewed change would affect each worker, sorted by worker id. */
   readonly workers: readonly WorkerEffect[];
 }
 
@@ -153,7 +156,7 @@ function taskNeeds(task: ReadyClass['task']): ReadyClass['task'] {
   return task.kind === 'handler' ? { kind: 'handler', handler: task.handler } : { kind: task.kind };
 }
 
-/** The distinct worker requirements among the queue's jobs. */
+/** Lists what the queue's jobs require of a worker. Requirements that several jobs share are listed once. */
 function needsOf(classes: readonly HypotheticalClass[], active: readonly ActiveJob[]): WorkerNeeds[] {
   const different = new Map<string, WorkerNeeds>();
   for (const { task, workerLabels } of [...classes, ...active]) {
@@ -179,8 +182,8 @@ function changed(workers: readonly WorkerRecord[], { add, remove }: PlacementCha
 }
 
 /**
- * What decides which worker gets a placement key: the hash ring of all workers, and the workers that can run the
- * queue's jobs.
+ * The data needed to find the worker for a job's `placementKey`: the hash ring of all workers, and which workers can
+ * run the queue's jobs.
  */
 interface Owners {
   readonly ring: Ring;
@@ -234,8 +237,9 @@ function sampleShares([one, other]: readonly [Owners, Owners]): Shares {
 }
 
 /**
- * Returns the fraction of placement keys that even an ideal hash function would move. Each worker's fair share of the
- * keys follows from its capacity, and the result is the sum of all increases in those shares.
+ * Returns the smallest fraction of placement keys that must move to another worker, even with an ideal hash function.
+ * Ideally, each worker's share of the keys is proportional to its capacity. The result is the sum of all increases in
+ * those shares from `before` to `after`.
  */
 function leastShare([before, after]: readonly [Owners, Owners]): number {
   const shareIn = (owners: Owners) => {

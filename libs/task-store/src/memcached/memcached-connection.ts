@@ -18,12 +18,12 @@ const LINE_END = '\r\n';
  */
 export class MemcachedConnection {
   private socket: Socket | undefined;
-  /** The timer of the pause after a failure. While it is set, and after `close`, nothing is sent. */
+  /** The timer that ends the pause after a server failure. Nothing is sent to the server while this field is set. */
   private retryTimer: NodeJS.Timeout | undefined;
   private received: Buffer = Buffer.alloc(0);
   /** Callbacks of pending reads, in request order, which is also the order of the replies. */
   private waiters: Waiter[] = [];
-  /** Why the server last failed; empty once it answers again. */
+  /** The reason for the server's last failure. Reset to an empty string when the server answers again. */
   problem = '';
 
   constructor(
@@ -88,7 +88,8 @@ export class MemcachedConnection {
       if (lineEnd < 0) return;
       const line = this.received.toString('latin1', 0, lineEnd);
       const [, length] = /^VALUE \S+ \d+ (\d+)$/.exec(line) ?? [];
-      // Writes use `noreply`, so any line other than a reply to `get` is an error.
+      // The server doesn't answer writes, because they are sent with `noreply`. So any line that isn't a reply to `get`
+      // is an error.
       if (length === undefined && line !== 'END') return this.drop(`it answers: ${line.slice(0, 200)}`);
       const from = lineEnd + 2;
       const to = from + Number(length ?? 0);
@@ -107,8 +108,8 @@ export class MemcachedConnection {
     this.socket = undefined;
     this.problem = problem;
     clearTimeout(this.retryTimer);
-    // After the pause, send a dummy read to test the server. Only a reply clears `problem`, so a coordinator that makes
-    // no reads of its own would otherwise report the cache as unreachable forever.
+    // After the pause, send a dummy read to test the server. Only a reply from the server clears `problem`. Without the
+    // dummy read, a coordinator that never reads would report the cache as unreachable forever.
     this.retryTimer = setTimeout(() => {
       this.retryTimer = undefined;
       void this.get('synod:probe');

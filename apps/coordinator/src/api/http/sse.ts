@@ -6,7 +6,9 @@ export interface SseEvent {
   /** The position to resume from. A reconnecting client sends it as `Last-Event-ID`. */
   readonly id?: string;
   readonly event?: string;
-  /** Sent as one line of JSON. An event without data only advances the client's last event id. */
+  /**
+   * The event's payload, sent as one line of JSON. An event without a payload only updates the client's last event id.
+   */
   readonly data?: unknown;
 }
 
@@ -41,7 +43,8 @@ export async function* sseText(
     isOver = true;
     if (!modules.signal.aborted) yield textOf({ event: 'problem', data: modules.problem(error) });
   } finally {
-    // Close the event source, but don't await that. It finishes closing only after the request is aborted.
+    // Close the iterator of events, but don't await the result. The iterator finishes closing only after the HTTP
+    // request has been aborted.
     if (!isOver) void iterator.return?.().then(undefined, () => undefined);
   }
 }

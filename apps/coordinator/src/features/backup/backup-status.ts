@@ -25,8 +25,8 @@ export function backupFromWire(wire: WireBackupStatus): Omit<PeerBackups, 'id'> 
 }
 
 /**
- * Merges the members' statuses into the newest backup and every member's problem. Returns null if no member has
- * scheduled backups.
+ * Combines the backup statuses of all coordinators. The result has the newest backup and each coordinator's backup
+ * problem. Returns null if no coordinator has scheduled backups.
  */
 export function mergeBackupStatuses(
   members: readonly { readonly id: string; readonly backup: WireBackupStatusInput | null }[],

@@ -26,7 +26,7 @@ export interface RecoverOptions
   extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew'>, Pick<FoundingAccess, 'access'> {
   /** The data directories of the other surviving members. */
   readonly survivors: readonly string[];
-  /** Continue even if some accepted log entries are unreadable. */
+  /** If true, the recovery continues even if some log entries on the surviving members are unreadable. */
   readonly acceptLoss: boolean;
 }
 
@@ -109,7 +109,10 @@ export function loneIdentity(
   };
 }
 
-/** Returns the former group's identity, and its state after applying everything that the survivors accepted. */
+/**
+ * Returns the identity of the group that is being recovered, and that group's state after applying all log entries
+ * found on the surviving members.
+ */
 async function readFormerState(
   options: RecoverOptions,
   others: readonly Survivor[],

@@ -15,7 +15,10 @@ describe('the status of a cluster of three, two of which do not answer', () => {
     pool.close();
   });
 
-  /** The leader that c1 reports. `heardAtMs` is when c1 last received a message from its two peers. */
+  /**
+   * Returns the leader that the coordinator c1 names in its status. `heardAtMs` is when c1 last received a message from
+   * its two peers.
+   */
   async function leaderOf(own: Partial<OwnStatus>, heardAtMs: number): Promise<string | undefined> {
     const peers = ['c2', 'c3'].map((id) => ({ id, address: '127.0.0.1:1' }));
     const replica = { peers: peers.map(({ id }) => ({ nodeId: id, learner: false, heardAtMs })), unfitReason: '' };

@@ -62,8 +62,8 @@ async function watchEvents(
   const cursor = headers['Last-Event-ID'] ?? query['cursor'] ?? '';
   const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
   const watch = watchEventsFromWire(request);
-  // Let this coordinator catch up with the leader first. A watch without a cursor starts at the latest event, and must
-  // not deliver events from writes that were acknowledged before the request.
+  // A watch without a cursor starts at this coordinator's latest event. It must not deliver events from writes that
+  // were acknowledged before the request. So first let this coordinator catch up with the leader.
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
   // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.

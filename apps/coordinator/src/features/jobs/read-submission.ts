@@ -8,11 +8,11 @@ import { MAX_UNSTAGED_JOBS } from './submissions.js';
 
 /** How many jobs are read before yielding to the event loop. Each takes about 10 µs. */
 const SLICE_JOBS = 50;
-/** How many jobs that are identical to their predecessor are read before yielding to the event loop. */
+/** How many jobs to read before yielding to the event loop, when each job is identical to the one before it. */
 const SLICE_IDENTICAL_JOBS = 2_000;
 /**
- * The encoded size above which a job may be a workflow with hundreds of steps. Such a job's steps are decoded in
- * batches, yielding to the event loop between batches.
+ * A job whose encoding is larger than this may be a workflow with hundreds of steps. The steps of such a job are
+ * decoded in batches, with a yield to the event loop between batches.
  */
 const LARGE_JOB_BYTES = 8_192;
 /** The protobuf field numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
@@ -96,8 +96,8 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
 }
 
 /**
- * Pauses between two batches of a submission's jobs, so that other requests can run. Up to `MAX_UNSTAGED_JOBS` jobs, it
- * only yields to the event loop. For larger submissions, `pacer` may impose a longer wait.
+ * Pauses between two batches of a submission's jobs, so that other requests can run. For the first `MAX_UNSTAGED_JOBS`
+ * jobs, the pause is just a yield to the event loop. After that, `pacer` may impose a longer wait.
  */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
   return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();

@@ -64,7 +64,9 @@ export class JoinTokenStore {
     return secret;
   }
 
-  /** Returns the grant of a valid token. Throws NOT_INVITED if the token is unknown, expired or used up. */
+  /**
+   * Returns what a join token entitles its holder to. Throws NOT_INVITED if the token is unknown, expired or used up.
+   */
   find(secret: string, fingerprint: string): Grant {
     const hash = hashOf(secret);
     const found = this.validOnly(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
@@ -74,7 +76,10 @@ export class JoinTokenStore {
     throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
   }
 
-  /** Consumes one use of a token immediately, and resolves when the change is on disk. Rejects with NOT_INVITED. */
+  /**
+   * Counts one use of a join token immediately, and resolves when the new count is on disk. Rejects with NOT_INVITED if
+   * the token isn't valid.
+   */
   async use(secret: string, fingerprint: string): Promise<void> {
     const found = this.find(secret, fingerprint);
     await this.save(this.entries.map((it) => (it === found ? { ...it, uses: it.uses - 1 } : it)));

@@ -7,7 +7,7 @@ import type { LogArchiveLimits } from './log-archive.js';
 export interface LogArchiveOptions {
   readonly directory: string;
   readonly clusterId: string;
-  /** Undefined if logs are not archived. */
+  /** The limits of the archive of job logs. Undefined if logs are not archived. */
   readonly limits: LogArchiveLimits | undefined;
   /** The Redis that stores the logs. If undefined, they are stored in the data directory. */
   readonly redisUrl: string | undefined;
@@ -16,7 +16,9 @@ export interface LogArchiveOptions {
   readonly logger: Logger;
 }
 
-/** Opens the archive for logs that outlive their workers. Returns undefined if archiving is off. */
+/**
+ * Opens the archive that keeps job logs available after their workers are gone. Returns undefined if archiving is off.
+ */
 export async function openLogArchive(options: LogArchiveOptions): Promise<LogArchive | undefined> {
   const { directory, clusterId, limits, redisUrl: url, clock, timers, logger } = options;
   if (limits === undefined) return undefined;

@@ -5,7 +5,8 @@ export interface Piece {
   readonly position: number;
   readonly data: Buffer;
   /**
-   * When the bytes were written, sorted by `position`. Each time applies from its position up to the next element's.
+   * The times at which the bytes were written, sorted by `position`. Each element covers the bytes from its `position`
+   * up to the next element's `position`.
    */
   readonly times: readonly { readonly position: number; readonly timeMs: number }[];
 }
@@ -32,15 +33,18 @@ const NEWLINE = 0x0a;
  */
 const CUT_BYTES = 16 * 1024;
 const CHARACTER_BYTES = 4;
-/** The longest possible line or fragment. Reads fetch this many extra bytes at both ends, to complete cut-off lines. */
+/**
+ * The most bytes in one returned line (longer lines are split). Each read fetches this many extra bytes at both ends of
+ * its range, so that the lines at the edges are complete.
+ */
 const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
 const FIRST_WINDOW_BYTES = 32 * 1024;
 const MAX_WINDOW_BYTES = 2 ** 20;
 const MAX_SCANNED_BYTES = 16 * 2 ** 20;
 
 /**
- * Reads the lines of one stream from a position, forwards or backwards. It fetches one byte range (a window) at a time,
- * and uses larger windows while more lines are needed.
+ * Reads the lines of a job's stdout or stderr from a given offset, forwards or backwards. It fetches one byte range (a
+ * window) at a time, and enlarges the window when it finds too few lines.
  */
 export class StreamLines {
   readonly start: number;
@@ -50,7 +54,7 @@ export class StreamLines {
    * The byte offset up to which the stream has been scanned for lines. When reading backwards, it lies below `start`.
    */
   private edge: number;
-  /** Lines that were read but not yet taken. The next line is at the end of the array. */
+  /** Lines that were read but not yet returned to the caller. The next line to return is at the end of the array. */
   private pending: Line[] = [];
   private windowBytes = FIRST_WINDOW_BYTES;
   private scannedBytes = 0;
@@ -63,7 +67,7 @@ export class StreamLines {
     this.edge = this.start = Math.min(position, source.size);
   }
 
-  /** The offset from which to continue after the lines taken so far. */
+  /** The byte offset at which a later request must continue, to get the lines that have not been returned yet. */
   get reached(): number {
     const next = this.pending.at(-1);
     if (next === undefined) return this.edge;

@@ -48,14 +48,15 @@ export interface PeerRpcModules {
   readonly snapshots: Pick<SnapshotServer, 'serve'>;
   readonly roster: Roster;
   readonly base: number;
-  /** The cluster ids that the group had before each restore or recovery. */
+  /** The earlier ids of this cluster. A cluster gets a new id each time it is restored from a backup or recovered. */
   readonly formerClusterIds: readonly string[];
   readonly needsTokens: () => boolean;
   readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
 }
 
 /**
- * The most requests forwarded by one follower that may be unanswered at once. Followers stay below this on their own.
+ * The most unanswered requests that the leader accepts from one follower that forwards requests. Followers limit
+ * themselves, so they normally stay below this number.
  */
 const MAX_FORWARDED_IN_FLIGHT = 4_096;
 
@@ -69,8 +70,8 @@ export function peerRpcs(modules: PeerRpcModules) {
         let onClosed = (): void => undefined;
         // Send the headers now. Otherwise the sender would never learn that the stream is established.
         stream.sendMetadata(new Metadata());
-        // Read with 'data' events rather than `for await`, whose overhead per message is more than the cost of handling
-        // it.
+        // Read with 'data' events rather than `for await`. The overhead of `for await` would exceed the cost of
+        // handling each message.
         stream.on('data', ({ messages }: WireExchangeRequest) => {
           try {
             for (const wire of messages) {
@@ -150,7 +151,9 @@ function superseded(formerClusterId: string, clusterId: string): Error {
   return failedPrecondition(GROUP_SUPERSEDED, message);
 }
 
-/** Describes this group. The result may go to any caller, so it leaves out the secret key behind join tokens. */
+/**
+ * Describes this group of coordinators. Any caller may get the result, so the secret key for join tokens is left out.
+ */
 export function groupIdentity(
   { clusterId, formerClusterIds, groupId, base, needsTokens }: PeerRpcModules,
   { version, members }: MemberSet,
@@ -166,8 +169,8 @@ export function groupIdentity(
 }
 
 /**
- * Logs a peer that uses another message format, so that operators can find it. The consensus core drops that peer's
- * messages, so the two never vote together.
+ * Writes a log line if a peer uses a different version of the message format, so that operators can find that peer. The
+ * consensus code drops such a peer's messages.
  */
 function checkVersion({ header: { from, formatVersion } }: Message, logger: Logger): void {
   if (formatVersion === MESSAGE_FORMAT_VERSION) return;
@@ -178,8 +181,8 @@ function checkVersion({ header: { from, formatVersion } }: Message, logger: Logg
 }
 
 /**
- * Throws unless the caller is a member of this group, and still has the data directory that the group knows it by. Only
- * such members may fetch snapshots and job history.
+ * Throws unless the caller is a member of this group of coordinators. Also throws if the id of the caller's data
+ * directory differs from the id recorded for that member. Only callers that pass may fetch snapshots and job history.
  */
 export function checkMember(
   modules: PeerRpcModules,

@@ -97,7 +97,7 @@ describe('the leader that measures speed', () => {
     expect(shareOf2(recovered)).toBeCloseTo(0.5, 1);
     // Logged once when the worker became slow, and once when it recovered.
     expect(workers.logged).toEqual(['w2', 'w2']);
-    // No oscillation: the worker's share stays close to half in every second.
+    // The recovered worker's share of the jobs must not oscillate: it stays close to half in every second.
     for (const second of recovered) expect(Math.abs(shareOf2([second]) - 0.5)).toBeLessThan(0.15);
   });
 

@@ -32,16 +32,19 @@ const BATCH_BYTES = 128 * 1024;
 const BATCH_DELAY_MS = 100;
 const RETRY_MS = 1_000;
 /**
- * The target number of jobs in one batch sent to the store. Larger batches cost about 20 % more CPU time per job, and
- * block other Redis clients for longer. The target is ignored while the store is more than `CATCH_UP_LAG_MS` behind, so
- * that only `BATCH_BYTES` limits the batch.
+ * The target number of jobs in one batch sent to the task store. Larger batches cost about 20 % more CPU time per job,
+ * and block other Redis clients for longer. While the store is more than `CATCH_UP_LAG_MS` behind, this target is
+ * ignored and only `BATCH_BYTES` limits a batch.
  */
 const BATCH_JOBS = 250;
 const CATCH_UP_LAG_MS = 1_000;
-/** How often an idle feed asks the store how far it has been filled. This detects a store that has lost its data. */
+/**
+ * How often to ask the task store for its position in the log while there are no jobs to send. Asking detects a store
+ * that has lost its data.
+ */
 const POSITION_INTERVAL_MS = 5_000;
 const MAINTENANCE_INTERVAL_MS = 60_000;
-/** A store that lags by more than this is reported as catching up. */
+/** If the task store is more than this far behind the job history, its status says that it is catching up. */
 const REPORTED_LAG_MS = 10_000;
 
 /**
@@ -54,9 +57,12 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   readonly runsWhileHeld = true;
   private readonly loop: LeaderLoop;
   readonly loops: readonly LeaderLoop[];
-  /** The log position that the store has reached. Undefined means that it must be read from the store. */
+  /**
+   * The position in the log up to which the task store has received finished jobs. If undefined, the store must be
+   * asked for it.
+   */
   private position: string | undefined;
-  /** The store's log position after the last batch that this leader sent. */
+  /** The position in the log that the task store reached with the last batch of jobs that this leader sent. */
   private fedThrough = '';
   private contactedAtMs = -Infinity;
   private maintainedAtMs = -Infinity;
@@ -67,7 +73,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   private isCatchingUp = false;
   private evicted = '';
   private missedJobs = 0;
-  /** The slot that the store had reached at the previous call of `neededFromSlot`. */
+  /** The log slot up to which the task store had received jobs when `neededFromSlot` last asked it. */
   private reachedSlot = 0;
 
   constructor(private readonly modules: TaskStoreFeedModules) {
@@ -91,7 +97,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     this.modules.retained.reset();
   }
 
-  /** Schedules a send. Called when jobs have finished. */
+  /** Schedules the next batch to be sent to the task store. Called when jobs have finished. */
   wake(): void {
     this.loop.wake(BATCH_DELAY_MS);
   }
@@ -142,7 +148,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     }
   }
 
-  /** Returns true if more jobs may be waiting to be sent. */
+  /** Sends one batch of finished jobs to the task store. Returns true if more jobs may be waiting to be sent. */
   private async sendBatch(): Promise<boolean> {
     const { store, retained, logger, clock } = this.modules;
     const from = this.position ?? (await store.position());
@@ -178,7 +184,10 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     return !retained.isEmpty;
   }
 
-  /** Returns the history blocks after `position`, or none while this coordinator's own history has a gap. */
+  /**
+   * Returns the blocks of finished jobs that follow `position` in the job history. Returns none while this coordinator
+   * is still missing a part of that history.
+   */
   private blocksAfter(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
     const { history, appliedSlot } = this.modules;
     return history.missing === undefined ? history.blocksFrom(keyAfter(position), appliedSlot(), maxBytes) : [];

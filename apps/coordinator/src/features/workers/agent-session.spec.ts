@@ -314,8 +314,8 @@ describe('agent sessions', () => {
     const { fencingToken: last } = coordinator.state.refOf(before);
     const lost = { jobId, attempt: 1, fencingToken: { ...last, counter: last.counter + 1 } };
     const first = coordinator.state.assignment(jobId, 'w1');
-    // An assignment must name the job's current revision, and the revision after the lost attempt isn't known here. So
-    // propose four candidates. Only the right one is accepted.
+    // An assignment must name the job's current revision, which this test doesn't know after the lost attempt. So
+    // propose four assignments with different revisions. Only the one with the right revision is accepted.
     const again = [1, 2, 3, 4].map((later) => ({ ...first, jobRevision: first.jobRevision + later }));
     coordinator.apply(
       { type: 'assignJobs', assignments: [first] },

@@ -1,12 +1,12 @@
 import type { MemberSet, NodeId } from '@synod/consensus';
 import type { LogIdentity } from '@synod/storage';
 
-/** A member of the group, as this coordinator knows it. */
+/** A member of the group of coordinators, as far as this coordinator knows. */
 export interface RosterMember {
   readonly id: NodeId;
   /** The member's last known address. */
   readonly address: string;
-  /** False for a learner, which is still joining. */
+  /** True if the member votes. False for a learner: a member that is still joining and only copies the log. */
   readonly votes: boolean;
 }
 
@@ -52,7 +52,7 @@ export class Roster {
     return this.all.find((member) => member.id === id);
   }
 
-  /** Listeners are called after the members or their addresses have changed. */
+  /** Registers a listener that is called after the members or their addresses have changed. */
   onChange(listener: () => void): void {
     this.listeners.push(listener);
   }
@@ -66,8 +66,8 @@ export class Roster {
   }
 
   /**
-   * Records an address for a member that did not come from the member itself. It is used until the member reports its
-   * own address. `id` may be a member that this coordinator doesn't know yet.
+   * Records an address for the member `id` that was learned second-hand. The address is used until the member itself
+   * reports an address. `id` may be a member that this coordinator doesn't know yet.
    */
   suggestAddress(id: NodeId, address: string): void {
     this.moved.set(id, { address, bySelf: false });
@@ -83,7 +83,10 @@ export class Roster {
     if (hasMoved) this.changed();
   }
 
-  /** The members that reported a different address than the log has, with the new address. */
+  /**
+   * The members whose self-reported address differs from their address in the replicated log. Each maps to the
+   * self-reported address.
+   */
   get relocated(): ReadonlyMap<NodeId, string> {
     return new Map([...this.moved].flatMap(([id, { address, bySelf }]) => (bySelf ? [[id, address]] : [])));
   }

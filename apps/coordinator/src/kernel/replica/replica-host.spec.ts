@@ -9,7 +9,9 @@ import type { Leadership } from './replica-host.js';
 
 type Script = (input: Input) => readonly Effect[];
 
-/** A host on a fake core that returns the effects from the test's script. */
+/**
+ * Creates the host that drives a Paxos replica. The replica is a fake, which returns the effects that `script` gives.
+ */
 function setUp(script: Script = () => []) {
   const clock = new VirtualClock();
   const inputs: Input[] = [];

@@ -27,7 +27,10 @@ const RETRY_AFTER_MS = 2_000;
  * quorum.
  */
 const CHUNK_INTERVAL_MS = 25;
-/** How often a keepalive is sent to a member that waits for a snapshot to be created, so that it doesn't time out. */
+/**
+ * How often a keepalive is sent to a member that is waiting for a snapshot to be created. Keepalives stop the member
+ * from timing out.
+ */
 const PREPARING_INTERVAL_MS = 2_000;
 /**
  * A member that fetched a snapshot needs the log entries that follow it. They are kept for that member for at most this
@@ -158,9 +161,9 @@ export class SnapshotServer {
       const reachedSlot = known?.chosenThroughSlot ?? 0;
       const at = Math.max(hold.slot, reachedSlot);
       const gone = known === undefined || !isReachable(known, nowMs);
-      // Stop keeping log entries for a peer that is unreachable, has taken too long or has caught up. Having downloaded
-      // the snapshot doesn't mean caught up, because the log keeps growing meanwhile. So use the slot that the peer
-      // reports.
+      // Stop keeping log entries for a peer that is unreachable, has taken too long or has caught up. Judge "caught up"
+      // by the slot that the peer reports. A finished download isn't enough, because the log keeps growing during the
+      // download.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);
       else slots.push(at);
@@ -169,8 +172,8 @@ export class SnapshotServer {
   }
 
   private holdFor(peer: NodeId, slot: Slot): Hold {
-    // A `Hold` protects the log entries that one peer needs from deletion. Reuse the peer's existing `Hold`, because it
-    // counts all open snapshot streams to that peer.
+    // A `Hold` keeps the log entries that one peer needs from being deleted. Reuse the peer's existing `Hold`, so that
+    // its count of open snapshot streams isn't lost.
     const hold = this.holds.get(peer) ?? { slot, sinceMs: 0, streams: 0 };
     hold.slot = slot;
     hold.sinceMs = this.modules.clock.monotonicMs();

@@ -1,7 +1,8 @@
 import type { Slot } from '@synod/consensus';
 import type { CheckpointRecord, SnapshotOffer } from '@synod/storage';
 
-// The parts of `SnapshotDirectory` that fetching and serving need. Tests and the simulator implement them in memory.
+// The interfaces below are the parts of `SnapshotDirectory` that are needed to send and receive snapshots. Tests and
+// the simulator implement them in memory.
 
 /** A piece of a snapshot. It holds encoded records, and never splits a record. */
 export interface SnapshotChunk {
@@ -11,7 +12,7 @@ export interface SnapshotChunk {
   readonly checksum: number;
 }
 
-/** A snapshot to send to another member: the state right after one slot, in chunks. */
+/** A snapshot to send to another member. It is the replicated state as of one log slot, split into chunks. */
 export interface OutgoingSnapshot {
   readonly info: SnapshotOffer;
   /** Reads one chunk. Rejects if the chunk is unreadable. */
@@ -23,8 +24,9 @@ export interface OutgoingSnapshot {
 /** Provides snapshots for other members. */
 export interface SnapshotSource {
   /**
-   * Returns a snapshot to send. That is the snapshot `resumeId` if it still exists, and otherwise one taken later than
-   * log slot `aboveSlot`. Returns undefined if this node's checkpoint is not later than `aboveSlot`.
+   * Returns a snapshot to send to another member. If the snapshot with the id `resumeId` still exists, returns that
+   * one. Otherwise returns a snapshot of a log slot later than `aboveSlot`, or undefined if this node's checkpoint
+   * isn't that recent.
    */
   latest(wanted: {
     readonly aboveSlot: Slot;

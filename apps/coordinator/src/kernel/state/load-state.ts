@@ -58,7 +58,10 @@ export interface RecoverModules {
   readonly restoring: RestoreModules;
   readonly log: Pick<LogStore, 'identity' | 'recover' | 'read'>;
   readonly checkpoint: Parameters<typeof loadState>[0];
-  /** The checkpoint's state, if it is already in memory and need not be loaded. */
+  /**
+   * The state machine with the checkpoint's content, if the caller already has it in memory. The checkpoint is then not
+   * loaded from disk.
+   */
   readonly checkpointed?: JobsStateMachine | undefined;
   readonly state: Pick<ReplicatedState, 'replace' | 'apply'>;
   readonly logger: Logger;

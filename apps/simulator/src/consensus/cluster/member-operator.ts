@@ -24,7 +24,7 @@ export interface OperatorModules {
  */
 type ChangeRequest =
   | { readonly kind: 'join'; readonly nodeId: NodeId; readonly member: Member }
-  /** Removes a node. If `handsOver` is set and the node is the leader, it transfers leadership first. */
+  /** Removes a node. If `handsOver` is true, a node that is the leader transfers leadership before it is removed. */
   | { readonly kind: 'leave'; readonly nodeId: NodeId; readonly handsOver: boolean };
 
 interface Change {
@@ -53,13 +53,13 @@ const MAX_WIPE_DELAY_MS = 400;
  */
 export class MemberOperator {
   private requests: ChangeRequest[] = [];
-  /** The latest member set seen on a leader. */
+  /** The newest list of members that any leader has reported. */
   private known: MemberSet;
-  /** Removed nodes, each with the version of the first member set that excludes it. */
+  /** The removed nodes. Each maps to the version of the first member list that no longer includes the node. */
   private readonly left = new Map<NodeId, number>();
-  /** The number of removed nodes that are about to be wiped. */
+  /** The number of removed nodes whose disks the simulation is about to wipe. */
   private leaving = 0;
-  /** Node names that can be reused, each with the storage id that the next node of that name will have. */
+  /** The names of removed nodes, which new nodes may reuse. Each maps to the disk id that the new node will have. */
   private readonly free = new Map<NodeId, string>();
   private joined = 0;
 
@@ -105,7 +105,7 @@ export class MemberOperator {
     this.requests.push({ kind: 'leave', nodeId, handsOver });
   }
 
-  /** True if the leader can make no further change now, and all removed nodes have been wiped. */
+  /** True if the leader has no membership change to propose now, and the disks of all removed nodes have been wiped. */
   isIdle(leader: SimulatedHost): boolean {
     const { status } = leader;
     return status !== undefined && this.left.size + this.leaving === 0 && this.possible(leader, status).length === 0;
@@ -138,7 +138,9 @@ export class MemberOperator {
     host.input({ type: 'changeMembers', set });
   }
 
-  /** Handles a newer member set: starts the nodes that it adds, and drops the requests that it fulfils. */
+  /**
+   * Handles a new version of the member list: starts the added nodes, and forgets the change requests that are done.
+   */
   private learn(set: MemberSet): void {
     if (set.version <= this.known.version) return;
     const { fleet } = this.modules;
@@ -177,8 +179,8 @@ export class MemberOperator {
   }
 
   /**
-   * Promotes the joining nodes that have caught up to voters, and removes the members that they replace. Returns the
-   * resulting member list, or undefined if nothing would change.
+   * Computes the member list in which every joining node that has caught up is a voter. Members that those nodes
+   * replace are left out. Returns undefined if the list would not change.
    */
   private promote(status: ReplicaStatus): readonly Member[] | undefined {
     const { members } = status.set;
@@ -190,12 +192,15 @@ export class MemberOperator {
       .filter(({ nodeId }) => !gone.has(nodeId))
       .map((member) => (ready.includes(member) ? { ...member, votes: true } : member));
     const countOf = (all: readonly Member[]): number => all.filter(({ votes }) => votes).length;
-    // Don't grow from one voter to two, because two voters can't tolerate any failure either. Wait until two nodes can
-    // be promoted together.
+    // Don't grow from one voter to two: a group of two tolerates no more failures than a group of one. Wait until two
+    // joining nodes can become voters together.
     return countOf(after) === 2 && countOf(members) === 1 ? undefined : after;
   }
 
-  /** True if a majority of the proposed voters responds to the leader, and a majority has intact disks. */
+  /**
+   * Whether two conditions hold for the voters in `members`: a majority responds to the leader, and a majority has
+   * intact disks.
+   */
   private isSafeChange(members: readonly Member[], host: SimulatedHost, { peers }: ReplicaStatus): boolean {
     const voters = members.filter(({ votes }) => votes).map(({ nodeId }) => nodeId);
     const nowMs = host.ownClock.monotonicMs();
@@ -208,7 +213,7 @@ export class MemberOperator {
   }
 }
 
-/** False for the permanent learners (l1, l2, …), which never vote. */
+/** Whether the node may become a voter. The nodes named l1, l2, … only copy the log and never vote. */
 function mayBecomeVoter(nodeId: NodeId): boolean {
   return !nodeId.startsWith('l');
 }

@@ -41,7 +41,7 @@ export interface CheckpointPlan {
   readonly chunkBytes: number;
 }
 
-/** The highest election priority of a founding node. */
+/** The highest election priority that the simulation gives to one of the cluster's initial nodes. */
 export const MAX_PRIORITY = 2;
 
 export interface NodePlan {
@@ -49,7 +49,7 @@ export interface NodePlan {
   readonly clock: ClockSkew;
 }
 
-/** Everything that a seed determines before the run starts. */
+/** The plan of one simulation run: all choices that are derived from the random seed before the run starts. */
 export interface RunPlan extends BasePlan {
   readonly size: number;
   readonly learners: number;
@@ -69,7 +69,7 @@ export interface RunPlan extends BasePlan {
   readonly meanThinkMs: number;
   readonly maxBurst: number;
   readonly readRate: number;
-  /** The fraction of timeouts after which a client gives up and never learns its command's outcome. */
+  /** The probability that a client gives up after a timeout, and so never learns its command's outcome. */
   readonly giveUpRate: number;
   readonly keys: number;
   readonly paddingBytes: number;
@@ -126,7 +126,8 @@ function planLoad(random: SeededRandom) {
 }
 
 function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm: boolean): NodePlan {
-  // Wall clocks stay within the allowed skew until a fault changes them. Clock rates vary far more than on real hosts.
+  // Keep the offsets between wall clocks within the allowed skew; only an injected fault may exceed it. The clocks'
+  // speeds deliberately vary far more than on real hosts.
   const offsetMs = Math.min(2_000, Math.floor(maxClockSkewMs / 4));
   return {
     priority: random.chance(0.5) ? 0 : random.integer(0, MAX_PRIORITY),
@@ -138,8 +139,8 @@ function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm
 }
 
 /**
- * Picks the rates of network faults, such as message loss and duplication. Each kind of fault is turned off in some
- * runs, because it could hide a bug that another kind would expose ("swarm testing").
+ * Picks the rates of network faults, such as message loss and duplication. One kind of fault can hide a bug that
+ * another kind would expose. So each kind is turned off in some runs ("swarm testing").
  */
 function planLink(random: SeededRandom): LinkFaults {
   return {

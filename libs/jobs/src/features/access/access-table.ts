@@ -24,7 +24,7 @@ export const TOKEN_ROWS: RowKind<ValueEntry<TokenRecord>, TokenRecord> = {
   rowsPerPage: 16,
 };
 
-/** Holds the access mode and all access tokens. */
+/** Holds all access tokens, and the access mode that says whether requests need a token. */
 export class AccessTable {
   private setting: ValueEntry<AccessMode> | undefined = undefined;
   private readonly byId = new Map<string, ValueEntry<TokenRecord>>();
@@ -34,7 +34,7 @@ export class AccessTable {
     private readonly tokenRows: RowTable<ValueEntry<TokenRecord>>,
   ) {}
 
-  /** The access mode, or undefined if it was never set. */
+  /** The access mode, which says whether requests need an access token. Undefined if it was never set. */
   get mode(): AccessMode | undefined {
     return this.setting?.value;
   }

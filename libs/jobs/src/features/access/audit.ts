@@ -16,16 +16,22 @@ export const auditRecord = record({
   principal: text,
   address: text,
   subject: auditSubject,
-  /** The id of the affected job, schedule and so on. For a submission, the queue of its first job. */
+  /**
+   * The id of the object that the action affected, such as a job or schedule. For a submission, it is the queue of the
+   * first job.
+   */
   target: text,
   action: text,
   detail: text,
   /**
-   * Repeats of an action within a minute of `atMs` share one record, and this counts them. For submissions, it counts
-   * the submitted jobs instead.
+   * How many times the action occurred. Repeats within a minute of `atMs` share this one record. For submissions, this
+   * is the number of submitted jobs instead.
    */
   count,
-  /** The schedule or queue settings that the action deleted or replaced. */
+  /**
+   * The previous definition of the schedule that the action deleted or replaced. `formerQueue` is the same for a
+   * queue's settings.
+   */
   formerSchedule: optional(scheduleSpec),
   formerQueue: optional(queueSettings),
 });

@@ -22,7 +22,7 @@ export function checkCaller(
 ): CommandRefusal | undefined {
   if (caller?.trusted === true) return undefined;
   const isOfWorker = auditEventOf(command) === undefined;
-  // Commands from agents and coordinators have no caller.
+  // A command from a worker agent or a coordinator may come without a caller. There is then no token to check.
   if (isOfWorker && caller === undefined) return undefined;
   const token = validToken(state, caller?.tokenId);
   if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
@@ -38,9 +38,9 @@ function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
 }
 
 /**
- * Refuses a command for a worker that was registered with a different access token. There is one exception: a new
- * session may take over the worker's id if the worker is offline or its token is no longer valid. The exception doesn't
- * apply to workers that run `exec` tasks.
+ * Refuses a command for a worker that was registered with a different access token than `tokenId`. The only exception
+ * is opening a new session under the worker's id. That is allowed when two conditions hold. First, the registered
+ * worker doesn't run `exec` tasks. Second, that worker is offline or its token is no longer valid.
  */
 function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
   const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';

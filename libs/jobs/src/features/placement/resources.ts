@@ -6,9 +6,9 @@ export type Resources = Readonly<Record<string, number>>;
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * The prefix of the labels that store a worker's resources. Users can't set labels with this prefix. Storing resources
- * as labels keeps a worker's description the same at every feature level, so workers need not reconnect after an
- * upgrade.
+ * The prefix of the internal labels that store a worker's resources. Users can't set labels with this prefix. Labels
+ * exist at every feature level (version of the replicated behaviour), so workers need not reconnect to announce their
+ * resources after a cluster upgrade.
  */
 const OFFER_PREFIX = '!has.';
 
@@ -26,12 +26,18 @@ export function visibleLabels(labels: Labels): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([name]) => !name.startsWith('!')));
 }
 
-/** What a worker with these labels has left of one resource. */
+/**
+ * Returns the free amount of the resource `name` on a worker: what the worker's labels offer, minus what its attempts
+ * use (`held`).
+ */
 export function freeAmount(labels: Labels, held: Resources | undefined, name: string): number {
   return sum(Number(labels[OFFER_PREFIX + name] ?? 0), -amountOf(held, name));
 }
 
-/** Whether a worker with these labels has `wanted` available in addition to what is already `held`. */
+/**
+ * Whether a worker has enough free resources for `wanted`. The worker's labels say what it offers, and `held` is what
+ * its attempts already use.
+ */
 export function hasResources(labels: Labels, wanted: Resources | undefined, held?: Resources): boolean {
   if (wanted === undefined) return true;
   for (const name in wanted) if ((wanted[name] as number) > freeAmount(labels, held, name)) return false;

@@ -10,9 +10,9 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 
 /**
- * Starts or skips the scheduled runs that the leader found to be due. For each schedule, the command says up to which
- * time the schedule had been processed when the leader looked. If that time has changed since, the schedule's part of
- * the command is refused. Otherwise a run could be processed twice or left out.
+ * Starts or skips the scheduled runs that the leader found to be due. For each schedule, the command includes the time
+ * up to which the leader believed the schedule's runs to be processed. If the schedule now has a different time, its
+ * runs in this command are refused. That check keeps a run from being processed twice or left out.
  */
 export function fireSchedules(state: JobsState, entry: EntryContext, command: FireSchedules): StoredReply {
   return { type: 'schedulesFired', refusals: command.due.map((due) => decide(state, entry, due)) };

@@ -11,13 +11,19 @@ const FROM_MS = 0;
 const THROUGH_MS = 1;
 const COUNT = 2;
 const DECIDED_AT_MS = 3;
-/** The offset of the field that holds the log slot from the created job's id. The field is 0 if no job was created. */
+/**
+ * An array offset within one stored decision. The element there holds the log-slot part of the created job's id, or 0
+ * if no job was created.
+ */
 const JOB_SLOT = 4;
-/** The offset of the field that holds the rest of the created job's id: its group and index, packed into one number. */
+/**
+ * An array offset within one stored decision. The element there holds the group and index parts of the created job's
+ * id, packed into one number.
+ */
 const JOB_REST = 5;
 /**
- * The offset of the field that packs a decision's origin, outcome and reason. Each is an enum index that takes one
- * byte.
+ * An array offset within one stored decision. The element there packs three enum indexes, one byte each: the decision's
+ * `origin`, `outcome` and `reason`.
  */
 const WORDS = 6;
 const LINE = 7;
@@ -57,8 +63,8 @@ export class ScheduleLedger {
   }
 
   /**
-   * Returns a copy of this history with `decision` added. Consecutive decisions of the same kind that created no job,
-   * such as a series of skipped runs, are merged into one entry with a count.
+   * Returns a copy of this schedule's history with `decision` added. Consecutive decisions that are alike and created
+   * no job, such as a series of skipped runs, are merged into one entry with a count.
    */
   with(decision: FiringDecision): ScheduleLedger {
     const { length } = this;

@@ -36,9 +36,9 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
 }
 
 /**
- * Whether the report is for a job that has finished and moved from the replicated state to the history. Such a report
- * is always a duplicate. Only a lost attempt could send its first report this late, and a job with a lost attempt is
- * kept in the replicated state.
+ * Whether the report is for a job that has finished and moved from the replicated state to the job history. Such a
+ * report is always a duplicate. A first report can arrive after its job has finished only if the attempt was declared
+ * lost, and jobs with a lost attempt stay in the replicated state.
  */
 function hasLeft({ featureLevel, options, appliedSlot, lastTokenCounter }: JobsState, report: AttemptReport): boolean {
   const id = parseJobId(report.jobId);
@@ -65,8 +65,8 @@ function applyToActive(
   if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
   if (end === undefined) return starts ? 'applied' : 'duplicate';
   if (end.outcome === 'lost') {
-    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. Tell
-    // `loseAttempt` whether this is such a case.
+    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. So tell
+    // `loseAttempt` whether the worker is being drained.
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     loseAttempt(state, entry, job, end, finishedAtMs, drained);
   } else {
@@ -76,8 +76,8 @@ function applyToActive(
 }
 
 /**
- * Whether a report on an already finished attempt is a duplicate. It is if it only says that the attempt started, or if
- * it describes exactly the ending that is already recorded.
+ * Whether a report on an already finished attempt is a duplicate. A duplicate either says only that the attempt
+ * started, or describes exactly the outcome that is already recorded.
  */
 function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
@@ -86,8 +86,8 @@ function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&
     end.signal === known.signal &&
-    // When an attempt is lost, a note on what happens to the job is appended to the reported message before it is
-    // stored. So for a lost attempt, compare only the start of the stored message.
+    // The stored message of a lost attempt is the reported message plus a note on what happens to the job next. So for
+    // a lost attempt, compare only the start of the stored message.
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
     end.stdoutTail === known.stdoutTail &&

@@ -38,7 +38,10 @@ function idsOf(reply: CommandReply): readonly JobId[] {
   return reply.jobIds;
 }
 
-/** Applies `advanceTime` while anything is due, as the leader does. Returns the number of entries that this took. */
+/**
+ * Applies `advanceTime` commands until no more work is due, as the leader does. Returns the number of log entries
+ * applied.
+ */
 function passTime(driver: Driver): number {
   let entries = 0;
   for (; (driver.machine.nextDueMs ?? Infinity) <= driver.nowMs; entries += 1) driver.command({ type: 'advanceTime' });

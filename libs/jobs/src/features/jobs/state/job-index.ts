@@ -35,7 +35,9 @@ class JobsByWord {
 }
 
 const MAX_SCANNED_FOR_READY = 2_000;
-/** The cost of deserializing one batch of job specs during a search, expressed as a number of scanned jobs. */
+/**
+ * Estimates the cost of a search: deserializing one batch of job specs takes about as long as scanning this many jobs.
+ */
 const UNPACK_SCAN_COST = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
@@ -104,7 +106,9 @@ export class JobIndex {
     return undefined;
   }
 
-  /** Returns the shortest list that contains every job that can match the filter. */
+  /**
+   * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
+   */
   private shortest({ states, queue, schedule = '', worker = '' }: JobFilter): OrderedJobs<JobEntry> {
     const lists = [this.all];
     if (queue !== '') lists.push(this.queues.of(queue));
@@ -115,8 +119,9 @@ export class JobIndex {
   }
 
   /**
-   * Returns the position below which a newest-first search starts. It is the older of `before` and the first job
-   * submitted at or after `untilMs`. This works because jobs are ordered by id, and ids grow with submission time.
+   * Returns the job position at which a newest-first search starts; only older jobs are searched. There are two limits,
+   * and the older one applies: `before`, and the first job submitted at or after `untilMs`. A time can be turned into a
+   * position because the jobs are sorted by id, and ids grow with submission time.
    */
   private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
     const end = untilMs === undefined ? undefined : this.all.firstThat((job) => job.submittedAtMs >= untilMs);
@@ -125,9 +130,9 @@ export class JobIndex {
 }
 
 /**
- * Whether the job belongs in the indexes. Every job does, except the tasks of very large arrays (marked `quiet`), which
- * are looked up through their array instead. Such a task is indexed only if it has finished and its record is being
- * kept.
+ * Whether the job belongs in the indexes. The tasks of very large array jobs (marked `quiet`) are indexed only once
+ * they have finished and their record is kept. Until then they are found through their array job. All other jobs are
+ * always indexed.
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);

@@ -33,13 +33,13 @@ export class JobTable {
   /** Failed and expired jobs, which users may want to inspect or retry. */
   private readonly deadLetters = new FinishedJobs();
   /**
-   * Succeeded and cancelled jobs that are still kept, for example because a worker that was presumed lost may yet
-   * report on one.
+   * Succeeded and cancelled jobs that are still kept in this table. A job is kept, for example, while a worker that was
+   * presumed lost may still send a report about it.
    */
   private readonly finished = new FinishedJobs();
   /**
-   * If true, a finished job that is no longer needed (see `isSettled`) is removed from this table by the same log entry
-   * that finishes it. True from feature level 4.
+   * If true, a job that finishes and is no longer needed (see `isSettled`) is removed from this table at once. The flag
+   * becomes true when the cluster reaches feature level 4.
    */
   private settledLeave = false;
   /** Finished jobs that will be removed from this table once the current log entry has been applied. */
@@ -138,8 +138,8 @@ export class JobTable {
     const leaves = this.leaving.indexOf(job);
     if (leaves >= 0) this.leaving.splice(leaves, 1);
     else this.finishedOf(job).remove(job);
-    // Reset these fields only now, after the job was removed from the list of finished jobs. That list tracks the total
-    // size of its jobs' text, and must subtract the same size that it added for this job.
+    // Reset these fields only after removing the job from the list of finished jobs. That list tracks the total size of
+    // its jobs' text. On removal it must subtract the same size that it once added.
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
     job.failedAttempts = 0;
@@ -204,8 +204,8 @@ export class JobTable {
   }
 
   /**
-   * From now on, removes finished jobs from this table as soon as they are no longer needed (see `isSettled`). Also
-   * removes such jobs that finished earlier. Called when the cluster reaches feature level 4.
+   * Turns on the immediate removal of finished jobs that are no longer needed (see `isSettled`). Unneeded jobs that
+   * finished before this call are removed too. Called when the cluster reaches feature level 4.
    */
   letSettledLeave(): void {
     if (this.settledLeave) return;
@@ -218,16 +218,16 @@ export class JobTable {
   }
 
   /**
-   * Puts a finished job that had been removed back into this table, from its record in the job history. Returns
-   * undefined if another consensus group issued the job's id.
+   * Puts a finished job back into this table, using the job's record from the job history. Returns undefined if the
+   * job's id was issued by a different Paxos group.
    */
   bringBack(record: JobRecord, shared: SharedSpec, order: number): JobEntry | undefined {
     const job = this.entryOf({ ...record, finishedOrder: order }, shared);
     if (job === undefined) return undefined;
     this.add(job);
     this.finishedOf(job).add(job);
-    // The job is back, so stop counting it as removed. Don't go below 0: removals before feature level 4 were not
-    // counted.
+    // The job is in the table again, so subtract it from the count of removed jobs. That count may already be 0,
+    // because jobs removed before feature level 4 were never counted.
     if (job.state === 'succeeded' || job.state === 'cancelled')
       this.left[job.state] = Math.max(0, this.left[job.state] - 1);
     return job;
@@ -251,8 +251,8 @@ export class JobTable {
   }
 
   /**
-   * Adds a job that was read from a checkpoint. Returns undefined if its id is invalid or already in the table. A
-   * finished job must afterwards also be passed to `restoreFinished`.
+   * Adds a job that was read from a checkpoint. Returns undefined if the job's id is invalid or already in the table.
+   * For a finished job, the caller must afterwards call `restoreFinished` too.
    */
   restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
@@ -265,7 +265,10 @@ export class JobTable {
     return job;
   }
 
-  /** Restores the lists of finished jobs. `jobs` must be in finishing order. */
+  /**
+   * Rebuilds the lists of finished jobs when a checkpoint is loaded. `jobs` must be in the order in which they
+   * finished.
+   */
   restoreFinished(jobs: readonly JobEntry[]): void {
     assert(this.finished.size + this.deadLetters.size === 0, 'finished jobs are restored once');
     for (const job of jobs) this.finishedOf(job).add(job);
@@ -324,7 +327,8 @@ export class JobTable {
  * retried it, because a duplicate of the retry request may still arrive.
  */
 function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
-  // A child job can be removed even if it failed, because users inspect and retry its parent job instead.
+  // A child job (a workflow step or array task) can be removed even if it failed. Users inspect and retry the parent
+  // job instead.
   if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }

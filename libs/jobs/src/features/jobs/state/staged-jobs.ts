@@ -8,7 +8,8 @@ import type { RowKind, RowTable } from '../../../checkpoints/rows.js';
 
 const acceptance = record({
   /**
-   * The log slot that accepted the submission. Together with `firstIndex`, it forms the id of this batch's first job.
+   * The log slot of the command that accepted the submission. This slot and `firstIndex` form the id of the first job
+   * in this batch of job specs.
    */
   slot: count,
   firstIndex: count,
@@ -21,7 +22,8 @@ const stagedSlice = record({
   stagingId: text,
   specs: hashedOnce(list(jobSpec)),
   /**
-   * When this batch of job specs was uploaded. Once its submission is accepted, this is the time of acceptance instead.
+   * When this batch of job specs was uploaded. It is overwritten with the current time when the whole submission is
+   * accepted.
    */
   atMs: count,
   accepted: optional(acceptance),
@@ -49,9 +51,9 @@ export const UNCLAIMED_SLICE_LIFETIME_MS = 60_000;
 export class StagedJobs {
   /** The number of job specs in all uploaded batches. */
   jobCount = 0;
-  /** The number of job specs whose submission was accepted, but which have not been turned into jobs yet. */
+  /** The number of job specs that belong to accepted submissions and are still waiting to become jobs. */
   acceptedJobCount = 0;
-  /** The uploaded batch that is next in line to be turned into jobs or dropped. */
+  /** The uploaded batch of job specs that is due next, either to become jobs or to expire. */
   private first: StagedSlice | undefined = undefined;
   private readonly slices: KeyedRows<number, StagedSlice>;
 
@@ -64,8 +66,8 @@ export class StagedJobs {
   }
 
   /**
-   * Returns the next uploaded batch that is due by `timeMs`. If its submission was accepted, the caller creates its
-   * jobs. Otherwise the batch has expired, and the caller drops it.
+   * Returns the next uploaded batch of job specs that is due by `timeMs`. If the batch's submission was accepted, the
+   * caller creates the jobs. Otherwise the batch has expired, and the caller drops it.
    */
   firstDue(timeMs: number): StagedSlice | undefined {
     return this.first !== undefined && dueMs(this.first) <= timeMs ? this.first : undefined;
@@ -81,8 +83,8 @@ export class StagedJobs {
   }
 
   /**
-   * Whether a job is still waiting to be created although its submission was accepted. `slot` and `index` are the parts
-   * of the job's id.
+   * True if the job with this id belongs to an accepted large submission but has not been created yet. `slot` and
+   * `index` are the parts of the job's id.
    */
   awaits(slot: number, index: number): boolean {
     return this.all().some(
@@ -92,8 +94,9 @@ export class StagedJobs {
   }
 
   /**
-   * Stores a batch of job specs that was just uploaded or accepted. The batch is added to the state hash right away.
-   * Otherwise a single later log entry would have to hash all batches, which is slow.
+   * Stores a batch of job specs, when it is uploaded and again when its submission is accepted. The batch is added to
+   * the hash of the replicated state right away. Otherwise one later log entry would have to hash all batches, which is
+   * slow.
    */
   set(slice: StagedSlice): void {
     this.slices.set(slice);
