@@ -1,4 +1,5 @@
-// Keeps the directories of a spec file's processes, with their logs and data, if one of its tests fails.
+// A Jest environment that cleans up the temporary directories of the processes that tests start. If a test fails,
+// directories are kept, so that their logs and data can be inspected.
 const { rmSync } = require('node:fs');
 const { relative } = require('node:path');
 const NodeEnvironment = require('../tools/test/environment.cjs');
@@ -6,7 +7,10 @@ const NodeEnvironment = require('../tools/test/environment.cjs');
 const FAILURE_EVENTS = new Set(['test_fn_failure', 'hook_failure', 'error']);
 
 module.exports = class extends NodeEnvironment {
-  /** Each directory's path, with the test that created it. A directory from `beforeAll` has no test. */
+  /**
+   * Maps the path of each temporary work directory to the test that created it. The value is undefined for a directory
+   * created in `beforeAll`.
+   */
   #directories = new Map();
   #failedTests = new Set();
   #currentTest;

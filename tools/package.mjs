@@ -38,8 +38,8 @@ try {
   if (app === 'cli') layCommandLine();
   else cpSync(built(app), target, { recursive: true, filter: (path) => !path.endsWith(CODE_CACHE_SUFFIX) });
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
-  // Make root the owner. Otherwise, when root unpacks the archive, the files would belong to whoever has the packer's
-  // user id on that host.
+  // Record root as the owner of all files. Otherwise the archive would record the user id of whoever built it.
+  // Unpacking as root would then give the files to whichever user has that id on the target host.
   const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0'] : [];
   execFileSync('tar', [...ofRoot, '-czf', join(packages, `${name}.tgz`), '-C', staging, name], { stdio: 'inherit' });
 } finally {
@@ -77,8 +77,8 @@ function layCommandLine() {
     type: 'commonjs',
     bin: { synod: 'main.cjs' },
     engines: readJson(join(ROOT, 'package.json')).engines,
-    // The native library is for this platform. Declaring it makes npm refuse an install elsewhere, instead of the
-    // coordinator failing at startup.
+    // The package contains a native library that works only on this platform. Declare the platform, so that npm refuses
+    // to install the package elsewhere. Otherwise the coordinator would fail at startup.
     os: [process.platform],
     cpu: [process.arch],
   };

@@ -21,14 +21,16 @@ const WARM_UP_MS = 5_000;
 /** How long to keep measuring after a file is submitted, to include follow-up work such as checkpointing its jobs. */
 const FOLLOW_UP_MS = 1_000;
 /**
- * How long baseline latency is measured just before each file is submitted, so that machine conditions are the same.
+ * How long to measure the latency of the idle case before each job file is submitted. Measuring right before each file
+ * ensures that both measurements see the same machine conditions.
  */
 const QUIET_MS = 3_000;
 
 /**
- * Submits files of 10,000 jobs through the CLI, alternating identical and distinct jobs. Meanwhile other clients submit
- * 200 single jobs a second, a third to each coordinator. Measures the effect on their latency, on leadership and on
- * each member's event loop.
+ * Measures how large submissions disturb a cluster. It submits files of 10,000 jobs through the CLI, alternating
+ * between files of identical jobs and files of distinct jobs. Meanwhile other clients submit 200 single jobs a second,
+ * spread over the three coordinators. The results are the latency of those clients, leader changes, and delays of each
+ * coordinator's event loop.
  */
 export async function measureLarge({ files }: LargeOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 });

@@ -5,7 +5,7 @@ import { latencyRows } from './report.js';
 import type { Row } from './report.js';
 
 export interface OutputOptions {
-  /** How much output the job prints. */
+  /** How much output the measured job prints, in MiB. */
   readonly outputMib: number;
 }
 
@@ -16,13 +16,17 @@ const MAX_MORE_MEMORY_MIB = 128;
 /** The pause between the small probe jobs that run while the large job prints. */
 const PROBE_PAUSE_MS = 100;
 
-/** The kinds of reader that follow the job's output. */
+/**
+ * Who reads the job's output during a measurement: nobody, a client of a coordinator that the agent isn't connected to,
+ * or a client that has stalled.
+ */
 type Reader = 'nobody' | 'a reader through another coordinator' | 'a reader that stands still';
 const READERS: readonly Reader[] = ['nobody', 'a reader through another coordinator', 'a reader that stands still'];
 
 /**
- * Runs a job that prints as fast as it can on a real agent, once for each kind of reader. Measures the CPU and memory
- * of agent, guard and coordinators, and the latency of other jobs.
+ * Runs a job that prints as fast as it can on a real worker agent, once for each entry of `READERS`. Measures the CPU
+ * and memory use of the agent, of its watchdog process (the guard) and of the coordinators. Also measures the latency
+ * of other jobs.
  */
 export async function measureOutput({ outputMib }: OutputOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 1 });
@@ -112,7 +116,7 @@ function read(address: string, jobId: string, reader: Reader): () => Promise<num
       }
     }
   })();
-  // An error is expected only from a reader that was aborted.
+  // The read fails when this benchmark aborts it. Ignore that error, and rethrow any other.
   const settled = reading.catch((error: unknown) => {
     if (!stop.signal.aborted) throw error;
   });

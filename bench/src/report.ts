@@ -44,7 +44,7 @@ export function median(values: readonly number[]): number {
   return Number.isInteger(middle) ? (upper + (sorted[middle - 1] ?? 0)) / 2 : upper;
 }
 
-/** Returns the smallest value that has the share `q` of all values below it, or 0 for an empty list. */
+/** Returns the quantile `q` of the values, such as the 99th percentile for 0.99. Returns 0 for an empty list. */
 export function quantile(values: readonly number[], q: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? 0;

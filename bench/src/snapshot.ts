@@ -21,9 +21,9 @@ const COORDINATORS = 3;
 const COMMANDS_PER_S = 2_000;
 const BATCH_JOBS = 1_000;
 /**
- * How many slots the log keeps in this benchmark, instead of the default 20,000. The load fills this many in half a
- * minute, so a killed member soon falls far enough behind to need a snapshot. For a member that is connected, the
- * others keep up to four times as many slots. That leaves two minutes for the snapshot transfer.
+ * How many old log entries the members keep in this benchmark, instead of the default 20,000. The load produces this
+ * many entries in half a minute, so a killed member soon needs a snapshot to catch up. Once that member reconnects, the
+ * others keep up to four times as many entries for it. That leaves two minutes for the snapshot transfer.
  */
 const KEPT_SLOTS = 5_000;
 /** Time for the JIT compiler to warm up and for queues to settle. */
@@ -82,7 +82,7 @@ export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> 
 /** The member that is restarted and has to catch up. */
 interface ReturningMember {
   id: string | undefined;
-  /** A directory in memory for the member's data. */
+  /** A directory on a RAM disk, which holds this member's data. */
   readonly disk: string;
 }
 
@@ -93,7 +93,8 @@ async function onNewCluster<T>(measure: (cluster: LocalCluster, returning: Retur
     coordinators: COORDINATORS,
     agents: 0,
     coordinatorArgs: ['--log-kept-slots', String(KEPT_SLOTS)],
-    // With SCHED_IDLE the member gets a CPU only while no other process wants it. Every Debian system has `chrt`.
+    // `chrt --idle` gives the restarted member a CPU only while no other process wants one. Every Debian system has
+    // `chrt`.
     coordinatorWrapper: (id) => (id === returning.id ? ['chrt', '--idle', '0'] : []),
   });
   try {

@@ -13,7 +13,10 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
-  /** This tab is loaded once, before the leader is killed. The tests then navigate only by clicking. */
+  /**
+   * The browser tab that the tests use. It is loaded once, before the leader is killed, and is never reloaded: the
+   * tests navigate only by clicking.
+   */
   let page: Page;
   let following: Page;
   let ofAnotherSite: Page;
@@ -45,7 +48,8 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     following = await visitor.open(`${base}/jobs/${jobId}`);
     ofAnotherSite = await visitor.open(`${base.replace('127.0.0.1', 'console.localhost')}/jobs?queue=x`, cluster.token);
     withoutCookie = await visitor.open(`${base}/jobs?queue=x`);
-    // Make the other coordinators answer 401, as if they were on another site to which the browser sends no cookie.
+    // Make the other coordinators answer 401. This imitates coordinators on another domain, to which the browser
+    // doesn't send the login cookie.
     await withoutCookie.route(
       (url) => url.origin !== base && url.pathname === '/v1/me',
       (route) => (withoutCookie.url().startsWith(base) ? route.fulfill({ status: 401 }) : route.continue()),

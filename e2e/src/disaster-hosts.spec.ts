@@ -70,7 +70,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       load.start();
       await servesAgain();
 
-      // One disk is lost: another host takes the member's place.
+      // Scenario: the disk of member `b` is lost, and a coordinator on another host replaces that member.
       await hosts.crash('b');
       loseDisk('b');
       await joinAs('d', 'c4', ' --replaces c2');
@@ -114,8 +114,9 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       // The agents find the restored cluster without being restarted.
       await hasRun(load.jobIds.at(-1) ?? '');
 
-      // Restore the same backup again as a second cluster. Its log starts at a higher slot number (`base`). A worker
-      // that has served this newer cluster must refuse the older cluster.
+      // Restore the same backup once more, as a second cluster on host `e`. The second cluster's log starts at a higher
+      // slot, which marks it as newer. A worker that has served the newer cluster must refuse to return to the older
+      // one.
       await hosts.start('e', restore.replace('a:7401', 'e:7401'));
       await hosts.run('SYNOD_ADDRESS=e:7401 synod cluster release');
       const second = hosts.client('e');

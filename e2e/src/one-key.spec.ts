@@ -3,10 +3,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 
 const CLIENTS = 50;
-/**
- * The number of clients that get their response before the leader is killed. Another `MEANWHILE` clients submit during
- * the kill, and the rest afterwards.
- */
+/** How many clients submit and get their response before the leader is killed. */
 const BEFORE = 10;
 const MEANWHILE = 25;
 

@@ -17,7 +17,8 @@ import {
 const SHORTEST_MS = 3_000;
 const DEFAULT_MS = 10_000;
 
-// These tests show order and outcome. `npm run bench -- recovery` measures how soon jobs run elsewhere.
+// These tests check what happens when a worker is lost, but not how fast. `npm run bench -- recovery` measures how soon
+// the worker's jobs run elsewhere.
 
 describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
   let cluster: LocalCluster;
@@ -117,7 +118,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       await cluster.stop();
     });
 
-    /** Cuts a host off from everything except the file server, so that a surviving attempt could still write. */
+    /**
+     * Cuts a host off from everything except the file server. An attempt that wrongly keeps running on that host can
+     * then still write files, which the test would detect.
+     */
     const cutOff = (host: string): void =>
       isolate(
         network,

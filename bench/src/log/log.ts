@@ -22,8 +22,8 @@ interface ReplicatedLog {
 const VALUE = Buffer.alloc(256, 'x');
 const AT_ONCE = [1, 64, 512];
 /**
- * The fraction of the usual number of writes that a round performs when it writes one value at a time. Writing that way
- * is so slow that a full round would take too long.
+ * Scales down the number of writes for the measurement that writes one value at a time. That mode is so slow that the
+ * full number of writes would take too long.
  */
 const SHARE_OF_SINGLES = 1 / 10;
 const RATE = 'writes';

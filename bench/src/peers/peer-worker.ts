@@ -2,8 +2,9 @@ import { LIBRARIES } from './libraries.js';
 import type { LibraryName } from './libraries.js';
 
 /**
- * A worker process for another job library. Usage: `node peer-worker.cjs LIBRARY ADDRESS PACKAGES`. It prints 0 when it
- * is ready, and then the total of finished jobs whenever that grows.
+ * A worker process for a third-party job library that the benchmarks compare Synod with. Usage: `node peer-worker.cjs
+ * LIBRARY ADDRESS PACKAGES`. The process prints 0 when it is ready. After that, it prints the total number of finished
+ * jobs whenever that number grows.
  */
 async function main(): Promise<void> {
   const [library = '', address = '', packages = ''] = process.argv.slice(2);

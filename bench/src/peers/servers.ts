@@ -11,14 +11,17 @@ type ServerName = 'redis' | 'postgres' | 'etcd';
 
 interface ServerProgram {
   readonly path: string;
-  /** A folder of shared libraries that the system lacks, or empty if none are needed. */
+  /**
+   * The folder with shared libraries that this server needs and the host doesn't have. Empty if no extra libraries are
+   * needed.
+   */
   readonly libraries: string;
 }
 
 /** The third-party servers and npm packages that `tools/peers.mjs` found or downloaded. */
 export interface Installed<N extends ServerName = ServerName> {
   readonly servers: Readonly<Record<N, ServerProgram>>;
-  /** Folder of the npm packages. */
+  /** The folder in which the third-party npm packages are installed. */
   readonly packages: string;
 }
 
@@ -36,7 +39,10 @@ const HOST = '127.0.0.1';
 const NOBODY = 65_534;
 const START_LIMIT_MS = 30_000;
 
-/** A third-party server on loopback. Its data is in a temporary directory that is removed when the server stops. */
+/**
+ * A running third-party server, such as Redis, that the benchmarks compare Synod with. It listens on loopback, and
+ * keeps its data in a temporary directory that is removed when the server stops.
+ */
 export class PeerServer {
   private constructor(
     private readonly child: ChildProcess,
@@ -65,8 +71,8 @@ export class PeerServer {
   }
 
   /**
-   * Starts Postgres with user `bench`, database `postgres` and no password. It flushes before each commit returns, as
-   * by default.
+   * Starts Postgres with user `bench`, database `postgres` and no password. Postgres keeps its default of flushing each
+   * commit to disk before confirming it.
    */
   static postgres({ path, libraries }: ServerProgram): Promise<PeerServer> {
     const initdb = join(dirname(realpathSync(path)), 'initdb');

@@ -36,9 +36,15 @@ export class AppProcess {
     readonly id: string,
     args: readonly string[],
     logFile: string,
-    /** A command prefix, such as `strace -D`. The program itself must remain the direct child process. */
+    /**
+     * A command to run the app under, such as `strace -D`. That command must leave the app as the direct child of this
+     * process.
+     */
     wrapper: readonly string[] = [],
-    /** A folder with another build of the apps. The app then runs with its own folder as working directory. */
+    /**
+     * If set, the app is started from this folder, which holds a different build of the apps. The working directory is
+     * then the app's subfolder there.
+     */
     apps?: string,
   ) {
     const main = apps === undefined ? appMain(app) : join(apps, app, 'main.cjs');
@@ -78,7 +84,10 @@ export class AppProcess {
     return this.stderrText;
   }
 
-  /** Resolves with the parsed ready line from stdout. Rejects if the process exits first. */
+  /**
+   * Waits for the JSON line that the process prints on stdout when it is ready, and returns that line parsed. Rejects
+   * if the process exits first.
+   */
   async ready(): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
     const line = await this.lineThat((text) => text.startsWith('{"ready":true'));
     return JSON.parse(line) as { id: string; address?: string; httpAddress?: string };
@@ -112,7 +121,8 @@ export class AppProcess {
   }
 
   /**
-   * Waits for the process to exit without being signalled. On timeout, the error's cause holds the end of its stderr.
+   * Waits for the process to exit by itself. On timeout, throws an error whose `cause` holds the end of the process's
+   * stderr.
    */
   async waitForExit(): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
     const hasEnded = (): true => {

@@ -7,9 +7,9 @@ const NEWEST = 1 / 8;
 const MARGIN = 3;
 
 /**
- * A moving average of this client's call durations, including calls that timed out. Timeouts grow with this average.
- * Otherwise, when all coordinators or this process are slow, calls would time out and be retried, which adds even more
- * load.
+ * Tracks a moving average of how long this client's calls take, including calls that timed out. The client lengthens
+ * its timeouts as the average grows. With fixed timeouts, calls on a slow cluster would time out and be retried, which
+ * would add even more load.
  */
 export class AnswerTimes {
   private usualMs = 0;
@@ -18,7 +18,7 @@ export class AnswerTimes {
     this.usualMs += (tookMs - this.usualMs) * NEWEST;
   }
 
-  /** The minimum timeout for the next call. */
+  /** The minimum timeout for the next call, based on how long recent calls took. */
   get enoughMs(): number {
     return MARGIN * this.usualMs;
   }

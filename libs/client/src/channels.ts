@@ -21,7 +21,10 @@ export interface ClientSecurity {
   readonly tlsKeyFile?: string;
   readonly tlsCaFile?: string;
   readonly insecure?: boolean;
-  /** The file that contains the cluster key. Workers need it if the cluster has a key. */
+  /**
+   * The path of the file with the cluster key, a secret that the cluster's processes share. Workers need the file if
+   * the cluster uses such a key.
+   */
   readonly clusterKeyFile?: string;
 }
 
@@ -50,7 +53,8 @@ export class Channels {
   private readonly order: readonly string[];
   private index = 0;
   /**
-   * The coordinator in use. Each failover creates a new object, so `moveOnFrom` can tell if one has already happened.
+   * The coordinator that calls currently go to. Each failover stores a new object here. By comparing objects,
+   * `moveOnFrom` can tell whether a failover has happened since a call began.
    */
   private turn: Coordinator | undefined;
   private closed = false;
@@ -137,8 +141,8 @@ export class Channels {
   }
 
   /**
-   * Switches to the next coordinator after a call to `failed` has failed. Does nothing if a switch has already happened
-   * since that call began, so that many calls failing together cause only one switch.
+   * Switches to the next coordinator after a call to the coordinator `failed` has failed. Does nothing if the client
+   * has already switched since that call began. Many calls that fail together thus cause only one switch.
    */
   moveOnFrom(failed: Coordinator): void {
     if (this.turn !== failed) return;

@@ -10,7 +10,10 @@ export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent'>;
 
 /** Selects the jobs that a bulk action applies to. */
 export interface JobSelection {
-  /** At most 10,000 ids. An empty list selects no jobs. With `filter`, only jobs that still match it are selected. */
+  /**
+   * The ids of the jobs to select, at most 10,000. An empty list selects no jobs. If `filter` is also given, a job must
+   * be in this list and match the filter.
+   */
   readonly jobIds?: readonly string[] | undefined;
   readonly filter?: JobSetFilter;
   /**
@@ -56,7 +59,10 @@ export class JobSets {
     return this.act('cancelJobs', checked('CancelJobsRequest', selection), options);
   }
 
-  /** Retries the selected jobs. Unless the filter names states, only failed and expired jobs are retried. */
+  /**
+   * Retries the selected jobs. By default only failed and expired jobs are retried. To retry others, list their states
+   * in the filter.
+   */
   async retry(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
     return this.act('retryJobs', checked('RetryJobsRequest', selection), options);
   }

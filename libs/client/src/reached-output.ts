@@ -4,13 +4,13 @@ import type { Job, LogChunk, LogStreamName, LogTime } from './generated/api-type
 import type { LogOptions } from './types.js';
 
 /**
- * How many of the most recently read bytes are kept per stream. They are compared with the end of the output that the
- * job's record stores, to tell whether all output was read.
+ * How many of the most recently read bytes to remember for each stream. A job's record stores the end of the job's
+ * output. If the remembered bytes match that end, all output has been read.
  */
 const KEPT_BYTES = 4_096;
 /**
- * A job's record stores at most this many bytes from the end of each output stream. If it stores fewer, they are the
- * stream's entire output.
+ * The most bytes that a job's record stores from the end of stdout, and likewise of stderr. A stored tail that is
+ * shorter than this is therefore the stream's entire output.
  */
 const CUT_TAIL_BYTES = 4_096;
 
@@ -48,7 +48,8 @@ export class ReachedOutput {
     const response = readGetJobLogsResponse(wire);
     const { stream, position } = response;
     if (response.attempt < this.attempt) return undefined;
-    // Attempt 0 means "whichever attempt is current". Adopt this response's attempt number, and keep the start offsets.
+    // Attempt 0 means that the caller asked for whichever attempt is current. The response says which attempt that is.
+    // Record its number without resetting the byte offsets that the caller asked for.
     if (this.attempt === 0) this.attempt = response.attempt;
     if (response.attempt > this.attempt) this.goTo(response.attempt);
     const reached = this.positions[stream];
@@ -72,14 +73,18 @@ export class ReachedOutput {
     return { attempt: this.attempt, stream, position, data, truncated, times };
   }
 
-  /** The number of the attempt after the attempt being read, if any. */
+  /**
+   * Returns the number of the job's next attempt, after the attempt whose output is being read. Returns undefined if
+   * there is no later attempt.
+   */
   attemptAfter(job: Job): number | undefined {
     return job.attempts.find(({ attempt }) => this.attempt > 0 && attempt > this.attempt)?.attempt;
   }
 
   /**
-   * Whether the job's output was read to its end. The job's record stores the last bytes of the output, and this
-   * compares them with the last bytes read. A lost attempt has no stored bytes, so it always counts as fully read.
+   * Returns true if the job's output was read to its end. To decide, it compares the last bytes read with the end of
+   * the output that the job's record stores. The record stores no output for a lost attempt, so a lost attempt always
+   * counts as fully read.
    */
   isComplete(job: Job): boolean {
     return STREAMS.every((stream) => {

@@ -5,9 +5,15 @@ export interface HandlerTaskSpec {
   readonly handler: string;
   /** The handler's input, at most 256 KiB. */
   readonly payload?: Uint8Array;
-  /** A value to send as the JSON-encoded payload, instead of `payload`. A job that is read back has only `payload`. */
+  /**
+   * A value to encode as JSON and send as the payload. Use it instead of `payload`. When the job is fetched later, the
+   * encoded bytes appear in `payload`, and `json` is absent.
+   */
   readonly json?: unknown;
-  /** Marks the payload as secret. Only the handler receives it. Anyone who reads the job sees `[synod:secret]`. */
+  /**
+   * If true, the payload is secret, and only the handler receives it. Anyone who reads the job sees `[synod:secret]`
+   * instead.
+   */
   readonly secretPayload?: boolean;
 }
 
@@ -43,15 +49,15 @@ export interface WatchOptions {
   /** Only events for these jobs, at most 1,000. Defaults to all jobs. */
   readonly jobIds?: readonly string[];
   readonly types?: readonly string[];
-  /** Selects only the events of this queue and of its jobs. `schedule` does the same for a schedule. */
+  /** Selects only the events of this queue and of its jobs. */
   readonly queue?: string | undefined;
   readonly schedule?: string | undefined;
   /** Only events for this workflow or array and its child jobs. */
   readonly parent?: string | undefined;
   /**
-   * If set, events are delivered in batches at this interval. A batch has only the latest event for each job, worker,
-   * queue and schedule. It has at most 50 such events; a `changesOmitted` event then says that more may have been left
-   * out.
+   * If set, events are delivered in batches, one every `everyMs` milliseconds. A batch keeps only the latest event for
+   * each job, worker, queue and schedule, and at most 50 events. A full batch is followed by a `changesOmitted` event,
+   * which says that events may have been left out.
    */
   readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -59,16 +65,21 @@ export interface WatchOptions {
 
 export interface LogOptions {
   /**
-   * The attempt to read. Defaults to the last attempt or, with `follow`, the current attempt and all later attempts.
+   * The number of the attempt whose output is read. Without `follow`, the default is the last attempt. With `follow`,
+   * the default is the current attempt and all later ones.
    */
   readonly attempt?: number;
-  /** With `follow`, starts at this attempt and continues with the later attempts. */
+  /**
+   * The number of the first attempt whose output is read. Output of later attempts follows. Use it together with
+   * `follow`.
+   */
   readonly fromAttempt?: number;
-  /** Keeps streaming new output until the job finishes. */
+  /** If true, new output keeps streaming until the job finishes. */
   readonly follow?: boolean;
   /**
-   * Makes the job wait for this reader, as it would when writing to a pipe, instead of dropping unread output. Use it
-   * to receive all of a long output. The job stops waiting for a reader that reads nothing for 10 minutes.
+   * If true, no output is dropped when this client reads too slowly. The job is made to wait instead, as if it wrote to
+   * a full pipe. Use it to receive all of a long output. If the client reads nothing for 10 minutes, the job stops
+   * waiting.
    */
   readonly lossless?: boolean;
   /** The number of bytes to skip in each stream of the first attempt that is read. Use it to resume an earlier read. */
@@ -77,7 +88,7 @@ export interface LogOptions {
 }
 
 /**
- * The outcome that a workflow step requires of a step that it depends on. A skipped step counts as `succeeded`, and a
+ * How a workflow step must have ended for a step that depends on it to run. A skipped step counts as `succeeded`, and a
  * cancelled step as `failed`.
  */
 export type NeededEnd = 'succeeded' | 'failed' | 'finished';
@@ -85,14 +96,14 @@ export type NeededEnd = 'succeeded' | 'failed' | 'finished';
 /** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
 export type Resources = Readonly<Record<string, number>>;
 
-/** The certificates that a join token grants. */
+/** Describes which TLS certificates the holder of a join token may obtain from the cluster. */
 export interface CertificateGrant {
   readonly role: 'coordinator' | 'agent' | 'registry' | 'client';
-  /** How many certificates the token grants. Defaults to one. */
+  /** How many certificates can be obtained with this join token. Defaults to one. */
   readonly uses?: number;
   /**
-   * Restricts the token to certificates with this name. For agents, a trailing `*` matches any suffix. By default any
-   * name is allowed.
+   * If set, the join token can only obtain certificates that are issued to this name. For an agent's certificate, a
+   * trailing `*` matches any suffix. By default, any name is allowed.
    */
   readonly name?: string;
 }

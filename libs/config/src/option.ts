@@ -12,11 +12,14 @@ export interface OptionDefinition<T> {
   readonly group: string;
   /** The placeholder for the value in `--help`, such as `host:port`. Undefined for a boolean flag. */
   readonly valueName: string | undefined;
-  /** Unit of a number, such as `attempts`. */
+  /** The unit of a numeric option, such as `attempts`. */
   readonly unit: string | undefined;
   /** Describes a valid value for error messages, such as `an integer from 1 to 10000`. */
   readonly expectation: string;
-  /** Returns a more specific hint than `expectation` for a rejected value, if there is one. */
+  /**
+   * A function that explains why a value was rejected, more specifically than `expectation` does. It returns undefined
+   * if it has nothing to add.
+   */
   readonly complaint: ((written: unknown) => string | undefined) | undefined;
   /** The allowed range or choices, for `--help`. Empty if the value is unrestricted. */
   readonly range: string;
@@ -29,7 +32,7 @@ export interface OptionDefinition<T> {
   readonly secret: boolean;
   /** Converts the text of a flag or environment variable to the value that `schema` validates. */
   readonly decode: (text: string) => unknown;
-  /** Validates a decoded value or a value from the YAML file. */
+  /** Validates the option's value, which comes either from `decode` or directly from the YAML file. */
   readonly schema: z.ZodType<unknown>;
 }
 
@@ -204,7 +207,7 @@ export interface SizeSettings extends CommonSettings<number> {
   readonly maxBytes: number;
 }
 
-/** A size in bytes, written as `64Mi`, `2g` or a plain number. */
+/** Defines an option whose value is a size in bytes, written as `64Mi`, `2g` or a plain number. */
 function size<const S extends SizeSettings>(settings: S): OptionDefinition<ValueOf<number, S>> {
   const range = `${formatSize(settings.minBytes)} to ${formatSize(settings.maxBytes)}`;
   return build<number, S>(settings, {
@@ -246,7 +249,7 @@ export function isAddress(text: string): boolean {
   return port !== undefined && Number(port) <= 65_535;
 }
 
-/** A single `host:port` address. */
+/** Defines an option whose value is one `host:port` address. */
 function address<const S extends CommonSettings<string>>(settings: S): OptionDefinition<ValueOf<string, S>> {
   return build<string, S>(settings, {
     valueName: 'host:port',
@@ -268,7 +271,7 @@ function addresses<const S extends ListSettings>(settings: S): OptionDefinition<
   });
 }
 
-/** An `http:` or `https:` URL. */
+/** Defines an option whose value is an `http:` or `https:` URL. */
 function url<const S extends CommonSettings<string>>(settings: S): OptionDefinition<ValueOf<string, S>> {
   return build<string, S>(settings, {
     valueName: 'url',
@@ -312,7 +315,7 @@ function keyValues<const S extends KeyValuesSettings>(
 }
 
 /**
- * Builders for option definitions. Each takes a `summary`. Unless it also has a `default` or `required: true`, the
- * option's value may be undefined.
+ * Functions that define an option, one for each type of value. Each function takes settings that include a `summary`.
+ * The option's value may be undefined unless the settings include a `default` or `required: true`.
  */
 export const option = { string, integer, boolean, choice, durationMs, size, list, address, addresses, url, keyValues };

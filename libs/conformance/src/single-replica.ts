@@ -10,8 +10,8 @@ export class SingleReplica {
   private down = false;
 
   /**
-   * Returns a fake leader. It doesn't receive renewals by itself: pass a `heard` callback to `follower` to forward
-   * them.
+   * Returns a fake leader. The leader is not told when a fake follower renews a node's registration. To forward those
+   * renewals, pass a `heard` callback to `follower`.
    */
   leader(): ReplicatedNodes {
     return { ...this.view(), leading: () => !this.down };

@@ -4,7 +4,10 @@ import type { ReplicaOptions } from './options.js';
 import type { Outbox } from './outbox.js';
 import type { NodeId } from './types.js';
 
-/** State shared by all components of one replica. Time advances only with `timerTick`. */
+/**
+ * The state that all components of one replica share. The replica reads no clock: its time advances only when it
+ * receives a `timerTick` input.
+ */
 export interface Environment {
   readonly nodeId: NodeId;
   readonly options: ReplicaOptions;
@@ -15,6 +18,9 @@ export interface Environment {
   wallMs: number;
   /** False while the disk is full. No component may then write, or start work that needs a write. */
   mayWrite: boolean;
-  /** The leader as of the last step: the node that this node follows, or this node if it leads. */
+  /**
+   * The id of the leader, as known after the replica handled its last input. It is this node's own id if this node
+   * leads.
+   */
   leader: NodeId | undefined;
 }

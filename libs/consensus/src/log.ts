@@ -35,7 +35,7 @@ export class EntryLog {
     return this.lowest;
   }
 
-  /** Highest slot ever held. */
+  /** The highest slot for which this log has ever had an entry in memory. */
   get highestSlot(): Slot {
     return this.highest;
   }
@@ -72,8 +72,8 @@ export class EntryLog {
   }
 
   /**
-   * Drops the oldest applied entries until they take at most `maxCachedBytes`. Stops at an entry that is not on disk
-   * yet.
+   * Drops the oldest applied entries from memory, until the remaining applied entries take at most `maxCachedBytes`.
+   * Stops early at an entry that is not on disk yet.
    */
   evict(maxCachedBytes: number, durableToken: number): void {
     while (this.appliedBytes > maxCachedBytes && this.lowest <= this.appliedThrough) {
@@ -87,7 +87,10 @@ export class EntryLog {
     }
   }
 
-  /** Drops the entries through `slot` after the log on disk was trimmed. All of them must be applied. */
+  /**
+   * Drops the entries up to and including `slot` from memory, after they were deleted from the log on disk. All of
+   * those entries must already be applied.
+   */
   trimThrough(slot: Slot): void {
     for (; this.lowest <= slot; this.lowest += 1) {
       this.appliedBytes -= this.held.get(this.lowest)?.sizeBytes ?? 0;

@@ -34,15 +34,15 @@ export class Repair {
     this.damaged = damagedSlots.filter((slot) => this.matters(slot)).sort((left, right) => left - right);
   }
 
-  /** The number of records that await repair. */
+  /** The number of damaged log entries that await repair. */
   get length(): number {
     return this.damaged.length;
   }
 
   /**
-   * True if the slot's log record is damaged. When a peer asks for such a slot, this node answers that the slot was
-   * trimmed, rather than making the peer wait for the repair. Otherwise two nodes with the same damaged slot could wait
-   * for each other forever (invariant P19).
+   * True if this node's copy of the slot's log entry is damaged. When a peer asks for such an entry, this node answers
+   * that the entry was deleted, rather than making the peer wait for the repair. Otherwise two nodes with the same
+   * damaged slot could wait for each other forever (pitfall P19).
    */
   isUnreadable(slot: Slot): boolean {
     return this.givenUp.has(slot) || this.damaged.includes(slot);
@@ -94,8 +94,9 @@ export class Repair {
   }
 
   /**
-   * Rewrites the slot's record if the entry is still in memory, and otherwise requests it from a peer. Gives up on the
-   * slot if all peers have trimmed it. Returns false if no peer can be asked yet.
+   * Tries to repair one damaged log entry. If the entry is still in memory, it is written to disk again. Otherwise it
+   * is requested from a peer. The repair is abandoned once all peers have deleted the entry. Returns false if no peer
+   * can be asked yet.
    */
   private tryRepair(slot: Slot): boolean {
     const { env, acceptor, catchup } = this;

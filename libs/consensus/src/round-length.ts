@@ -1,20 +1,29 @@
 import type { NodeId } from './types.js';
 
-/** How many rounds late a reply may be and still count as a round-trip measurement. */
+/**
+ * How many recent election rounds have their start time remembered. A reply to an older round is ignored, because its
+ * round-trip time can't be computed.
+ */
 const REMEMBERED_ROUNDS = 64;
 /**
- * After a late reply, the election round's length is multiplied by this factor. The factor is small, so that a single
- * pause has little effect, while lasting slowness compounds quickly.
+ * An election round (the wait for peers' replies) is lengthened by this factor after a late reply. The factor is small,
+ * so one late reply changes little. Repeated late replies still lengthen the round quickly.
  */
 const GROWTH = 1.5;
-/** After a round without late replies, the round's length is multiplied by this factor. */
+/**
+ * An election round (the wait for peers' replies) is shortened by this factor after each round in which no reply was
+ * late.
+ */
 const SHRINKAGE = 0.8;
 /**
- * An election round never shrinks below this multiple of the slowest recent round trip. Otherwise replies would be late
- * again.
+ * An election round never shrinks below this multiple of the slowest recent round-trip time. With a shorter round,
+ * replies would arrive after the round has ended.
  */
 const ROOM = 1.5;
-/** After each round, the slowest recent round trip is multiplied by this factor, so that it is gradually forgotten. */
+/**
+ * The remembered slowest round-trip time is multiplied by this factor after each election round, so that an old slow
+ * reply gradually stops counting.
+ */
 const FADING = 0.9;
 /**
  * An election round grows to at most this multiple of its configured length. If replies take even longer than that, the
@@ -22,11 +31,13 @@ const FADING = 0.9;
  */
 const MAX_STRETCH = 16;
 
-/** The replies that an election round depends on. */
+/** Says whose replies this node needs during an election round. */
 export interface Awaited {
   /** The leader that this node follows, if any. */
   readonly leader: NodeId | undefined;
-  /** The number of peers needed for a quorum; undefined if this node only needs its leader's reply. */
+  /**
+   * How many peers must reply for this node to have a quorum. Undefined if this node waits only for the leader's reply.
+   */
   readonly peers: number | undefined;
 }
 
@@ -47,7 +58,7 @@ export class RoundLength {
   /** The start time of each recent round, indexed by round number modulo `REMEMBERED_ROUNDS`. */
   private readonly startedAtMs = new Float64Array(REMEMBERED_ROUNDS);
   private readonly repliesTo = new Uint16Array(REMEMBERED_ROUNDS);
-  /** The last round that each peer replied to, for ignoring duplicate and replayed replies. */
+  /** The latest election round that each peer has replied to. Used to ignore duplicate and outdated replies. */
   private readonly repliedTo = new Map<NodeId, number>();
 
   constructor(private readonly baseMs: number) {
@@ -74,12 +85,15 @@ export class RoundLength {
     if (peer !== awaited.leader && replies !== awaited.peers) return;
     const tookMs = now.ms - (this.startedAtMs[place] ?? now.ms);
     if (tookMs > this.currentMs) this.late = true;
-    // Remember the slowest round trip, but cap it at GROWTH times the round's length. Without the cap, a single pause
+    // Remember the slowest round trip, which limits how far later rounds may shrink. Cap the value, or a single pause
     // of several seconds would keep the rounds long.
     this.slowestMs = Math.max(this.slowestMs, Math.min(tookMs, GROWTH * this.currentMs));
   }
 
-  /** Adjusts the length after a round that ran its full time. Returns true if the next round is longer. */
+  /**
+   * Adjusts how long the next election round lasts. Call it when a round's time has run out. Returns true if the next
+   * round is longer than the last.
+   */
   ended(): boolean {
     const { baseMs, late, slowestMs, currentMs: before } = this;
     if (late) this.currentMs = Math.min(before * GROWTH, baseMs * MAX_STRETCH);

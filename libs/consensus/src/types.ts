@@ -4,7 +4,7 @@
  */
 export type NodeId = string;
 
-/** Position in the replicated log, from 1; 0 means none. A safe integer. */
+/** A position in the replicated log, counted from 1. The value 0 means "no slot". Always a safe integer. */
 export type Slot = number;
 
 /**
@@ -23,19 +23,23 @@ export interface Member {
   /** The address at which peers reach the member. This library only stores it for the application. */
   readonly address: string;
   /**
-   * Identifies the data directory that the member joined with, so that a node with a wiped disk can't pass for it
-   * (invariant I10). Empty for the group's initial members.
+   * The id of the data directory that the member joined with. A node whose disk was wiped has a different id, and so
+   * can't act as this member (invariant I10). Empty for the group's initial members.
    */
   readonly storageId: string;
-  /** False for a learner, which receives and applies the log but counts in no quorum. */
+  /**
+   * True if the member votes. A member without a vote (a learner) receives and applies the log, but doesn't count
+   * towards a quorum.
+   */
   readonly votes: boolean;
   /**
-   * The member to remove when this non-voting member becomes a voter. This library only stores it for the application.
+   * The member that this new member replaces. The old member is removed when the new member gets its vote. This library
+   * only stores the value for the application.
    */
   readonly replaces?: NodeId;
 }
 
-/** The members of the group, in force from one slot until the next change. */
+/** One version of the group's membership. It applies to all log slots until the next membership change. */
 export interface MemberSet {
   /** The version of the membership: 0 for the group's initial members, plus 1 for each change. */
   readonly version: number;
@@ -60,7 +64,7 @@ export interface AcceptedEntry {
   readonly entry: Entry;
 }
 
-/** An entry and its slot, for contexts in which the ballot is implied. */
+/** A log entry and its slot, without a ballot. Used where the ballot is known from the context. */
 export interface SlotEntry {
   readonly slot: Slot;
   readonly entry: Entry;

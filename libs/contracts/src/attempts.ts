@@ -133,8 +133,8 @@ export function attemptToWire(record: AttemptRecord): WireAttemptInput {
 export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
   /**
-   * Set if a schedule submitted the job: the schedule and the scheduled time. On the wire, both are part of the job's
-   * spec, so `assignmentFromWire` leaves this field unset.
+   * Set if a schedule submitted the job. Holds the schedule's id and the time for which the run was scheduled. These
+   * values travel to the worker inside the job's spec, so `assignmentFromWire` leaves this field unset.
    */
   readonly firing?: Firing;
   /** The input of a workflow step or array task. Set only on the sending side: `assignmentFromWire` leaves it unset. */
@@ -175,7 +175,10 @@ const NOT_FOR_WORKERS = [
   'constraints',
 ] as const;
 
-/** Removes the fields that only matter before or after an attempt, since the worker doesn't need them. */
+/**
+ * Returns the spec without the fields that a worker doesn't need. Those fields matter only before an attempt starts or
+ * after it ends.
+ */
 function forWorker(spec: JobSpec): JobSpec {
   if (NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
@@ -212,7 +215,7 @@ export function heartbeatFromWire(wire: {
 export interface Heartbeat {
   readonly workerId: string;
   readonly incarnation: number;
-  /** Increases with each heartbeat, until the worker restarts. */
+  /** The heartbeat's sequence number. It increases with each heartbeat, and starts over when the worker restarts. */
   readonly sequence: number;
   readonly load?: WorkerLoad;
 }

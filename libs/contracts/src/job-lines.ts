@@ -12,7 +12,7 @@ export interface LinesQuery {
   readonly jobId: string;
   /** The number of the attempt whose output to read. Undefined selects the last attempt. */
   readonly attempt: number | undefined;
-  /** Undefined selects both stdout and stderr. */
+  /** The output stream to read. Undefined selects both stdout and stderr. */
   readonly stream: StreamName | undefined;
   /** The position in each stream to read from. Infinity means the end of the stream. */
   readonly place: Readonly<Record<StreamName, number>>;

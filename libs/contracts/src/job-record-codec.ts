@@ -21,7 +21,7 @@ export function decodeJobRecord(bytes: Uint8Array): JobRecord {
   if (!isObject(record) || typeof record.jobId !== 'string') throw damagedRecord('jobId');
   if (!isObject(record.spec) || !Array.isArray(record.attempts)) throw damagedRecord('spec or attempts');
   record.finishedAtMs ??= undefined;
-  // The oldest records don't have this field.
+  // Records written by early versions have no `drainedAttempts` field.
   record.drainedAttempts ??= 0;
   for (const attempt of record.attempts as Record<string, unknown>[]) {
     attempt.startedAtMs ??= undefined;

@@ -24,7 +24,7 @@ export interface ShowPlacementQuery {
 export interface SimulatePlacementQuery {
   readonly queue: string;
   readonly add: number;
-  /** The capacity of each added worker. Undefined copies it from an existing worker. */
+  /** The capacity of each worker that the simulation adds. If undefined, the capacity of an existing worker is used. */
   readonly addCapacity: number | undefined;
   readonly addLabels: Readonly<Record<string, string>> | undefined;
   readonly remove: readonly string[];

@@ -18,8 +18,8 @@ import type { IntegerRule, TextRule, Violations } from './violations.js';
 export type Rule<Value> = (value: unknown, violations: Violations, prefix: string, field: string) => Value;
 
 /**
- * The validation rules for a message, one for each property. The rule for an optional property may be left out. The
- * field's type is then still checked, and an empty value omits the property.
+ * The validation rules for a protobuf message, one for each property of the result. An optional property needs no rule.
+ * Without a rule, only the field's type is checked, and an empty value is left out of the result.
  */
 export type Rules<Read> = {
   readonly [Name in keyof Read]: Rule<object extends Pick<Read, Name> ? Read[Name] | undefined : Read[Name]>;
@@ -28,11 +28,11 @@ export type Rules<Read> = {
 export type Reader<Read> = (wire: object, prefix: string, violations: Violations) => Read;
 
 /**
- * Builds a function that validates a protobuf message and converts it to a domain object. That function records errors
- * in a list of violations, and its result is valid only if it added none.
+ * Builds a function that validates a protobuf message and converts it to a domain object. That function adds any
+ * errors to a list of violations. Use its result only if no errors were added.
  *
- * Each rule produces one property, even if the message has no field of that name. The fields listed in `apart` are
- * skipped, because the caller reads them itself.
+ * Each rule produces one property of the result, even if the message has no field of that name. `apart` lists
+ * fields to skip, because the caller reads them itself.
  */
 export function messageReader<Read extends object>(
   message: string,
@@ -67,10 +67,10 @@ export const integer =
   (value, violations, prefix, field) =>
     violations.integer(prefix, field, value, rule);
 
-/** A rule for a non-negative 64-bit number. */
+/** The validation rule for a field that holds a non-negative 64-bit integer. */
 export const unsigned: Rule<number> = (value, violations, prefix, field) => violations.unsigned(prefix, field, value);
 
-/** A rule for a duration in milliseconds, from 0 to `maxMs`. */
+/** Builds the validation rule for a field that holds a duration in milliseconds, from 0 to `maxMs`. */
 export const span =
   (maxMs: number): Rule<number> =>
   (value, violations, prefix, field) => {
@@ -79,7 +79,7 @@ export const span =
     return Math.min(spanMs, maxMs);
   };
 
-/** A rule for an optional time in Unix milliseconds. */
+/** The validation rule for a field that holds an optional time in Unix milliseconds. */
 export const time: Rule<number | undefined> = (value, violations, prefix, field) =>
   value === undefined || value === null ? undefined : violations.unsigned(prefix, field, value, 1);
 
@@ -102,7 +102,7 @@ export const enumValue =
     return unspecified;
   };
 
-/** A rule for a list that is sorted and stripped of duplicates. */
+/** Builds the validation rule for a list field. The rule sorts the list and removes duplicates. */
 export const sortedSet =
   <Item>(maxItems: number, item: Rule<Item>, compare: (left: Item, right: Item) => number): Rule<readonly Item[]> =>
   (value, violations, prefix, field) => {
@@ -110,22 +110,24 @@ export const sortedSet =
     return [...new Set(items.map((it, at) => item(it, violations, prefix, `${field}[${at}]`)))].sort(compare);
   };
 
-/** A rule for a nested message. Returns undefined if the message is unset. */
+/**
+ * Builds the validation rule for a field that holds a nested message. The rule returns undefined if the field is unset.
+ */
 export const inside =
   <Read>(read: Reader<Read>): Rule<Read | undefined> =>
   (value, violations, prefix, field) =>
     value ? read(value, pathOf(prefix, field), violations) : undefined;
 
 /**
- * Wraps a validation rule for an optional field. If the field is absent, the result is `unset`; otherwise `rule` is
- * applied. Use it for fields in which 0 means something other than absent.
+ * Wraps the validation rule of an optional field. An absent field gives the value `unset`, and any other is passed to
+ * `rule`. Use it where a value of 0 must be distinguished from an absent field.
  */
 export const whenSet =
   <Value, Unset>(rule: Rule<Value>, unset: Unset): Rule<Value | Unset> =>
   (value, violations, prefix, field) =>
     value === undefined || value === null ? unset : rule(value, violations, prefix, field);
 
-/** Wraps a rule so that an empty value (0, '' or false) omits the property. */
+/** Wraps a field's validation rule so that an empty value (0, '' or false) is left out of the resulting object. */
 export const orNone =
   <Value>(rule: Rule<Value>): Rule<Value | undefined> =>
   (value, violations, prefix, field) =>

@@ -1,7 +1,7 @@
 import { TypedError } from '@synod/base';
 import { momentsAt } from './zone-clock.js';
 
-/** A text is not a valid time. `allowed` describes the expected form. */
+/** Thrown when a text is not a valid time. `allowed` describes the expected form. */
 export class TimeError extends TypedError<{
   readonly code: 'timeInvalid';
   readonly value: string;

@@ -4,9 +4,11 @@ import { asDiscoveryError, DiscoveryError, incarnationOutdated, isFinal } from '
 import type { NodeKind, NodeStore, StoreHealth } from './node-store.js';
 
 /**
- * Combines several node stores into one. It lists the nodes of all stores; if a node is in several, the record from its
- * latest restart wins. A registration is sent to every store, and succeeds if at least one store accepts it and none
- * refuses it. Calls don't wait for unhealthy stores, unless all stores are unhealthy.
+ * Combines several node stores (directories of running Synod processes) into one. The result lists the nodes of
+ * all stores. If a node is in several stores, the record from its latest restart wins.
+ *
+ * A registration goes to every store. It succeeds if at least one store accepts it and none refuses it. While any
+ * store is healthy, calls don't wait for the unhealthy ones.
  */
 export function mergeNodeStores(stores: readonly NodeStore[]): NodeStore {
   const [only] = stores;
@@ -108,8 +110,8 @@ class MergedNodeStore implements NodeStore {
   }
 
   /**
-   * Runs an action on every store, but waits only for the healthy stores (or for all, if none is healthy). Rejects if
-   * one of those refuses the action, or if all of them are unavailable.
+   * Runs an action on every store, and waits for the healthy stores to finish. If no store is healthy, waits for all of
+   * them. Rejects in two cases: an awaited store refuses the action, or every awaited store is unavailable.
    */
   private async inAll(action: (store: NodeStore) => Promise<void>): Promise<void> {
     const healthy = this.stores.filter((store) => store.health().healthy);

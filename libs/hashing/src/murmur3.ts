@@ -81,7 +81,10 @@ function avalancheSigned(value: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Mixes one 4-byte block of the input. A block of zeros gives 0, so it is safe to call when no bytes are left over. */
+/**
+ * Scrambles one 4-byte block of the input. A block of zeros gives 0, which leaves the hash unchanged. So callers may
+ * pass the input's final partial block even if that block is empty.
+ */
 function scramble(block: number): number {
   const mixed = Math.imul(block, 0xcc9e2d51);
   return Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);

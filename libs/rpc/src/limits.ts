@@ -29,7 +29,10 @@ export const CLIENT_KEEPALIVE_TIMEOUT_MS = 3_000;
 export const SERVER_KEEPALIVE_TIME_MS = 5_000;
 export const SERVER_KEEPALIVE_TIMEOUT_MS = 5_000;
 
-/** The first and the longest reconnect delay. Clients find a restarted coordinator within 1 s. */
+/**
+ * The delay before the first attempt to reconnect. Later delays grow up to `RECONNECT_BACKOFF_MAX_MS`, so a client
+ * finds a restarted coordinator within 1 s.
+ */
 export const RECONNECT_BACKOFF_INITIAL_MS = 100;
 export const RECONNECT_BACKOFF_MAX_MS = 1_000;
 
@@ -40,10 +43,10 @@ export const RECONNECT_BACKOFF_MAX_MS = 1_000;
 export const CONNECT_TIMEOUT_MS = 2_000;
 
 /**
- * The time limit for establishing a connection, including the TLS and HTTP/2 handshakes, in milliseconds. A stream
- * waits this long for its connection. The limit must be long enough for a server to complete handshakes with thousands
- * of workers at once. It must be short enough for a client to try a second coordinator within its default deadline of
- * 30 s.
+ * The time limit for establishing a connection, including the TLS and HTTP/2 handshakes, in milliseconds. A streaming
+ * call waits this long for its connection. The limit is long enough for a server to handle thousands of workers that
+ * connect at once. It is also short enough to leave a client time to try a second coordinator, within the client's
+ * default deadline of 30 s.
  */
 export const CONNECT_LIMIT_MS = 10_000;
 
@@ -53,11 +56,17 @@ export const DEFAULT_DEADLINE_MS = 10_000;
 /** The longest allowed deadline, in milliseconds. It is the longest delay that Node's timers support. */
 export const MAX_DEADLINE_MS = 2_147_483_647;
 
-/** The initial and the maximum pause after a call has failed at every address, before all are tried again. */
+/**
+ * When a call has failed at every address, the client pauses before trying all addresses again. This is the first
+ * pause. Later pauses grow up to `FAILOVER_BACKOFF_MAX_MS`.
+ */
 export const FAILOVER_BACKOFF_INITIAL_MS = 50;
 export const FAILOVER_BACKOFF_MAX_MS = 1_000;
 
-/** How many messages may queue in a stream before `tryWrite` refuses. With MAX_MESSAGE_BYTES, this bounds memory. */
+/**
+ * How many outgoing messages may wait in a stream's queue before `tryWrite` refuses more. Together with
+ * `MAX_MESSAGE_BYTES`, this limits the stream's memory use.
+ */
 export const MAX_QUEUED_MESSAGES = 256;
 
 /**

@@ -17,7 +17,10 @@ interface Cursor {
 export class ClassMerge {
   private readonly cursors = new Heap<Cursor>((left, right) => isFirst(left.head, right.head));
   private readonly unopened: Iterator<ReadyClass>;
-  /** The next class (jobs with the same requirements) to add to the heap. */
+  /**
+   * The next list of ready jobs to add to the heap. Each list holds the jobs that have the same requirements for a
+   * worker.
+   */
   private next: Cursor | undefined;
 
   /**
@@ -30,7 +33,10 @@ export class ClassMerge {
     this.open();
   }
 
-  /** The group of jobs with the same requirements that the current job belongs to. */
+  /**
+   * The list of ready jobs that the current job belongs to. All jobs in that list have the same requirements for a
+   * worker.
+   */
   get readyClass(): ReadyClass | undefined {
     return this.cursors.first?.readyClass;
   }
@@ -65,7 +71,8 @@ export class ClassMerge {
   }
 
   /**
-   * Adds to the heap each unread list of jobs whose first job should be assigned before the heap's current first job.
+   * Adds lists of ready jobs to the heap as they become relevant. A list is added once its first job should be assigned
+   * before the job at the top of the heap.
    */
   private open(): void {
     while (this.next !== undefined) {

@@ -18,17 +18,18 @@ export type PlannerView = Pick<
 
 export interface PlannerOptions {
   /**
-   * The hash ring for `consistentHash` and `boundedHash`. All coordinators must use the same options, or keys move when
-   * the leader changes.
+   * The options of the hash ring that the placement policies `consistentHash` and `boundedHash` use. All coordinators
+   * must have the same options. Otherwise a leader change would move jobs with the same placement key to a different
+   * worker.
    */
   readonly ring: Partial<RingOptions>;
-  /** The leader's measurements of which workers are slow. By default no worker is. */
+  /** The leader's measurements of which workers are slow. By default, no worker counts as slow. */
   readonly speeds: SpeedView;
 }
 
 /**
- * How many assignments to make between calls to `shouldContinue`. Each takes a few microseconds, even with the slowest
- * policy and 2,000 workers.
+ * How many jobs the planner assigns between two calls to `shouldContinue`. One assignment takes a few microseconds,
+ * even with the slowest placement policy and 2,000 workers.
  */
 const ASSIGNMENTS_PER_CHECK = 16;
 
@@ -52,11 +53,11 @@ export class Planner {
   private workersRevision = -1;
   private roundNumber = 0;
   /**
-   * The index of the worker that is preferred when several are equally loaded. It is the worker after the one chosen
-   * last, so equally loaded workers take turns, even from one plan to the next.
+   * The index of the worker that wins when several workers are equally loaded. It always points just past the most
+   * recently chosen worker, so equally loaded workers take turns.
    */
   private tieBreakIndex = 0;
-  /** The workers' loads for each queue, as used by the plan that is being made. */
+  /** How loaded each worker is with the jobs of each queue. Used while `plan` runs. */
   private queueLoads: QueueLoads | undefined = undefined;
 
   constructor(options: Partial<PlannerOptions> = {}) {
@@ -161,7 +162,10 @@ export class Planner {
     };
   }
 
-  /** Whether the queue's limits allow one more job to start, on top of those already proposed. */
+  /**
+   * Whether the queue's limits allow one more job to start. Assignments that were proposed but aren't committed yet
+   * count towards the limits.
+   */
   private hasQueueRoom(view: PlannerView, queue: string): boolean {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
@@ -202,9 +206,9 @@ export class Planner {
 }
 
 /**
- * Whether the worker currently accepts jobs at all. The caller uses this to leave dead workers out of a job's list of
- * workers to avoid. They would never be chosen anyway, and each distinct list is expensive, because it needs its own
- * cached pool of workers.
+ * Whether the worker currently accepts any jobs. A job avoids the workers on which it was lost before, and this check
+ * removes dead workers from that list. Dead workers are never chosen anyway. Removing them saves work, because the
+ * planner builds and caches a pool of workers for each distinct list.
  */
 function isOpen({ workers, indexById, accepts }: PlanRound, workerId: string): boolean {
   const workerIndex = indexById.get(workerId);

@@ -40,31 +40,40 @@ interface WorkerMean {
  * such as 3 ms against 1 ms, from making a worker look slow.
  */
 const FLOOR_MS = 5;
-/** One attempt counts as at most this many times slower or faster than the mean. */
+/**
+ * Limits the effect of outliers on a worker's measured speed. An attempt counts as at most this many times slower or
+ * faster than the mean for its kind of task.
+ */
 const MAX_RATIO = 8;
 /** A worker's speed is a moving average over roughly this period. */
 const WINDOW_MS = 2_000;
-/** The least weight that a new sample has in a worker's moving average. */
+/** The lowest weight that one attempt's duration can have in the moving average of a worker's speed. */
 const MIN_SAMPLE_WEIGHT = 1 / 32;
-/** The most weight that a slower-than-average sample has in a worker's moving average. */
+/** The highest weight that one slow attempt can have in the moving average of a worker's speed. */
 const MAX_SAMPLE_WEIGHT = 1 / 4;
 /**
- * The most weight that a faster-than-average sample has in a worker's moving average. It is high so that a slow worker
- * that has recovered is noticed within half a minute. Such a worker gets few jobs, and so yields few samples. The risk
- * of overestimating its speed is acceptable, because that costs little.
+ * The highest weight that one fast attempt can have in the moving average of a worker's speed. A worker that is marked
+ * as slow gets few jobs, so it yields few measurements. With this high weight, its recovery is still noticed within
+ * half a minute. Occasionally overestimating a worker's speed costs little.
  */
 const MAX_FASTER_SAMPLE_WEIGHT = 1 / 2;
-/** The weight of one sample in a task's mean duration, once there are many samples. */
+/**
+ * The weight of a new measurement in the moving average of how long one kind of task takes. The first few measurements
+ * get more weight.
+ */
 const TASK_SAMPLE_WEIGHT = 1 / 64;
 /** A worker is marked as slow once its attempts take this many times as long as a normal worker's. */
 const SLOW_FROM = 1.5;
-/** The mark is removed below this multiple. It is lower than `SLOW_FROM`, so that noise doesn't toggle the mark. */
+/**
+ * A worker stops counting as slow once its attempts take less than this many times as long as a normal worker's. The
+ * value is lower than `SLOW_FROM`, so that noise doesn't flip a worker between slow and normal.
+ */
 const SLOW_UNTIL = 1.25;
-/** A worker's speed is unknown until it has this many samples. */
+/** How many attempts of a worker must be measured before its speed is judged. */
 const MIN_SAMPLES = 3;
 /** A slow worker that hasn't been measured for this long gets one job, to find out whether it has recovered. */
 const TRIAL_AFTER_MS = 1_000;
-/** Workers whose last sample is older than this are ignored when computing the usual speed. */
+/** The speed of a normal worker is computed only from the workers that were measured within this time. */
 const STALE_AFTER_MS = 60_000;
 /** How long the result of `slowWorkers` is cached. */
 const CACHE_MS = 200;
@@ -104,7 +113,7 @@ export class WorkerSpeeds {
     worker.lastMs = nowMs;
   }
 
-  /** Discards a worker's measurements, so that it is measured from scratch after a restart. */
+  /** Discards a worker's speed measurements, so that a restarted worker is measured from scratch. */
   forget(workerId: string): void {
     this.workers.delete(workerId);
     this.cached = undefined;
@@ -133,8 +142,8 @@ export class WorkerSpeeds {
   }
 
   /**
-   * Returns the `ratio` (relative attempt duration) that counts as normal: the 25th percentile of all recently measured
-   * workers.
+   * Returns the slowness of a normal worker, as a `ratio` of attempt duration to the mean duration for the same kind of
+   * task. Normal is the 25th percentile of the recently measured workers, counted from the fastest.
    */
   private usualRatio(nowMs: number): number {
     const ratios: number[] = [];

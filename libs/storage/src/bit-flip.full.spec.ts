@@ -57,8 +57,8 @@ test('a checkpoint that crashes its reader does so only once: the next start set
     const outcome = (await outcomesOf(program, 'flipImage', subject, [bit])).get(bit);
     if (outcome?.startsWith('refused crash') !== true) continue;
     const image = await openCheckpoint(`${subject}.flipped`);
-    // Skip this bit if the checkpoint opened here although it crashed the child process. That can happen because a
-    // damaged pointer leads to different memory in each process.
+    // The damaged checkpoint crashed the child process, but may still open in this process: a damaged pointer leads to
+    // different memory in each process. In that case there is no crash to test, so skip this bit.
     if (image.state !== undefined) {
       await image.close();
       continue;

@@ -54,7 +54,10 @@ export class CrashGuard {
     this.mark = join(path, 'being-read');
   }
 
-  /** Returns false if reading the environment in `path` crashes or hangs a child process. */
+  /**
+   * Returns true if the database is safe to open. If the previous process may have crashed on it, a child process reads
+   * the database first. Returns false if that child crashes or hangs.
+   */
   mayRead(): boolean {
     if (!existsSync(this.mark)) return true;
     const lmdb = createRequire(__filename).resolve('lmdb');
@@ -69,7 +72,10 @@ export class CrashGuard {
     writeFileSync(this.mark, '');
   }
 
-  /** Removes the marker file that would tell the next process that opening the database crashed. Safe to call twice. */
+  /**
+   * Removes the marker file, which shows that the database was opened without a crash. A marker left behind would make
+   * the next process test the database first. Safe to call twice.
+   */
   end(): void {
     rmSync(this.mark, { force: true });
   }

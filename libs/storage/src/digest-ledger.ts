@@ -26,7 +26,10 @@ export interface LogRange {
 }
 
 export interface DigestUpdate {
-  /** The encoded digests that changed. Write them in the same transaction as the log entries. */
+  /**
+   * The changed digests (checksum lists, one per block of log slots), encoded for storage. Write them in the same
+   * transaction as the log entries.
+   */
   readonly records: readonly (readonly [block: number, bytes: Buffer])[];
   /** The sum of all digest checksums after the update. */
   readonly sum: number;
@@ -39,7 +42,10 @@ export interface DigestUpdate {
 export class DigestLedger {
   readonly #known = new Map<number, Known>();
   readonly #tree: Tree;
-  /** The digests that were repaired when the log was opened. The first commit writes them to disk. */
+  /**
+   * The digests (checksum lists for blocks of log slots) that were repaired when the log was opened. The first commit
+   * writes them to disk.
+   */
   #repaired: ReadonlyMap<number, SlotDigest>;
   #sum: number;
 
@@ -77,9 +83,9 @@ export class DigestLedger {
   }
 
   /**
-   * Updates the running sum of digest checksums after the blocks below `firstBlock` were trimmed. If at most half of
-   * the blocks were trimmed, it subtracts their checksums. Otherwise it adds up the remaining blocks from scratch.
-   * Either way, it reads at most half of the blocks.
+   * Removes the blocks below `firstBlock`, which were deleted from the log, from the running sum of checksums. If at
+   * most half of the blocks were deleted, their checksums are subtracted. Otherwise the sum is recomputed from the
+   * remaining blocks. Either way, at most half of the blocks are read.
    */
   #forgetBelow(firstBlock: number, before: LogRange): void {
     const oldest = firstBlockAbove(before.trimmedThroughSlot);
@@ -92,8 +98,9 @@ export class DigestLedger {
   }
 
   /**
-   * Sums the digest checksums of blocks `first` through `last`. `all` is the total number of blocks. If the range is
-   * more than half of that total, returns undefined, so that the caller can sum the other blocks instead.
+   * Sums the checksums of the digests of blocks `first` through `last`. `all` is the total number of blocks in the log.
+   * Returns undefined if the range covers more than half of all blocks. It is then cheaper for the caller to sum the
+   * blocks outside the range.
    */
   #sumOf(first: number, last: number, all: number): number | undefined {
     if (last - first + 1 > all / 2) return undefined;
@@ -102,7 +109,10 @@ export class DigestLedger {
     return sum;
   }
 
-  /** Shrinks the cache to its limit; evicted digests are read again on demand. Call it after the commit. */
+  /**
+   * Shrinks the cache of digests (checksum lists for blocks of log slots) to its size limit. An evicted digest is read
+   * from disk again when needed, so call this only after the commit has written the changed digests.
+   */
   evict(): void {
     for (const block of this.#known.keys()) {
       if (this.#known.size <= MAX_CACHED) return;
@@ -131,7 +141,7 @@ export class DigestLedger {
     return loaded;
   }
 
-  /** Like {@link #find}, but doesn't cache the digest. */
+  /** Returns the digest (list of entry checksums) of a block of log slots, without adding it to the cache. */
   #peek(block: number): Known {
     return this.#known.get(block) ?? this.#load(block);
   }

@@ -3,15 +3,15 @@ import { ballotBytes, readBallot, writeBallot } from './entry-record.js';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 import type { LogIdentity } from './log-store.js';
 
-/** Version of the directory's format as a whole; FORMAT.md describes it. */
+/** The version of the on-disk format of the log's directory. FORMAT.md describes the format. */
 export const LOG_FORMAT_VERSION = 1;
 
 export const IDENTITY_KEY = Buffer.from('identity');
 export const MANIFEST_KEY = Buffer.from('manifest');
 export const PROMISE_KEY = Buffer.from('promise');
 /**
- * The key of the record that lists each peer's storage id. It is stored in the database tree `peers`, not in `head`;
- * see `LogTreeName`.
+ * The database key of the record that lists the id of each peer's data directory. The record is in the LMDB tree named
+ * `peers`. `LogTreeName` describes the trees.
  */
 export const PEERS_KEY = Buffer.from('peers');
 /**
@@ -26,21 +26,22 @@ const MANIFEST_BYTES = 57;
 /** A fixed-size summary of the log, rewritten by every commit. */
 export interface Manifest {
   /**
-   * The number of the commit that wrote this manifest, from 1. LMDB keeps the last two commits on disk, so their
-   * numbers differ by exactly one.
+   * The sequence number of the database commit that wrote this manifest, starting at 1. LMDB keeps the last two commits
+   * on disk, so the two stored manifests must have consecutive numbers.
    */
   readonly commitSequence: number;
   readonly incarnation: number;
   /**
-   * The log holds the slots above this one, up to and including `lastSlot`. Any lower entries are garbage that awaits
-   * deletion.
+   * The last log slot that was discarded. The log consists of the slots after it, up to and including `lastSlot`.
+   * Entries at or below this slot may still be on disk, but only until they are deleted.
    */
   readonly trimmedThroughSlot: Slot;
   readonly lastSlot: Slot;
   readonly chosenThroughSlot: Slot;
   /**
-   * Detects a digest that is left over from an older commit. A digest lists the entry checksums of one block of slots,
-   * and has a checksum of its own. This value is the sum, modulo 2^32, of the checksums of all untrimmed digests.
+   * A checksum over all digests, which reveals a digest that is left over from an older commit. A digest lists the
+   * checksums of the entries in one block of log slots, and has a checksum of its own. This value is the sum of those
+   * digest checksums, modulo 2^32, over the blocks still in the log.
    */
   readonly digestSum: number;
   /**
@@ -48,7 +49,7 @@ export interface Manifest {
    * promise.
    */
   readonly promiseChecksum: number;
-  /** The checksum of the peers record; 0 if there is none yet. */
+  /** The checksum of the record that lists the peers' storage ids. 0 if that record doesn't exist yet. */
   readonly peersChecksum: number;
 }
 
@@ -123,7 +124,10 @@ export function decodePeers(bytes: Buffer | undefined): Map<NodeId, string> | un
   return peers;
 }
 
-/** Encodes how many commits each peer has reported for its disk, by the disk's storage id. */
+/**
+ * Encodes a map from the id of each peer's disk to the number of commits that the peer has reported making to that
+ * disk.
+ */
 export function encodeHeardFlushes(byStorageId: ReadonlyMap<string, number>): Buffer {
   return seal(Buffer.concat([Buffer.alloc(5, VERSION), Buffer.from(JSON.stringify([...byStorageId]))]));
 }

@@ -22,19 +22,22 @@ export interface GarbageKeys {
 const NONE: GarbageKeys = { entries: [], digests: [], isMore: false };
 
 /**
- * Finds the keys to delete after the log was trimmed. Slots are deleted in blocks of 128, once the whole block is
- * trimmed. No progress has to be stored to resume after a restart, because the lowest remaining keys show what is left.
+ * Finds the database keys of old log entries that are no longer needed, so that they can be deleted. Entries are
+ * deleted in blocks of 128 slots, once the whole block is unneeded. Progress is not stored: after a restart, the lowest
+ * keys in the database show where to continue.
  */
 export class LogGarbage {
   /**
-   * A block number (a block is 128 log slots). All lower blocks are known to be deleted. This isn't stored on disk, so
-   * it starts at 0 in each process.
+   * The index of the first block of 128 log slots that may still have keys to delete. This value isn't stored on disk,
+   * so it starts at 0 in each process.
    */
   #cleanBelow = 0;
 
   constructor(private readonly environment: LogEnvironment) {}
 
-  /** Returns the keys for the next commit to delete. Call it once per commit, while no other commit runs. */
+  /**
+   * Returns the keys that the next database commit should delete. Call it once per commit, while no other commit runs.
+   */
   next(trimmedThroughSlot: Slot): GarbageKeys {
     const block = firstBlockAbove(trimmedThroughSlot);
     if (block <= this.#cleanBelow) return NONE;

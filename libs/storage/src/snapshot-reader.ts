@@ -32,7 +32,9 @@ interface Frame extends FrameHead {
   readonly position: number;
 }
 
-/** Reads a snapshot file. It keeps working after the file is replaced or deleted. */
+/**
+ * Reads a snapshot file. The reader keeps the file open, so it keeps working even if the file is replaced or deleted.
+ */
 export class SnapshotReader {
   private constructor(
     readonly path: string,
@@ -73,13 +75,16 @@ export class SnapshotReader {
     }
   }
 
-  /** The state of the checkpoint that results from installing this snapshot. */
+  /** The slot, state hash and record count that a checkpoint has once this snapshot is installed as that checkpoint. */
   get state(): CheckpointState {
     const { slot, stateHash, records } = this.info;
     return { slot, stateHash, records };
   }
 
-  /** Rejects with `snapshotDamaged` when the chunk's checksum is wrong. `index` is from 0 and below `info.chunks`. */
+  /**
+   * Reads one chunk of the snapshot. `index` must be at least 0 and below `info.chunks`. Rejects with `snapshotDamaged`
+   * if the chunk's checksum is wrong.
+   */
   async chunk(index: number): Promise<SnapshotChunk> {
     const frame = this.frames[index];
     if (frame === undefined) throw snapshotDamaged(this.path, `it has no chunk ${String(index)}`);
@@ -87,7 +92,7 @@ export class SnapshotReader {
     return { index, data, checksum: frame.checksum };
   }
 
-  /** All records, a chunk at a time. Rejects with `snapshotDamaged`. */
+  /** Yields all records of the snapshot, one chunk at a time. Rejects with `snapshotDamaged` if a chunk is damaged. */
   async *records(): AsyncGenerator<readonly CheckpointRecord[]> {
     for (const frame of this.frames) {
       const records = decodeChunk(await this.#data(frame));

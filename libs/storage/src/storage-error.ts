@@ -1,31 +1,34 @@
 import { TypedError } from '@synod/base';
 
 export type StorageFacts =
-  /** Another process holds the directory; `pid` is undefined when it could not be read. */
+  /** Another process has locked the directory. `pid` is that process's id, or undefined if the id could not be read. */
   | { readonly code: 'directoryLocked'; readonly directory: string; readonly pid: number | undefined }
-  /** The directory holds something that this version can't read, or a store of another kind. */
+  /** The directory holds data in a format that this version can't read, or belongs to a different kind of store. */
   | { readonly code: 'unsupportedFormat'; readonly directory: string; readonly found: string }
   /**
-   * The stored Paxos promise is damaged or missing. The node might break that promise, so it must never run again under
-   * the same node id.
+   * The stored Paxos promise (to reject lower ballots) is damaged or missing. The node could now accept a ballot that
+   * it promised to reject, so it must never run again under the same node id.
    */
   | { readonly code: 'promiseDamaged'; readonly directory: string; readonly detail: string }
   /** The store's metadata is damaged, so its contents can't be determined. */
   | { readonly code: 'storeDamaged'; readonly directory: string; readonly detail: string }
   /** The log has a record for this slot, but the record is damaged. The slot must never be treated as empty. */
   | { readonly code: 'slotUnknown'; readonly slot: number }
-  /** The checkpoint is damaged or doesn't match its manifest. Rebuild it from the log or from a peer. */
+  /**
+   * The checkpoint (the saved copy of the state) is damaged or inconsistent with its own metadata. Rebuild the
+   * checkpoint from the log or from a peer.
+   */
   | { readonly code: 'imageDamaged'; readonly directory: string; readonly detail: string }
   /**
-   * A read of the checkpoint exceeded its time limit. Reads are limited because LMDB can't reuse freed pages while a
-   * read is open.
+   * Reading the checkpoint took longer than the time limit. The limit exists because LMDB can't reuse freed pages while
+   * a read is open, so the file would keep growing.
    */
   | { readonly code: 'readingTooLong'; readonly limitMs: number }
   /** A snapshot file is damaged, or doesn't match what its sender announced. */
   | { readonly code: 'snapshotDamaged'; readonly path: string; readonly detail: string }
-  /** A snapshot chunk was refused because it was damaged in transit or out of order. */
+  /** A received chunk of a snapshot was refused: it was damaged, or it arrived out of order. */
   | { readonly code: 'chunkRefused'; readonly index: number; readonly reason: 'checksum' | 'order' | 'content' }
-  /** The operating system refused to read or write a snapshot; `reason` is its code. */
+  /** The operating system failed to read or write a snapshot. `reason` is the system's error code. */
   | { readonly code: 'snapshotFailed'; readonly path: string; readonly reason: string }
   | { readonly code: 'storeClosed' }
   /** A commit failed. The process must not keep using this store. */
@@ -34,7 +37,10 @@ export type StorageFacts =
   | { readonly code: 'spoolFull'; readonly limit: 'count' | 'bytes'; readonly maximum: number }
   | { readonly code: 'keyTooLong'; readonly bytes: number; readonly maximum: number };
 
-/** Every failure of this library. Match on `code`; the message is for people and says what to do. */
+/**
+ * The error that this library throws for every failure. Code should check `code`. The message is for people, and tells
+ * them what to do.
+ */
 export class StorageError extends TypedError<StorageFacts> {}
 
 export function directoryLocked(directory: string, pid: number | undefined): StorageError {

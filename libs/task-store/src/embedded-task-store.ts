@@ -33,8 +33,8 @@ export interface EmbeddedTaskStoreOptions {
   /** A directory for this store alone, created if missing. The caller must ensure that only one process uses it. */
   readonly directory: string;
   /**
-   * The size limit of one blob. It bounds memory use, since a blob is buffered whole before it is written. Default 64
-   * MiB.
+   * The maximum size of one blob, in bytes. Defaults to 64 MiB. This limits memory use, because a whole blob is held in
+   * memory before it is written.
    */
   readonly maxBlobBytes?: number;
   /** The size limit of one job's record. Default 1 MiB. */
@@ -95,7 +95,8 @@ class EmbeddedTaskStore implements TaskStore {
   #blobBytes: number | undefined;
   #isClosed = false;
   /**
-   * The latest write. Each write waits for the previous one, because it reads data that the previous one may change.
+   * The promise of the most recently queued write. Each write waits for the previous write to finish, because it reads
+   * data that the previous write may change.
    */
   #lastWrite: Promise<void> = Promise.resolve();
 

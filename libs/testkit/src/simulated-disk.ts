@@ -20,12 +20,12 @@ export type FlushFailure = 'lost' | 'stored' | 'thenSucceeds';
 export interface DiskCounts {
   flushes: number;
   failedFlushes: number;
-  /** Crashes that lost at least one pending write. */
+  /** How many crashes lost at least one unacknowledged write. */
   lossyCrashes: number;
   lostWrites: number;
-  /** Batches that were acknowledged before they were durable. */
+  /** How many batches of writes were acknowledged before they were durable. */
   lies: number;
-  /** Acknowledged writes that a power cut lost. */
+  /** How many acknowledged writes were lost in power cuts. */
   brokenPromises: number;
 }
 
@@ -94,7 +94,10 @@ export class SimulatedDisk<W> {
     return this.lieMs !== undefined;
   }
 
-  /** Queues an atomic batch; `done` is called once, or never after a crash or on a hung disk. */
+  /**
+   * Queues a batch of writes to be stored atomically. `done` is called once with the outcome. It is not called if the
+   * disk crashes first, or while the disk hangs.
+   */
   persist(writes: readonly W[], done: (ok: boolean) => void): void {
     this.queue.push({ writes, done });
     this.next();
@@ -144,7 +147,10 @@ export class SimulatedDisk<W> {
     this.failing = undefined;
   }
 
-  /** Simulates a power cut: a crash that also undoes acknowledged writes that aren't durable. Returns their number. */
+  /**
+   * Simulates a power cut: a crash that also undoes the writes that were acknowledged but not yet durable. Returns the
+   * number of writes undone.
+   */
   cutPower(): number {
     this.crash();
     let lost = 0;

@@ -21,7 +21,8 @@ export interface ImportedSchedule {
   /** The job that sends an email when the schedule's job fails, if an earlier import of this crontab set one up. */
   readonly oldMail?: JobSpec | undefined;
   /**
-   * Describes each setting that a user changed on the schedule since the last import. This import keeps those changes.
+   * One description for each setting of the schedule that a user has changed since the last import. Importing again
+   * keeps those changes.
    */
   readonly kept: readonly string[];
   /** True if a user has recreated the schedule by hand with the same command. The import then leaves it unchanged. */
@@ -31,7 +32,7 @@ export interface ImportedSchedule {
 export interface CrontabImport {
   readonly schedules: readonly ImportedSchedule[];
   readonly problems: readonly CrontabProblem[];
-  /** Ids of schedules that an earlier import of this file created, and whose lines have since been removed. */
+  /** The ids of schedules that an earlier import created from lines that are no longer in the crontab. */
   readonly left: readonly string[];
 }
 
@@ -99,8 +100,9 @@ function scheduleOf(
 }
 
 /**
- * Checks whether the default schedule id for this crontab line is taken by a manually created schedule with a different
- * command. Returns that id if so. Importing the line would then either overwrite that schedule or run beside it.
+ * Returns the default schedule id for this crontab line if that id is already taken, and otherwise undefined. Taken
+ * means that a user created a schedule with that id and a different command. An import would have to overwrite the
+ * user's schedule, or add a second schedule next to it.
  */
 function takenId({ command }: CrontabEntry, { known, prefix }: ImportOptions): string | undefined {
   const id = freeId(prefix, nameOf(command), () => false);
@@ -132,7 +134,7 @@ function timingOf({ expression, settings }: CrontabEntry, { timeZone }: ImportOp
  */
 function jobOf(entry: CrontabEntry, options: ImportOptions): JobSpec {
   const { host, file, queue, timeoutMs, retries = 0 } = options;
-  // Cron doesn't let a crontab override LOGNAME.
+  // Ignore a LOGNAME that the crontab sets, as cron does.
   const { LOGNAME: _, ...settings } = entry.settings;
   const { MAILTO: mailTo = '', SHELL: shell = DEFAULT_SHELL, PATH: path = DEFAULT_PATH } = settings;
   const user = entry.user ?? options.user;
@@ -156,5 +158,8 @@ function jobOf(entry: CrontabEntry, options: ImportOptions): JobSpec {
   };
 }
 
-/** Changes to the home directory and runs the command. As in cron, a missing home directory doesn't prevent the run. */
+/**
+ * A shell script that changes to the home directory and runs the job's command. As in cron, the command runs even if
+ * the home directory is missing.
+ */
 const FROM_HOME = 'cd "$HOME" 2>/dev/null; exec "$0" -c "$1"';

@@ -37,11 +37,11 @@ export function processIo(): CliIo {
     runAsService() {
       const die = () => void process.kill(process.pid, 'SIGKILL');
       process.once('disconnect', die);
-      // Exit when the parent process (npx) is killed. This is detected by polling, unless there is an IPC channel to
-      // the parent, whose `disconnect` event reports the same.
+      // Exit when the parent process (npx) is killed. With an IPC channel to the parent, the `disconnect` handler above
+      // does that. Without one, poll for the parent's death.
       const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(die);
-      // This process must survive when the terminal closes. Closing the terminal also kills npx, so stop watching for
-      // the death of npx when that happens.
+      // Keep running when the terminal closes. Closing the terminal kills npx too, which would normally make this
+      // process exit. So stop watching npx at that point.
       outliveTerminal(stopPolling);
     },
     onBrokenPipe(listener) {

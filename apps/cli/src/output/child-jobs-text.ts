@@ -18,7 +18,9 @@ export function progressText(parts: Parts): string {
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 
-/** Returns the lines of `job show` about child jobs, resources and constraints. */
+/**
+ * Returns the label and value of each line that `synod job show` prints about child jobs, resources and constraints.
+ */
 export function childJobLines(job: Job): [string, string][] {
   const { parts, parent, spec } = job;
   const lines: [string, string][] = [

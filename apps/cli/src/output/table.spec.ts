@@ -32,7 +32,8 @@ describe('a table', () => {
   });
 
   it.each([20, 30, 40, 50, 60, 80, 100, 120])('is never wider than a terminal of %d columns', (width) => {
-    // Rows printed as blocks of lines may exceed the width. Only real tables must fit.
+    // In a narrow terminal, each row is printed as a block of lines instead of as a table. Such blocks may exceed the
+    // width, so check the width only for real tables.
     const lines = at(width);
     if (lines[0]?.startsWith('JOB ') === true)
       for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(width);

@@ -18,7 +18,7 @@ export interface View {
 }
 
 interface State {
-  /** The loaded lines, and the view that they were loaded for. */
+  /** The output lines that are on screen, and the selection (stream and search text) for which they were loaded. */
   readonly shown?: { readonly view: View; readonly window: OutputWindow };
   readonly error?: unknown;
   readonly isBusy: boolean;

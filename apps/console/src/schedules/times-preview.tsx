@@ -6,9 +6,9 @@ import { ownZone } from '../text/times.js';
 import { clockChanges } from './clock-changes.js';
 
 /**
- * How long before a daylight saving change to start listing a schedule's run times. The values are tried in order until
- * the list reaches past the change. The list is limited to `ASKED` times, so a schedule that runs often needs a start
- * close to the change.
+ * How far ahead of a daylight saving change the preview starts listing run times. The list holds only `ASKED` times.
+ * For a schedule that runs often, an early start would use them all up before the change. So these values are tried in
+ * order, until the list extends past the change.
  */
 const LEADS_MS = [48 * HOUR_MS, HOUR_MS, 90_000];
 const ASKED = 100;

@@ -34,7 +34,7 @@ export interface Operation {
 }
 
 const MAX_DEPTH = 7;
-/** How much more often a valid value is generated than arbitrary JSON. */
+/** The fuzzer generates a value that matches the schema this many times as often as it generates arbitrary JSON. */
 const VALID_WEIGHT = 40;
 
 export function operationsOf(document: OpenApiDocument): { method: string; path: string; operation: Operation }[] {

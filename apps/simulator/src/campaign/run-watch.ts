@@ -20,7 +20,8 @@ export interface RunWatchOptions {
  */
 const MAX_IDLE_CHECKS = 20;
 /**
- * A thread counts as idle if it was busy for less than this between two checks. The check itself causes that much work.
+ * A thread counts as idle if it was busy for less than this time between two checks. The threshold is above zero
+ * because the check itself makes the thread do a little work.
  */
 const LEAST_WORK_MS = 1;
 

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import type { ThreadOptions } from './threads.js';
 import { simulateInThreads } from './threads.js';
 
-/** A worker script that replies with its seed, but crashes or hangs for seeds 13 to 16. */
+/**
+ * The script for a test's worker thread. It replies with the seed that it receives. For seeds 13 to 16, it crashes or
+ * hangs instead.
+ */
 const THREAD = `
 const { parentPort, workerData } = require('node:worker_threads');
 parentPort.on('message', (seed) => {

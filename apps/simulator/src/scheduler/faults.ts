@@ -19,8 +19,8 @@ export interface SchedulerFaultModules {
 }
 
 /**
- * The time that a worker agent needs to kill the job processes left by its crashed guard process. No new fault is
- * injected on that machine meanwhile.
+ * The time that a worker agent needs to kill the job processes left behind when its watchdog process (the guard)
+ * crashes. No new fault is injected on that machine during this time.
  */
 const ORPHAN_CLEANUP_MS = 1_500;
 
@@ -118,8 +118,8 @@ export class SchedulerFaults {
         disk.level = random.pick(['low', 'full'] as const);
         return () => (disk.level = 'ok');
       case 'damagedImage':
-        // Damage only one checkpoint at a time: if all copies were damaged before a repair, the state would be lost for
-        // good.
+        // Damage only one coordinator's checkpoint at a time. If the checkpoints of all coordinators were damaged at
+        // once, the state would be lost for good.
         if (this.modules.coordinators.some((it) => !it.disk.hasIntactCheckpoint)) return undefined;
         if (!node.alive || !disk.damageCheckpoint()) return undefined;
         this.modules.crash(node);
@@ -164,8 +164,8 @@ export class SchedulerFaults {
   }
 
   /**
-   * Picks a random worker that has no fault in progress. Two faults on one worker could kill both its agent and its
-   * guard process, and nothing in the simulation would then be left to kill its jobs.
+   * Picks a random worker that has no fault in progress. Two faults on one worker could kill both the agent and its
+   * watchdog process (the guard). Nothing in the simulation would then be left to kill that worker's jobs.
    */
   private pickWorker(random: SeededRandom): WorkerMachine | undefined {
     const now = this.modules.time.nowMs;
@@ -173,7 +173,10 @@ export class SchedulerFaults {
     return fit.length === 0 ? undefined : random.pick(fit);
   }
 
-  /** Excludes the worker from further faults until `cooldownMs` after this fault is repaired. */
+  /**
+   * Protects the worker from further faults while the current fault lasts, and for `cooldownMs` after `repair` has
+   * ended that fault.
+   */
   private reserve(worker: WorkerMachine, repair: Repair, cooldownMs = ORPHAN_CLEANUP_MS): Repair {
     this.busy.set(worker.workerId, Number.POSITIVE_INFINITY);
     return () => {
@@ -243,10 +246,12 @@ export class SchedulerFaults {
   }
 
   /**
-   * Pauses the leader, so that another member takes over. When the old leader resumes, it finds worker heartbeats that
-   * arrived after the takeover, and it must not acknowledge them (pitfall P8 in docs/internals/mutants.md). With
-   * `alsoCut`, it also stays cut off from its peers for a moment after resuming, so it can't learn of the new leader
-   * first.
+   * Pauses the leader's process, so that another member takes over. On resuming, the old leader finds worker
+   * heartbeats that arrived after the takeover. It must not acknowledge those heartbeats (pitfall P8 in
+   * docs/internals/mutants.md).
+   *
+   * If `alsoCut` is true, the old leader stays cut off from its peers for a moment after resuming. It then handles
+   * the heartbeats before it can learn of the new leader.
    */
   private leaderStopped(leader: SimulatedCoordinator, alsoCut: boolean): Repair | undefined {
     const resume = stopped(leader);

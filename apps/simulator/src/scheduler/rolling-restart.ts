@@ -8,7 +8,12 @@ import { schedulerWorld } from './world.js';
 
 export const ROLLING_RESTART_WORLD = 'rolling-restart';
 
-/** How agents are restarted. The seed selects the style. */
+/**
+ * How the agents are stopped for their restart. The run's seed selects one style.
+ * - `drained`: an agent waits for its jobs to finish.
+ * - `kept`: an agent leaves its jobs running.
+ * - `hurried`: an agent waits only briefly for its jobs.
+ */
 type RestartStyle = 'drained' | 'kept' | 'hurried';
 const STYLES: readonly RestartStyle[] = ['drained', 'kept', 'hurried'];
 
@@ -26,7 +31,7 @@ const DOWN_MS = 150;
 const JOBS_PER_WORKER = 10;
 const CAPACITY = 2;
 /**
- * The number of workers for which the ordinary scheduler simulation sizes its queue limits. This simulation has 200
+ * How many workers the queue limits of the ordinary scheduler simulation are designed for. This simulation has 200
  * workers, so it scales those limits up in proportion. Otherwise most workers would be idle.
  */
 const WORKERS_OF_USUAL_PLAN = 6;
@@ -85,8 +90,8 @@ function planRollingRestart(seed: number): SchedulerPlan {
     // is the average number of jobs in a submission.
     meanThinkMs: (faultPhaseMs * 3) / jobs,
     queues: widened(calm.queues, WORKERS / WORKERS_OF_USUAL_PLAN),
-    // No simulated operators: their manual retries would start a job twice, which this simulation reports as a
-    // violation.
+    // Simulate no operator actions. An operator's manual retry would start a job a second time, and this simulation
+    // treats that as a violation.
     operations: [],
     keptEvents: 200_000,
     orphanGraceMs: 2_000,

@@ -5,7 +5,8 @@ import { schedulerWorld } from './world.js';
 const world = schedulerWorld();
 
 describe('the simulated scheduler', () => {
-  // Determinism is not tested here, because every campaign checks it.
+  // This test doesn't check that a seed always gives the same run. The simulator checks that whenever it runs a series
+  // of seeds.
   it('acknowledges hundreds of commands under several leaders, and every job ends', async () => {
     const report = await world.simulate(world.plan(11));
     expect(report.failure).toBeUndefined();

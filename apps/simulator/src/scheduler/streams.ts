@@ -3,10 +3,13 @@ import type { RpcError } from '@synod/rpc';
 import type { StreamModules } from './links.js';
 import type { SimulatedProcess } from './process.js';
 
-/** The callbacks for one end of a call. */
+/** The callbacks through which the client or the server of a simulated call receives events. */
 export interface EndListener {
   data(bytes: Uint8Array): void;
-  /** Called once when the call ends, with no error for a normal end. Not called after this end's own `close`. */
+  /**
+   * Called once when the call ends. `error` is undefined for a normal end. Not called on the side that itself called
+   * `close`.
+   */
   closed(error: RpcError | undefined): void;
 }
 
@@ -23,13 +26,16 @@ export interface Listener {
 
 const RETRANSMISSION_MS = 200;
 /**
- * How long a call survives without an answer to its keepalive pings: first for the client, then for the server. Each
- * value is the ping interval plus the ping timeout in `libs/rpc`.
+ * How long a simulated call stays open while its keepalive pings go unanswered, as `[client side, server side]`. Each
+ * value is the ping interval plus the ping timeout that `libs/rpc` uses.
  */
 const KEEPALIVE_MS = [6_000, 10_000] as const;
 const KEEPALIVE_CHECK_INTERVAL_MS = 500;
 
-/** One end of a call. Its frames reach the other end in order, unless the call breaks. */
+/**
+ * The client's or the server's side of a simulated call. Messages reach the other side in order, unless the call
+ * breaks.
+ */
 export class CallEnd {
   listener: EndListener | undefined;
   open = true;
@@ -56,7 +62,7 @@ export class CallEnd {
     this.streams.carry(this, { kind: 'close', error });
   }
 
-  /** Notifies this end's process that the other end has closed the call or is gone. */
+  /** Tells the process on this side of the call that the other side has closed the call or is gone. */
   broken(error: RpcError | undefined): void {
     if (!this.open) return;
     this.open = false;
@@ -65,8 +71,8 @@ export class CallEnd {
 }
 
 /**
- * Simulates calls between processes. A call keeps its order, stalls while its link is cut, and breaks when the cut
- * lasts too long or a process dies.
+ * Simulates streaming calls between processes. A call delivers its messages in order, and stalls while its network link
+ * is cut. The call breaks if the cut lasts too long or either process dies.
  */
 export class Streams {
   private readonly listeners = new Map<string, Listener>();
@@ -92,8 +98,8 @@ export class Streams {
   }
 
   /**
-   * Closes the calls of a process that died. If its machine is still up, the other ends are notified, as the kernel
-   * would do.
+   * Closes the calls of a process that died. If the process's machine is still up, the peer of each call is told at
+   * once, because a real operating system would close the sockets.
    */
   processDied(process: SimulatedProcess, machineIsUp: boolean): void {
     for (const ends of this.calls) {
@@ -137,8 +143,8 @@ export class Streams {
   }
 
   /**
-   * Establishes a connection. Over a cut link it retries until the client's keepalive expires. If no server is
-   * listening, the call fails at once.
+   * Connects the client and the server of a simulated call. If the network link between them is cut, it retries until
+   * the client's keepalive timeout. If no server is listening, the call fails at once.
    */
   private accept(client: CallEnd, server: CallEnd, method: string): void {
     const { time, links } = this.modules;

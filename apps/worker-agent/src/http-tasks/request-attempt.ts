@@ -29,9 +29,10 @@ export interface Requester {
 }
 
 /**
- * Runs one attempt of an HTTP job. It runs in the guard process, which also supervises command jobs, and is stopped for
- * the same reasons: an expired lease, a cancellation or a dead agent. Stopping closes the connection at once. The
- * server may still act on a request that it has already received, unless it checks the fencing token.
+ * Runs one attempt of an HTTP job. The request is sent from the guard, the agent's watchdog process that also
+ * supervises command jobs. The guard aborts the request when the lease expires, the job is cancelled, or the agent
+ * dies. Aborting closes the connection at once. The server may still act on a request that it has already received,
+ * unless it checks the fencing token.
  */
 export class GuardedRequest implements GuardedWork {
   readonly #abort = new AbortController();

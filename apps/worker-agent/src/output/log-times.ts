@@ -5,7 +5,7 @@ import { errnoOf } from '../platform/platform.js';
 /** A record of when output arrived. It covers the stream's bytes from `position` up to the next record's position. */
 export interface LogTime {
   readonly position: number;
-  /** Unix time. */
+  /** When the bytes arrived, in Unix milliseconds. */
   readonly timeMs: number;
   /**
    * How many bytes of the attempt's other output stream had arrived at `timeMs`, if known. This is used to merge stdout
@@ -24,7 +24,10 @@ export interface LogTime {
  */
 export const TIME_RECORD_BYTES = 24;
 
-/** The record size in the first release's index files (`stdout.<position>.times`), which lack `otherPosition`. */
+/**
+ * The size in bytes of one record in the older index format (`stdout.<position>.times`). These records are smaller than
+ * current ones, because they have no `otherPosition` field.
+ */
 const RELEASED_RECORD_BYTES = 16;
 
 export function timesPath(base: string, position: number): string {
@@ -74,7 +77,10 @@ function readRecords({ fd, recordBytes }: Index, first: number, count: number): 
 export interface TimesOfPiece {
   /** Sorted by position. The first record may start before the requested range. Empty if no times are known. */
   readonly times: readonly LogTime[];
-  /** Set if the result was cut off at `maxTimes` records: the byte position up to which the returned records apply. */
+  /**
+   * Set if more than `maxTimes` arrival times were found, so that `times` is incomplete. `times` then covers the output
+   * only up to this byte position.
+   */
   readonly endPosition: number | undefined;
 }
 
@@ -115,8 +121,9 @@ function lastAtOrBefore(index: Index, count: number, position: number): number |
 }
 
 /**
- * The minimum time between two records in the index of arrival times. Each row applies until the given share of the
- * index's size limit is used. Records get rarer as the index fills up, so that it lasts longer.
+ * How often to record the arrival time of output, depending on how full the index file is. Until the index reaches the
+ * fraction `share` of its size limit, records are at least `gapMs` apart. The gaps grow as the index fills up, so that
+ * the index lasts longer.
  */
 const COARSER: readonly (readonly [share: number, gapMs: number])[] = [
   [0.25, 1],
@@ -125,7 +132,10 @@ const COARSER: readonly (readonly [share: number, gapMs: number])[] = [
   [1, 1_000],
 ];
 
-/** The minimum time until the next record, for an index that has used `bytes` of its `maxBytes`. */
+/**
+ * Returns the minimum time between two records in an index of arrival times, given that the index has used `bytes` of
+ * its `maxBytes`.
+ */
 export function timesGapMs(bytes: number, maxBytes: number): number {
   const share = (bytes + TIME_RECORD_BYTES) / maxBytes;
   return COARSER.find(([upTo]) => share <= upTo)?.[1] ?? Infinity;

@@ -11,7 +11,7 @@ const NOTHING = Buffer.alloc(0);
 export interface StreamPart {
   readonly position: number;
   readonly data: Buffer;
-  /** Whether bytes just before this chunk were dropped or lost. */
+  /** True if some output just before this chunk was dropped or lost. */
   readonly truncated: boolean;
   readonly times: readonly LogTime[];
 }
@@ -22,22 +22,29 @@ export class StreamCursor {
   #data: Buffer = NOTHING;
   #times: readonly LogTime[] = [];
   #truncated = false;
-  /** The position up to which missing bytes of this stream are no longer waited for. See `passOver`. */
+  /**
+   * A byte position in this stream. Bytes that are missing before it count as lost, so the merge of stdout and stderr
+   * doesn't wait for them.
+   */
   #passedOver = 0;
 
   constructor(
-    /** The common path prefix of the stream's files, such as `…/stdout`. Each file adds its start position. */
+    /**
+     * The path prefix of the files that hold this stream, such as `…/stdout`. Each file's name continues with the byte
+     * position at which that file starts.
+     */
     readonly base: string,
     position: number,
-    /** Reading stops at this position, however fast the job writes. */
+    /** The byte position at which reading stops, even if the job has written more. */
     private readonly end = Infinity,
   ) {
     this.#position = position;
   }
 
   /**
-   * Fills the buffer from disk if it is empty. Returns false if there is no data yet. Set `hasEnded` once the job can
-   * write no more. If the stream's final bytes were lost, the next chunk is then an empty one marked as `truncated`.
+   * Reads more output from disk if the buffer is empty. Returns false if there is nothing to read yet. Pass true for
+   * `hasEnded` once the job can write no more. A loss of the stream's last bytes is then reported, as an empty chunk
+   * marked `truncated`.
    */
   fill(hasEnded: boolean): boolean {
     if (!this.isEmpty) return true;
@@ -88,8 +95,8 @@ export class StreamCursor {
   }
 
   /**
-   * Stops waiting for any bytes of this stream that are missing before `position`. Otherwise the merge of stdout and
-   * stderr would hold back the other stream until those bytes appear.
+   * Gives up on any bytes of this stream that are missing before `position`. Stdout and stderr are merged in order of
+   * arrival, so waiting for lost bytes of one stream would block the other stream.
    */
   passOver(position: number): void {
     this.#passedOver = Math.max(this.#passedOver, position);
@@ -107,6 +114,7 @@ export class StreamCursor {
 function isAfter(time: LogTime | undefined, other: StreamCursor): boolean {
   if (time === undefined) return true;
   if (time.otherPosition !== undefined) return time.otherPosition <= other.reached;
-  // Output written by an earlier release has no `otherPosition`, so order the two streams by arrival time.
+  // The older index format doesn't record how far the other stream had got. So order stdout and stderr by arrival time
+  // instead.
   return other.isEmpty || time.timeMs <= other.timeMs;
 }

@@ -1,6 +1,9 @@
 import { givenFileLimit, type LimitSources } from './file-limit.js';
 
-/** A fake host with a chain of processes: the soft and hard limit of this process, then of each ancestor. */
+/**
+ * Creates a fake host. `limits` holds one [soft, hard] pair of open-file limits per process: first for this process,
+ * then for its parent, and so on.
+ */
 function host(limits: readonly (readonly [number, number])[], serviceLimit = ''): LimitSources {
   return {
     limitOf: (pid) => {

@@ -1,7 +1,7 @@
 import { Channels, type Coordinator } from '../channels.js';
 import { clientError } from '../errors.js';
 
-/** A stand-in for the connections that rejects every call that needs a cluster. */
+/** A test substitute for the client's connections to a cluster. Every call that would use a connection is rejected. */
 export class NoChannels extends Channels {
   constructor() {
     super(['no cluster'], {});

@@ -71,7 +71,8 @@ export class AttemptRunner {
   }
 
   /**
-   * Called when a session is established. The coordinator then resends the assignments that this worker doesn't hold.
+   * Called when a session with a coordinator is established. The coordinator then resends any assignments that this
+   * worker is missing.
    */
   welcomed(): void {
     this.inDoubt = false;
@@ -81,10 +82,10 @@ export class AttemptRunner {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease } = this.modules;
     const attempt = new HeldAttempt(assignment, clock);
-    // If this worker's lease may have expired, the assignment could be outdated, and the job could be running
-    // elsewhere. So ignore it, and ask for a new session, which resends it if it is still valid. Until then, ignore all
-    // later assignments too. Accepting one would raise `highestToken`, and the resent assignment would look like a
-    // duplicate.
+    // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
+    // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
+    // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
+    // assignment would then be mistaken for a duplicate.
     if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) {
       this.inDoubt = true;
       return this.modules.onDoubt();
@@ -131,12 +132,18 @@ export class AttemptRunner {
     this.held.get(String(ref.fencingToken))?.askToEnd('cancelled', this.modules.clock.monotonicMs());
   }
 
-  /** Evicts an attempt from a draining worker. The attempt is reported as lost once its handler has stopped. */
+  /**
+   * Asks an attempt to stop because this worker is being drained (emptied of jobs). Once the handler has stopped, the
+   * attempt is reported as lost.
+   */
   evict(ref: WireAttemptRefInput): void {
     this.held.get(String(ref.fencingToken))?.askToEnd('stopped', this.modules.clock.monotonicMs());
   }
 
-  /** Stops and forgets an attempt that the coordinators report is no longer its job's current attempt. */
+  /**
+   * Stops and forgets an outdated attempt. An attempt is outdated when the coordinators say that it is no longer its
+   * job's current attempt.
+   */
   dropOutdated(ref: WireAttemptRefInput): void {
     const attempt = this.held.get(String(ref.fencingToken));
     if (attempt === undefined) return;
@@ -168,7 +175,10 @@ export class AttemptRunner {
     return [...this.held.values()].map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
   }
 
-  /** Runs periodically for all attempts: reports starts, and enforces timeouts, grace periods and leases. */
+  /**
+   * Checks all attempts, and is called periodically. Reports the attempts that have started, and acts on those whose
+   * timeout, grace period or lease has run out.
+   */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
     const recent = this.recent;
@@ -183,9 +193,9 @@ export class AttemptRunner {
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) attempt.askToEnd('leaseLapsed', nowMs);
       return;
     }
-    // The handler was asked to stop, but is still running. If the attempt was cancelled or timed out, report it as
-    // finished once the grace period is over. In any other case, keep waiting: a report would make another worker run
-    // the job while this handler is still running.
+    // The handler was asked to stop, but is still running. A cancelled or timed-out attempt is reported as finished
+    // once the grace period is over. Any other attempt is not reported until its handler stops. Otherwise the cluster
+    // would start the job on another worker while this handler still runs.
     const mayRunAgain = attempt.endCause !== 'cancelled' && attempt.endCause !== 'timedOut';
     if (mayRunAgain || nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
     this.end(attempt, endOfCause(attempt.endCause, 'the handler did not heed its signal within the grace time'));

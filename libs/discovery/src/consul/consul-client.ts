@@ -21,9 +21,9 @@ export interface ConsulOptions extends ConsulAddress {
 export interface ConsulService {
   readonly id: string;
   readonly name: string;
-  /** If empty, Consul uses the address of its agent's node. */
+  /** The service's host address. If empty, Consul uses the address of the host on which the Consul agent runs. */
   readonly address: string;
-  /** 0 means that the service has no port. */
+  /** The service's port, or 0 if the service has none. */
   readonly port: number;
   readonly tags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
@@ -49,7 +49,10 @@ const DEFAULT_TIMEOUT_MS = 2_000;
 const MAX_CONNECTIONS = 5;
 const MAX_WATCHES = 3;
 
-/** The fraction by which Consul may overrun a blocking query's wait time. It adds up to 1/16 as random jitter. */
+/**
+ * How much longer than its requested wait time a blocking query may take, as a fraction of that time. Consul adds up to
+ * 1/16 as random jitter.
+ */
 const BLOCKING_SLACK = 1 / 16;
 
 /** Consul's error messages are truncated to this length, because they can quote the whole request. */
@@ -73,8 +76,8 @@ const UNKNOWN_ID = /does not have associated TTL|does not exist|unknown (check|s
 type Answer = readonly [response: { readonly headers: Readonly<Record<string, string | undefined>> }, body?: unknown];
 
 /**
- * An error from the `consul` package. `statusCode` is set if Consul responded. `message` includes Consul's text only if
- * that is short.
+ * An error thrown by the `consul` package. `statusCode` is set if Consul sent a response. `message` includes the body
+ * of that response only if the body is short.
  */
 interface Failure extends NodeJS.ErrnoException {
   readonly statusCode?: number;
@@ -90,8 +93,8 @@ interface Failure extends NodeJS.ErrnoException {
 export class ConsulClient {
   private readonly consul: Consul;
   /**
-   * A second client for blocking queries, with its own connections, so that updates never queue behind thousands of
-   * registrations.
+   * A separate Consul client for blocking queries, which watch for changes. It has its own connections, so that a watch
+   * never waits behind thousands of registration requests.
    */
   private readonly watching: Consul;
   private readonly host: string;
@@ -102,7 +105,9 @@ export class ConsulClient {
    * thousands of nodes and each registration needs this list.
    */
   private readonly localChecks = shareRuns(() => this.ask((common) => this.consul.agent.check.list(common)));
-  /** The contexts of requests in flight, which `close` cancels. */
+  /**
+   * One event emitter for each request in flight. `close` aborts the requests by emitting `cancel` on these emitters.
+   */
   private readonly open = new Set<EventEmitter>();
   /** When a request last finished with anything other than a timeout. */
   private lastResponseAtMs = -Infinity;
@@ -119,7 +124,10 @@ export class ConsulClient {
     this.watching = new Consul({ ...settings, agent: connectionsTo(options, MAX_WATCHES) });
   }
 
-  /** Registers a service, replacing any with the same id. Its check starts out as passing. */
+  /**
+   * Registers a service with Consul, replacing any service with the same id. The service's health check starts out as
+   * passing.
+   */
   async register(service: ConsulService, check: ConsulCheck): Promise<void> {
     const { id, name, port, address, tags, meta } = service;
     const body = {
@@ -137,7 +145,8 @@ export class ConsulClient {
         deregistercriticalserviceafter: `${check.deregisterAfterMs}ms`,
       },
     };
-    // The package's types require a timeout for every check, but TTL checks don't have one.
+    // The cast is needed because the `consul` package's types require a `timeout` on every health check, but TTL checks
+    // have none.
     await this.ask((common) => this.consul.agent.service.register({ ...body, ...common } as never));
   }
 
@@ -145,7 +154,10 @@ export class ConsulClient {
     await this.askKnown((common) => this.consul.agent.service.deregister({ id: serviceId, ...common }));
   }
 
-  /** Renews a service's TTL check. Returns false if Consul doesn't know the check. */
+  /**
+   * Tells Consul that a service is still alive, by renewing its TTL health check. Returns false if Consul doesn't know
+   * that check.
+   */
   pass(serviceId: string): Promise<boolean> {
     return this.askKnown((common) => this.consul.agent.check.pass({ id: checkId(serviceId), ...common }));
   }
@@ -171,8 +183,9 @@ export class ConsulClient {
   }
 
   /**
-   * A blocking query for a service's healthy instances. Returns when they change after `index`, or after `waitMs`.
-   * Index 0 returns immediately.
+   * Lists a service's healthy instances with a Consul blocking query. `index` is the Consul index from the previous
+   * response. The call returns when the list has changed since that response, or after `waitMs`. With index 0, it
+   * returns immediately.
    */
   async passingSince(name: string, index: bigint, waitMs: number): Promise<ServicesAnswer> {
     const waits = index !== 0n;
@@ -227,9 +240,9 @@ export class ConsulClient {
   }
 
   /**
-   * Sends a non-blocking request to Consul. The request first waits in this method for a free connection, so that the
-   * wait doesn't count towards the `consul` package's timeout. If Consul answered no other request for a whole timeout
-   * period during that wait, this throws instead of sending.
+   * Sends a non-blocking request to Consul. It waits for a free connection before calling the `consul` package, so that
+   * the wait doesn't count towards the request's timeout. If Consul has answered nothing for a whole timeout during
+   * that wait, Consul is taken to be down, and this method throws without sending.
    */
   private async ask(call: (common: object) => Promise<unknown>): Promise<Answer> {
     const askedAtMs = performance.now();

@@ -20,8 +20,9 @@ export interface ZooKeeperNodeStoreOptions extends ZooKeeperOptions {
 const RETRY_MS = 1_000;
 
 /**
- * Creates a store that registers nodes as ephemeral ZooKeeper nodes, in folders such as `/synod/worker`. A registration
- * disappears when the session that created it ends, or when it isn't renewed within its TTL.
+ * Creates a node store (a directory of running Synod processes) in ZooKeeper. Each process is registered as an
+ * ephemeral znode in a folder such as `/synod/worker`. A registration disappears when its ZooKeeper session ends, or
+ * when its TTL passes without a renewal.
  */
 export function createZooKeeperNodeStore(options: ZooKeeperNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('zookeeper', modules, (context) => new ZooKeeperDriver(options, context));
@@ -88,8 +89,8 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   /**
-   * Registers a Synod process in ZooKeeper and returns the registration's path. Deletes registrations that older
-   * processes made under the same id, which is how those processes learn that they were replaced.
+   * Registers a Synod process in ZooKeeper and returns the registration's path. Also deletes the registrations of older
+   * processes with the same node id. An older process learns that it was replaced when it finds its registration gone.
    */
   private async createRegistration(node: NodeRecord): Promise<string> {
     const { nodeId, incarnation, kind } = node;
@@ -99,7 +100,8 @@ class ZooKeeperDriver implements StoreDriver {
       throw incarnationOutdated(node, newest);
     }
     const { clock, random } = this.context.modules;
-    // The stamp increases within this process, and its random suffix makes it unique across processes.
+    // Build a unique stamp for the registration's name. The time and counter order the stamps of this process. The
+    // random part keeps them distinct from the stamps of other processes.
     const stamp = [clock.wallMs(), (this.stamps += 1), random.nextUint32()].map((part) =>
       part.toString(36).padStart(9, '0'),
     );
@@ -109,8 +111,8 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   /**
-   * Deletes the node's registrations whose incarnation matches `shouldRemove`, whichever process created them. Returns
-   * the highest incarnation found, or 0.
+   * Deletes those registrations of a node for whose incarnation (restart number) `shouldRemove` returns true, even if
+   * another process created them. Returns the highest incarnation found, or 0 if the node has no registration.
    */
   private async removeOthers(
     kind: NodeKind,

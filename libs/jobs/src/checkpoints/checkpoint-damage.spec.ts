@@ -43,7 +43,8 @@ function richState(): Driver {
   driver.command({ type: 'closeWorker', workerId: 'w3', incarnation: 1, cause: 'left' });
   driver.command({ type: 'registerNode', node: aNode('n1', { labels }) });
   driver.command({ type: 'registerNode', node: aNode('n2', { kind: 'registry' }) });
-  // Run several kinds of command, so that the state includes each kind of reply that is stored for deduplication.
+  // The state stores the reply to each recent command, to answer duplicates. Run many kinds of command, so that the
+  // checkpoint contains every kind of reply.
   const generator = new CommandGenerator(driver.machine, ['c8', 'c9']);
   const kinds = ['cancel', 'assign', 'report', 'lose', 'level', 'deregister', 'close', 'open', 'register'] as const;
   for (const [at, kind] of [...kinds, ...kinds].entries()) {
@@ -88,7 +89,7 @@ function errorOf(damaged: readonly StateRecord[], hash: string | null = stateHas
   try {
     const restored = restoreJobsStateMachine(TIGHT_OPTIONS, atSlot, damaged, hash ?? undefined);
     restored.checkInvariants();
-    // Damage may go undetected only if the restored state is the same.
+    // The restore reported no error. That is acceptable only if the damage had no effect on the restored state.
     expect(viewOf(restored)).toBe(viewOf(machine));
     return undefined;
   } catch (error) {
@@ -178,7 +179,8 @@ describe('a damaged checkpoint', () => {
       }
     }
     expect(found).toBeGreaterThan(600);
-    // Some changes go undetected because the "bad" value equals the original, or decodes to it. They must be rare.
+    // A few damaged checkpoints restore without an error, because the substituted value is equivalent to the original.
+    // Check that such cases are rare.
     expect(passed / found).toBeLessThan(0.1);
   });
 

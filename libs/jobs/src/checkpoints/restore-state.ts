@@ -138,7 +138,10 @@ export class StateRestore {
     check(isNew, 'is no page, or there twice');
   }
 
-  /** Restores a job, after checking that its state agrees with its other fields, as the job table assumes. */
+  /**
+   * Restores one job from a checkpoint. First checks that the job's state is consistent with its other fields, because
+   * the job table relies on that.
+   */
   private restoreJob(row: JobRow): JobEntry {
     const { state, attempts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
     check(attempts.length <= MAX_KEPT_ATTEMPTS, 'has too many attempts');
@@ -171,9 +174,9 @@ export class StateRestore {
   }
 
   /**
-   * Rebuilds the ordered lists of finished jobs and of offline workers from their order numbers. One counter issues
-   * these numbers, and also those of registered nodes and idempotency keys. Throws if a number appears twice, or
-   * exceeds `lastOrder`, the counter's last value.
+   * Rebuilds the ordered lists of finished jobs and of offline workers. Each item has an order number, which gives its
+   * place in its list. A single counter issues all order numbers, including those of registered nodes and idempotency
+   * keys, and `lastOrder` is that counter's latest value. Throws if a number appears twice or exceeds `lastOrder`.
    */
   private finishOrders(lastOrder: number): void {
     const { state, finished, offline } = this;
@@ -219,8 +222,8 @@ export class StateRestore {
   }
 
   /**
-   * Rebuilds each queue's per-key concurrency limits. All jobs must be restored first, because whether a job is held
-   * back depends on the other jobs with the same key.
+   * Rebuilds the tracking of each queue's limit on running jobs per `limitKey`. All jobs must be restored first,
+   * because whether a job has to wait depends on the other jobs with the same `limitKey`.
    */
   private finishQueues(): void {
     const { state } = this;

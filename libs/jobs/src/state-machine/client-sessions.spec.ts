@@ -147,7 +147,8 @@ describe('client session', () => {
     driver.apply(...Array.from({ length: MAX_CLIENT_SESSIONS }, (_, at) => empty(`n${at}`, 1)));
     driver.apply(empty('n0', 2));
     driver.apply(empty('new', 1));
-    // The session of n0 was used a second time, so it was not the one evicted to make room for `new`.
+    // A session was evicted to make room for node `new`. It was not the session of n0, because n0 had used its session
+    // again more recently.
     expect(send(driver, 3, 1, 'n0').type).toBe('jobsSubmitted');
     expect(driver.machine.stateHash()).toBe(driver.replayed().stateHash());
   });

@@ -15,16 +15,20 @@ const submitJobs = record({
   type: only('submitJobs'),
   /** The jobs to submit, 1 to 10,000. Either all are accepted or none. */
   specs: list(jobSpec),
-  /** If this key was used before, the original reply is returned again. Empty means no key. */
+  /**
+   * Makes a submission safe to repeat: a second submission with the same key creates no jobs, and gets the first one's
+   * reply. Empty means no key.
+   */
   idempotencyKey: text,
   /** How long the idempotency key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   idempotencyKeyLifetimeMs: optional(count),
-  /** The submitter and job file, shared by all of the jobs. From feature level 7. */
+  /** Who submitted these jobs, and from which job file. Available since feature level 7. */
   source: optional(jobSource),
   /**
-   * Set for a large submission, whose remaining jobs were uploaded beforehand by `stageJobs` commands. Those jobs come
-   * after the ones in `specs`. The hash covers all of the jobs, so a repeated submission can be recognized by its
-   * idempotency key and hash without a second upload. From feature level 9.
+   * Set for a submission that is too large for one command. Refers to the jobs that earlier `stageJobs` commands
+   * uploaded, which follow the jobs in `specs`. The two hash fields together hash all jobs of the submission. With that
+   * hash and the idempotency key, a repeated submission is recognized without a second upload. Available since feature
+   * level 9.
    */
   staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
 });
@@ -32,8 +36,8 @@ export type SubmitJobs = ValueOf<typeof submitJobs>;
 
 const stageJobs = record({ type: only('stageJobs'), stagingId: text, specs: list(jobSpec) });
 /**
- * Uploads the next chunk of jobs of a large submission. No job is created until a `SubmitJobs` command refers to the
- * upload. From feature level 9.
+ * Uploads one chunk of the jobs of a submission that is too large for one command. No job is created until a
+ * `SubmitJobs` command refers to the upload. Available since feature level 9.
  */
 export type StageJobs = ValueOf<typeof stageJobs>;
 
@@ -43,7 +47,10 @@ const cancelJob = record({
   reason: text,
   /** If set, the command is refused unless the job has this revision. */
   ifRevision: optional(count),
-  /** Cancels only the child with this index, which may not have been created yet. From feature level 8. */
+  /**
+   * If set, only one child job of this workflow or array is cancelled: the child with this index. The child need not
+   * have been created yet. Available since feature level 8.
+   */
   part: optional(count),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
@@ -53,15 +60,19 @@ const retryJob = record({
   jobId: text,
   ifRevision: orUndefined(count),
   /**
-   * The job's record from the history of finished jobs. If the state machine no longer holds the job, it restores the
-   * job from this record. From feature level 4.
+   * A copy of the finished job's record, read from the job history. The state machine may already have dropped the job,
+   * and then recreates the job from this copy. Available since feature level 4.
    */
   ended: optional(jobRecord),
-  /** Retries only the child with this index and the steps that depend on it. From feature level 8. */
+  /**
+   * If set, only one child job of this workflow or array is retried, along with the steps that depend on that child.
+   * The value is the child's index. Available since feature level 8.
+   */
   part: optional(count),
 });
 /**
- * Runs a finished job again under the same id; its attempt numbers continue. For a waiting job, ends the wait instead.
+ * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is
+ * still waiting to run, the command ends that wait instead.
  */
 export type RetryJob = ValueOf<typeof retryJob>;
 
@@ -79,7 +90,10 @@ const setQueue = record({
   type: only('setQueue'),
   queue: text,
   settings: queueSettings,
-  /** If set, the command is refused unless the queue has this revision. 0 requires a queue without settings. */
+  /**
+   * If set, the command is refused unless the queue's settings have this revision. With 0, the queue must have no
+   * settings yet.
+   */
   ifRevision: orUndefined(count),
 });
 /** Replaces all settings of a queue. Does not change whether the queue is paused. */
@@ -98,12 +112,16 @@ const redriveQueue = record({
   /** The most jobs to retry, 1 to 1,000. */
   limit: count,
 });
-/** Retries a queue's failed and expired jobs in the order in which they finished, as `RetryJob` would. */
+/**
+ * Retries a queue's failed and expired jobs, in the order in which they finished. Each job is treated as by a
+ * `RetryJob` command.
+ */
 export type RedriveQueue = ValueOf<typeof redriveQueue>;
 
 const attemptRef = record({ jobId: text, attempt: count, fencingToken });
 /**
- * Identifies one attempt. The fencing token alone would be unique, but the other fields make the attempt quick to find.
+ * Identifies one attempt (one run of a job). The fencing token alone is unique. The job id and attempt number are
+ * included so that the attempt can be looked up quickly.
  */
 export type AttemptRef = ValueOf<typeof attemptRef>;
 
@@ -111,13 +129,15 @@ const openAgentSession = record({
   type: only('openAgentSession'),
   worker: workerDescription,
   /**
-   * The attempts that the worker still has: those that are running or have unacknowledged reports. If the worker has
-   * restarted, its attempts from before the restart are marked as lost unless they are listed here. An attempt assigned
-   * after the restart may be missing from the list without being lost, because its assignment may still be in transit.
+   * The attempts that the worker is running, or has finished but not yet had acknowledged. After a worker restart, any
+   * attempt from before the restart that is missing here is marked as lost. An attempt assigned after the restart is
+   * not marked as lost, because its assignment may still be on its way to the worker.
    */
   held: list(attemptRef),
 });
-/** A worker opened an agent session: first contact, reconnection or restart. */
+/**
+ * Records that a worker has connected to the cluster: for the first time, after a lost connection, or after a restart.
+ */
 export type OpenAgentSession = ValueOf<typeof openAgentSession>;
 
 const closeWorker = record({
@@ -127,8 +147,8 @@ const closeWorker = record({
   cause: word('left', 'lost', 'guardEnded'),
 });
 /**
- * Takes a worker offline. The cause is `left` (orderly shutdown), `lost` (no heartbeats) or `guardEnded` (the agent
- * died, and its watchdog process stopped all attempts).
+ * Marks a worker as offline. `cause` says why: `left` means an orderly shutdown, and `lost` means that heartbeats
+ * stopped. `guardEnded` means that the worker agent died, and its watchdog process then stopped all attempts.
  */
 export type CloseWorker = ValueOf<typeof closeWorker>;
 
@@ -145,7 +165,9 @@ const proposedAssignment = record({
   workerIncarnation: count,
   choice: optional(workerChoice),
 });
-/** One assignment proposed by the planner. The state machine checks it again and may refuse it. */
+/**
+ * A proposal to run one job on one worker. The state machine checks the proposal when applying it, and may refuse it.
+ */
 export type ProposedAssignment = ValueOf<typeof proposedAssignment>;
 
 const assignJobs = record({ type: only('assignJobs'), assignments: list(proposedAssignment) });
@@ -157,7 +179,10 @@ const attemptReport = record({
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
 });
-/** A worker's report on an attempt. Without `end` it reports the start. One report may carry both start and end. */
+/**
+ * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single
+ * report may announce both events.
+ */
 export type AttemptReport = ValueOf<typeof attemptReport>;
 
 const reportAttempts = record({
@@ -169,13 +194,16 @@ const reportAttempts = record({
 export type ReportAttempts = ValueOf<typeof reportAttempts>;
 
 const registerNode = record({ type: only('registerNode'), node: nodeRecord });
-/** Adds a node to the embedded node store, or updates it. */
+/** Adds or updates the registration of a Synod process in the cluster's built-in service discovery. */
 export type RegisterNode = ValueOf<typeof registerNode>;
 
 const deregisterNode = record({
   type: only('deregisterNode'),
   nodeId: text,
-  /** The node's restart number. If the node has since registered with a higher number, it is not removed. */
+  /**
+   * The restart number of the process to remove. If the node has restarted and registered with a higher number, the new
+   * registration stays.
+   */
   incarnation: count,
   cause: word('asked', 'expired'),
 });
@@ -185,12 +213,16 @@ const setWorkerScheduling = record({
   type: only('setWorkerScheduling'),
   workerId: text,
   scheduling: workerScheduling,
-  /** For `draining`: when attempts that are still running are evicted. Undefined means never. */
+  /**
+   * When to stop the attempts that still run on a draining worker, so that they can run elsewhere. Undefined means
+   * never. Used only if `scheduling` is `draining`.
+   */
   evictAtMs: orUndefined(integer),
   /**
-   * Set only if the worker itself makes the request: the worker's restart number. Such a request is refused if the
-   * number is outdated. It never overrides an operator's setting, and it lasts only until the worker restarts. If
-   * undefined, the setting lasts until it is changed again.
+   * The worker's restart number, if the worker itself asks for the change. Undefined if an operator asks.
+   *
+   * A worker's request is refused if the number is outdated, and never overrides an operator's setting. A worker's
+   * own setting ends when the worker restarts. An operator's setting lasts until it is changed again.
    */
   incarnation: orUndefined(count),
   reason: text,
@@ -200,23 +232,23 @@ export type SetWorkerScheduling = ValueOf<typeof setWorkerScheduling>;
 
 const evictWorker = record({ type: only('evictWorker'), workerId: text });
 /**
- * Stops a draining worker's attempts so that they run elsewhere. The leader proposes it when the drain's deadline has
- * passed. Attempts of `atMostOnce` jobs keep running.
+ * Stops the attempts on a worker that is being drained (emptied of jobs), so that they can run elsewhere. The leader
+ * proposes this command when the drain's deadline has passed. Attempts of `atMostOnce` jobs keep running.
  */
 export type EvictWorker = ValueOf<typeof evictWorker>;
 
 const setFeatureLevel = record({ type: only('setFeatureLevel'), level: count });
 /**
- * Raises the cluster's feature level, which enables newer commands and fields. It is proposed once all members support
- * the level. A level below the current one changes nothing. A coordinator that doesn't support the level stops instead
- * of applying this log entry.
+ * Raises the cluster's feature level, which enables newer commands and fields. The command is proposed once all members
+ * support the new level, and never lowers the level. A coordinator that doesn't support the new level shuts down rather
+ * than apply the command.
  */
 export type SetFeatureLevel = ValueOf<typeof setFeatureLevel>;
 
 const advanceTime = record({ type: only('advanceTime') });
 /**
- * Advances the state machine's clock, so that due timers fire. The leader proposes it. It needs no fields, because
- * every command carries a timestamp.
+ * Advances the state machine's clock, so that timers that are due fire. The leader proposes this command. The new time
+ * needs no field of its own, because every command carries a timestamp.
  */
 export type AdvanceTime = ValueOf<typeof advanceTime>;
 
@@ -224,11 +256,14 @@ const setSchedule = record({
   type: only('setSchedule'),
   scheduleId: text,
   spec: scheduleSpec,
-  /** Creates the schedule paused. Ignored if the schedule already exists. */
+  /** If true, a new schedule starts out paused. Has no effect on a schedule that already exists. */
   paused: flag,
-  /** If set, the revision that the schedule must have. 0 requires that the schedule does not exist. */
+  /** If set, the command is refused unless the schedule has this revision. With 0, the schedule must not exist yet. */
   ifRevision: optional(count),
-  /** The submitter and file, recorded on the schedule and on each job that it submits. From feature level 7. */
+  /**
+   * Who defined the schedule, and from which file. Also recorded on each job that the schedule submits. Available since
+   * feature level 7.
+   */
   source: optional(jobSource),
 });
 /** Creates a schedule, or replaces its definition. */
@@ -240,7 +275,7 @@ export type DeleteSchedule = ValueOf<typeof deleteSchedule>;
 const pauseSchedule = record({
   type: only('pauseSchedule'),
   scheduleId: text,
-  /** False resumes the schedule. */
+  /** True pauses the schedule, and false resumes it. */
   paused: flag,
   reason: text,
   ifRevision: optional(count),
@@ -250,16 +285,19 @@ export type PauseSchedule = ValueOf<typeof pauseSchedule>;
 const triggerSchedule = record({
   type: only('triggerSchedule'),
   scheduleId: text,
-  /** Overrides the schedule's overlap policy for this run only. */
+  /**
+   * If set, replaces the schedule's overlap policy for this run only. That policy says what to do when an earlier job
+   * of the schedule is unfinished.
+   */
   overlap: optional(overlapPolicy),
 });
-/** Fires a schedule immediately. */
+/** Submits a schedule's job right now, in addition to the schedule's regular runs. */
 export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
 
 const backfillSchedule = record({
   type: only('backfillSchedule'),
   scheduleId: text,
-  /** The schedule's revision at the time when the times in `nominalMs` were computed. */
+  /** The revision of the schedule's definition that was used to compute the run times in `nominalMs`. */
   revision: count,
   /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
@@ -272,8 +310,8 @@ const dueSchedule = record({
   scheduleId: text,
   revision: count,
   /**
-   * The time up to which the schedule's runs had been handled when the leader built this command. `nominalMs` starts
-   * with the first scheduled time after it.
+   * The schedule's progress as the leader saw it: all runs scheduled up to this time had been started or skipped.
+   * `nominalMs` lists the run times that follow.
    */
   afterMs: integer,
   /** The scheduled times that are due, in ascending order and with none left out. */
@@ -286,28 +324,31 @@ export type DueSchedule = ValueOf<typeof dueSchedule>;
 
 const fireSchedules = record({ type: only('fireSchedules'), due: list(dueSchedule) });
 /**
- * Proposed by the leader to start or skip the scheduled runs that are due. Holds at most `MAX_FIRINGS_PER_COMMAND`
- * runs.
+ * Starts or skips the runs of schedules that have become due. The leader proposes this command. One command covers at
+ * most `MAX_FIRINGS_PER_COMMAND` runs.
  */
 export type FireSchedules = ValueOf<typeof fireSchedules>;
 
 const release = record({
   type: only('release'),
   /**
-   * The leader's wall-clock time. The state machine's clock is frozen after a restore from backup, and this command
-   * restarts it at this time.
+   * The leader's wall-clock time when it created this command. The state machine's clock stands still after a restore
+   * from a backup, and continues from this time.
    */
   decidedAtMs: count,
 });
-/** Lets a cluster that was restored from a backup start jobs again. Until this command, it starts none. */
+/**
+ * Lets a cluster that was restored from a backup start jobs again. A restored cluster starts no jobs until this command
+ * is applied.
+ */
 export type Release = ValueOf<typeof release>;
 
 const setAccess = record({
   type: only('setAccess'),
   mode: accessMode,
   /**
-   * If true, the command has no effect when a mode is already set. A new cluster sets its initial mode this way, so
-   * that it can't undo an operator's later change.
+   * If true, the command does nothing when the cluster already has an access mode. A new cluster sets its initial mode
+   * with this flag, so that a delayed command can't overwrite a mode that an operator has chosen.
    */
   unlessSet: flag,
 });
@@ -370,10 +411,11 @@ export function isCommandType(type: unknown): type is CommandType {
 const commandOrigin = record({
   nodeId: text,
   incarnation: count,
-  /** Numbers the commands that the node has sent since it last started, from 1. */
+  /** The command's sequence number. The sending node counts its commands from 1, and starts over when it restarts. */
   sequence: count,
   /**
-   * The sender has received the replies to all its commands with a lower `sequence`, so those replies may be forgotten.
+   * A sequence number. The sender has received the replies to all its commands numbered below this value, so the state
+   * machine may discard those stored replies.
    */
   acknowledgedBelow: count,
 });
@@ -384,34 +426,39 @@ const commandOrigin = record({
 export type CommandOrigin = ValueOf<typeof commandOrigin>;
 
 /**
- * The encoding of a command and its metadata, except for the timestamp. The leader adds the timestamp separately when
- * it proposes the command.
+ * The stored format of a command and its metadata, without the timestamp. The leader adds the timestamp later, when it
+ * proposes the command.
  */
 export const unstampedEnvelope = record({
   groupId: count,
   /**
-   * The format version of the command in `body`, from 1. A replica that doesn't know the command's type or version
-   * stops instead of applying it.
+   * The format version of the command in `body`, starting at 1. A replica that meets an unknown command type or version
+   * shuts down rather than apply the command.
    */
   version: count,
-  /** The authenticated caller. Empty without authentication. */
+  /** The name of the authenticated caller. Empty if the caller was not authenticated. */
   principal: text,
-  /** W3C traceparent; empty when none. */
+  /** The caller's W3C `traceparent` value, for distributed tracing. Empty if the caller sent none. */
   traceContext: text,
   origin: commandOrigin,
   body: command,
-  /** The caller's address and token, for access checks and the audit log. From feature level 7. */
+  /**
+   * The caller's network address and access token, used for access checks and the audit log. Available since feature
+   * level 7.
+   */
   caller: optional(commandCaller),
 });
 
-/** The envelope in which every command is sent and stored in the log. */
+/**
+ * A command together with its metadata, such as sender and timestamp. Every command is sent and logged in this form.
+ */
 export interface CommandEnvelope<Body extends Command = Command> extends Omit<
   ValueOf<typeof unstampedEnvelope>,
   'body'
 > {
   /**
-   * The leader's wall-clock time when it proposed the command. The state machine's clock is the highest such time so
-   * far.
+   * The leader's wall-clock time when it proposed the command. The state machine uses the highest `stampMs` that it has
+   * applied as its current time.
    */
   readonly stampMs: number;
   readonly body: Body;

@@ -27,8 +27,8 @@ export class MembersRow {
   }
 
   /**
-   * Stores a new membership. Ignores it unless its version is exactly one above the current one, as the consensus
-   * library does.
+   * Stores a new membership. A membership whose version is not exactly the current version plus one is ignored. The
+   * consensus library follows the same rule, so both agree on who the members are.
    */
   set(set: GroupMembers): void {
     if (set.version !== (this.inForce?.version ?? 0) + 1) return;

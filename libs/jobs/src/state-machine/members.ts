@@ -7,9 +7,14 @@ const groupMember = record({
   address: text,
   /** Identifies the data directory with which the member joined. Empty for a founding member. */
   storageId: text,
-  /** False for a learner, which receives and applies the log but counts in no quorum. */
+  /**
+   * True if the member votes. A member without a vote (a learner) receives and applies the log, but doesn't count
+   * towards a quorum.
+   */
   votes: flag,
-  /** The member that this learner replaces when it is promoted to a voter. */
+  /**
+   * The id of the member that this new member replaces. The old member is removed when the new member gets its vote.
+   */
   replaces: optional(text),
 });
 export type GroupMember = ValueOf<typeof groupMember>;

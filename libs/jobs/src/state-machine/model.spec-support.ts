@@ -35,7 +35,10 @@ interface ModelWorker {
   does: readonly string[];
   scheduling: WorkerScheduling;
   evictAtMs: number | undefined;
-  /** The worker's restart number if the worker set its own `scheduling`, or undefined if an operator did. */
+  /**
+   * Records who last set the worker's `scheduling`. If the worker did so itself, this is its restart number at that
+   * time. Undefined if an operator did.
+   */
   byIncarnation: number | undefined;
 }
 
@@ -64,7 +67,10 @@ export class Model {
     readonly nowMs: number,
   ) {}
 
-  /** `minted` are the ids that the state machine gave to the jobs of a submission; the model can't know them. */
+  /**
+   * Applies a command to the model and returns the predicted reply. `minted` holds the job ids that the real state
+   * machine generated for a submission, because the model can't predict ids.
+   */
   apply(command: Command, minted: readonly string[]): CommandReply {
     switch (command.type) {
       case 'submitJobs':
@@ -301,8 +307,8 @@ export class Model {
     else if ((job.mode === 'atMostOnce' && !neverBegun) || (!drained && job.lost >= job.maxLost))
       this.finish(job, 'failed');
     else {
-      // From feature level 6, a job that is lost repeatedly waits before it runs again. The clock never advances in
-      // these tests, so that wait never ends.
+      // Since feature level 6, a job whose attempts are lost repeatedly must wait before it runs again. The clock never
+      // advances in these tests, so such a job waits forever.
       const waits = this.featureLevel >= LOSS_BACK_OFF_LEVEL && !drained && job.lost > 1;
       job.state = waits ? 'waiting' : 'ready';
     }

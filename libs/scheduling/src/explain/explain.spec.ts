@@ -21,15 +21,15 @@ function trigger(scene: Scene, overlap: ScheduleSpec['overlap']): string {
 }
 
 interface Case {
-  /** The expected codes of all pending reasons. */
+  /** The codes of all reasons that the explanation must give for why the job is pending. */
   readonly codes: readonly PendingReason['code'][];
   /** Sets up the situation and returns the id of the blocked job. */
   readonly arrange: (scene: Scene) => string;
-  /** Patterns for the expected remedies, which the test then carries out. */
+  /** Patterns that the suggested fixes must match. The test then applies those fixes. */
   readonly remedies: readonly RegExp[];
 }
 
-/** At least one case for each pending reason code. */
+/** The test cases. Each reason why a job may be pending has at least one case. */
 const CASES: readonly Case[] = [
   {
     codes: ['delay'],
@@ -105,8 +105,8 @@ const CASES: readonly Case[] = [
     remedies: [/synod queue set default --max-running-per-key 2$/],
   },
   {
-    // Two jobs with the same key are running when the per-key limit is lowered to 1. So the remedy must suggest a limit
-    // of 3, because 2 would leave no room for another job.
+    // Two jobs with the same `limitKey` are running when the queue's limit per `limitKey` is lowered to 1. The
+    // suggested fix must be a limit of 3, because a limit of 2 would leave no room for the waiting job.
     codes: ['ahead', 'keyFull', 'workersFull'],
     arrange: (scene) => {
       scene.submit(2, { limitKey: 'a' });
@@ -156,7 +156,7 @@ const CASES: readonly Case[] = [
     remedies: [/^synod worker undrain w1$/],
   },
   {
-    // The draining worker is also full, so undraining it would not help.
+    // The draining worker is also full. So the explanation must not suggest ending the drain, which would not help.
     codes: ['workersClosed'],
     arrange: (scene) => {
       scene.submit(2);
@@ -205,7 +205,10 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** The codes tested here. Those for child jobs and resources are covered by end-to-end tests on a real cluster. */
+/**
+ * The reason codes that this file must cover. The excluded codes, about child jobs and resources, are covered by
+ * end-to-end tests.
+ */
 const CODES: Readonly<Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
   delay: true,
   backOff: true,

@@ -47,8 +47,9 @@ export class BoundedHash implements PlacementStrategy {
   }
 
   /**
-   * Returns how many jobs a worker of weight 1 may hold before it is passed over, not yet rounded up. The value depends
-   * on the total load, which rises with every placed job, so it is recomputed for each job.
+   * Returns the load limit per unit of worker weight, before rounding. A worker that has reached its limit is skipped
+   * in favour of the next worker on the hash ring. The limit depends on the total load, which rises with every placed
+   * job, so it is recomputed for each job.
    */
   private boundOfWeight(round: PlanRound): number {
     let load = 1;

@@ -21,9 +21,9 @@ export interface PlacementStrategy {
    */
   begin(round: PlanRound, fitting: readonly number[]): void;
   /**
-   * Chooses a worker for the job and returns its index, or undefined if no suitable worker has room. The caller then
-   * adds the job to that worker's load. Between two calls, other strategies may add load too. Within one planner run, a
-   * worker's load never falls.
+   * Chooses a worker for the job and returns the worker's index. Returns undefined if no suitable worker has room. The
+   * caller then adds the job to the chosen worker's load. Other strategies may also raise workers' loads between two
+   * calls, but no load falls during one planner run.
    */
   choose(job: PlacedJob): number | undefined;
 }

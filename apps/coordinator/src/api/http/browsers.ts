@@ -14,8 +14,8 @@ const PREFLIGHT = {
 };
 
 /**
- * Allows cross-origin requests from this cluster's consoles. Pages from any other origin can neither read responses nor
- * change anything.
+ * Allows cross-origin requests from the web consoles that this cluster's coordinators serve. Pages from any other
+ * origin can neither read responses nor change anything.
  */
 export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
   app.addHook('onListen', async () => origins.start());
@@ -45,8 +45,8 @@ export function askForCertificates(app: FastifyInstance, needsTokens: () => bool
   server.prependListener('connection', () => {
     if (server.requestCert !== needsTokens()) return;
     server.requestCert = !needsTokens();
-    // Replace the ticket keys, so that no earlier TLS session can be resumed. A session that began without a client
-    // certificate could otherwise be resumed and count as authorized.
+    // Replace the keys for TLS session tickets, so that no earlier TLS session can be resumed. Otherwise a client could
+    // resume a session that began without a client certificate, and would count as authorized.
     server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
   // Also check for a client certificate on every request. The request may arrive on an old connection, opened at a time

@@ -6,15 +6,20 @@ import type { FieldNames } from './problems.js';
 export interface RouteInput {
   readonly path: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, unknown>>;
-  /** The declared headers, with their names spelled as the route declares them. */
+  /**
+   * The request's values for the headers that the route declares. The keys are spelled as in the route's declaration.
+   */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** An empty object if the request has no body. */
+  /** The parsed JSON body, or an empty object if the request has no body. */
   readonly body: Readonly<Record<string, unknown>>;
   /** The value of the `Accept` header. */
   readonly accept: string;
   /** Whether the caller uses TLS, either to this server or to a proxy in front of it. */
   readonly isSecure: boolean;
-  /** The caller and its deadline. The signal aborts when the client disconnects or this coordinator stops. */
+  /**
+   * Who is calling, and the request's deadline. `call.signal` aborts when the client disconnects or this coordinator
+   * stops.
+   */
   readonly call: CallContext;
 }
 
@@ -58,7 +63,7 @@ export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** The path in OpenAPI notation, such as `/v1/jobs/{jobId}:cancel`. */
   readonly path: string;
-  /** The name of the RPC, if the route serves one. */
+  /** The OpenAPI operation id. For a route that exposes an RPC, this is the RPC's name. */
   readonly operationId: string;
   readonly tag: string;
   readonly summary: string;

@@ -23,7 +23,10 @@ export interface BackupHeader {
   readonly version: string;
 }
 
-/** A `state` chunk holds state records in the snapshot format. A `history` chunk holds one block of finished jobs. */
+/**
+ * One piece of a backup file. A `state` chunk holds part of the cluster's state, in the format used for snapshots. A
+ * `history` chunk holds a block of finished jobs.
+ */
 export type BackupChunk =
   | { readonly kind: 'header'; readonly header: BackupHeader }
   | { readonly kind: 'state'; readonly data: Uint8Array }
@@ -37,7 +40,10 @@ export const BACKUP_START_BYTES = PLAIN.length;
 const SALT_BYTES = 16;
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
-/** No real frame is this large, so a greater length means that the file is damaged. */
+/**
+ * The largest accepted frame (length-prefixed block) in a backup file. Real frames are far smaller, so a greater length
+ * means that the file is damaged.
+ */
 const MAX_FRAME_BYTES = 2 ** 30;
 const KINDS = ['header', 'state', 'history', 'end'] as const;
 
@@ -64,8 +70,8 @@ function damaged(what: string): BackupError {
 }
 
 /**
- * Encodes chunks as the bytes of a backup file. Write `start` first, then the header and the other chunks, and `end()`
- * last.
+ * Produces the bytes of a backup file. The caller writes, in this order: the bytes in `start`, the encoded header
+ * chunk, the other encoded chunks, and the result of `end()`.
  */
 export class BackupEncoder {
   private index = 0;
@@ -77,7 +83,10 @@ export class BackupEncoder {
     private readonly key: Buffer | undefined,
   ) {}
 
-  /** The backup is encrypted unless the passphrase is empty. */
+  /**
+   * Creates an encoder that encrypts the backup with `passphrase`. With an empty passphrase, the backup is not
+   * encrypted.
+   */
   static async create(passphrase: string): Promise<BackupEncoder> {
     const salt = randomBytes(SALT_BYTES);
     if (passphrase === '') return new BackupEncoder(Buffer.concat([PLAIN, salt]), undefined);

@@ -82,8 +82,8 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
 }
 
 /**
- * Starts a temporary server that reports this member's storage id to the other founders. All other calls get
- * UNAVAILABLE.
+ * Starts a temporary server for use while the cluster is being created. It tells the other initial members the id of
+ * this member's data directory, and answers all other calls with UNAVAILABLE.
  */
 async function startFoundingServer(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
   const { security, logger, first, listen } = modules;
@@ -121,7 +121,7 @@ function describeOptions(clusterName: string, needsTokens: boolean, members: rea
   return `--access ${needsTokens ? 'tokens' : 'open'} --cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
 }
 
-/** Asks another founder for its storage id. Returns undefined if that member is unreachable. */
+/** Asks another initial member for the id of its data directory. Returns undefined if that member is unreachable. */
 async function greet(
   { id, clusterName, members, first, needsTokens }: FoundingModules,
   clients: ClientPool<InstanceType<(typeof services)['PaxosService']>>,
@@ -151,8 +151,8 @@ async function greet(
 }
 
 /**
- * Called when another member replies that the group is already founded. If this member's current data directory took
- * part in the founding, returns the identity for its log. Otherwise throws.
+ * Handles a peer's reply that the group of coordinators already exists. If the group lists this member with its current
+ * data directory, returns the cluster identity to store in this member's log. Otherwise throws.
  */
 function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
   const { id, first, members } = modules;
@@ -174,8 +174,8 @@ function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity):
 }
 
 /**
- * Thrown when the group was founded with a different data directory for this member. The exit status tells a process
- * supervisor not to restart the coordinator.
+ * Thrown when the other coordinators know this member by a different data directory, for example because its disk was
+ * replaced. The exit status tells a process supervisor not to restart the coordinator.
  */
 class DirectoryUnknown extends TypedError<{ readonly code: 'directoryUnknown'; readonly clusterId: string }> {
   readonly exitStatus = EXIT_STATUS.storageIdRefused;

@@ -14,7 +14,7 @@ export interface AlertMonitorModules {
   readonly peers: () => readonly PeerStatus[];
   /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
   readonly propose: (command: Command) => Promise<unknown>;
-  /** The clock whose wall time is stamped on log entries. */
+  /** The wall clock. It must be the same clock that timestamps the log entries. */
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -33,8 +33,8 @@ export class AlertMonitor implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly times = new ScheduleTimes();
   /**
-   * The ids of the schedules for which the time at which they count as late must be recomputed. Undefined means all
-   * schedules.
+   * The ids of the schedules that have changed, so that their deadlines for a "schedule is late" alert must be
+   * recomputed. Undefined means all schedules.
    */
   private changed: Set<string> | undefined;
   /**

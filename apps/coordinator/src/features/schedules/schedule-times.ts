@@ -35,9 +35,9 @@ export class ScheduleTimes {
   }
 
   /**
-   * Returns the schedule's next run time whose job has yet to succeed, and the deadline after which the schedule counts
-   * as late. Returns undefined if the schedule can't become late. Paused schedules are included, so that users get an
-   * alert if they forget to resume one.
+   * Returns the next scheduled run that has not succeeded yet, with the deadline after which the schedule counts as
+   * late. Returns undefined if the schedule has no `lateMs` or no further runs. A paused schedule can become late too,
+   * so that users get an alert if they forget to resume it.
    */
   owed(record: ScheduleRecord): OwedSuccess | undefined {
     const { lateMs } = record.spec;

@@ -21,9 +21,10 @@ export function assignmentMessages(
     const { jobId, attempt, fencingToken, spec, part, gpus } = active;
     return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
   });
-  // Estimate the size of each assignment. All tasks of one workflow step get the same input: the results of earlier
-  // steps. A message carries that input once for consecutive tasks, so it is counted only for the first task. If the
-  // tasks are split across messages, each message repeats the input, and can exceed its estimate by that much.
+  // Estimate the size of each assignment. All tasks of one workflow step have the same input (the results of earlier
+  // steps). A message includes that input only once for consecutive tasks, so only the first task's estimate counts it.
+  // If the tasks end up in several messages, each message repeats the input. Such a message can exceed its estimate by
+  // the size of the input.
   let last: { readonly spec: JobSpec; readonly input: PartInput | undefined; readonly bytes: number } | undefined;
   const bytesOf = ({ spec, input }: AssignedAttempt): number => {
     const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;

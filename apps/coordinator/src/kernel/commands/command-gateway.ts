@@ -17,7 +17,10 @@ interface Pending {
   readonly reject: (error: RequestRefusedError) => void;
   cancelTimeout: CancelTimer;
   sentAtMs: number;
-  /** The number of the batch in which the command was last sent; 0 if it was never sent. */
+  /**
+   * Commands go to the leader in numbered batches. This is the number of the latest batch that included this command,
+   * or 0 if the command was never sent.
+   */
   batch: number;
   /**
    * How many times the command was sent. After more than one send, the command must not fail with `overloaded`. That
@@ -30,11 +33,11 @@ export interface GatewayModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Encodes a command for the log. Throws if no log entry may hold the command. */
+  /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
   /**
-   * True while this replica is far behind the leader. Commands are then slow to be applied here even if they reached
-   * the log, so they are not resent for being late.
+   * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
+   * it has reached the log. So a late command is not assumed to be lost, and is not resent.
    */
   readonly isCatchingUp: () => boolean;
 }
@@ -57,7 +60,7 @@ export class CommandGateway {
   private pendingBytes = 0;
   private jobsInFlight = 0;
   private nextSequence = 1;
-  /** Every pending command has at least this sequence number. */
+  /** A lower bound on the sequence numbers of all pending commands. */
   private lowest = 1;
   /** The lowest sequence number that was never sent. */
   private nextToSend = 1;
@@ -68,7 +71,10 @@ export class CommandGateway {
   private readonly flusher = new TurnFlusher(() => {
     this.flush();
   });
-  /** Set while sending is paused after a refusal. */
+  /**
+   * Cancels the timer that ends the pause in sending. Sending pauses after the leader refuses commands. Undefined while
+   * there is no pause.
+   */
   private cancelBackoff: CancelTimer | undefined;
   private refusalsInARow = 0;
   private stopped = false;
@@ -117,14 +123,18 @@ export class CommandGateway {
 
   /**
    * Resends all pending commands after a snapshot has replaced this replica's state. The snapshot may already include
-   * some of them. This replica would never apply those itself, so their callers would get no reply. Resending is safe:
-   * the state machine answers a duplicate with its original reply (pitfall P9).
+   * the effect of some pending commands. This replica would never apply those commands itself, so their callers would
+   * get no reply. Resending is safe, because the state machine answers a duplicate with the original reply (pitfall
+   * P9).
    */
   stateReplaced(): void {
     this.routeChanged(this.route);
   }
 
-  /** Called when this replica has applied one of this session's commands. Resolves the caller's promise. */
+  /**
+   * Called when this replica has applied a command that this gateway sent. Resolves the caller's promise with the
+   * reply.
+   */
   settled(sequence: number, reply: CommandReply): void {
     const pending = this.pending.get(sequence);
     if (pending === undefined) return;
@@ -136,7 +146,10 @@ export class CommandGateway {
     if (this.nextToSend < this.nextSequence) this.scheduleFlush();
   }
 
-  /** The size of the backlog. `unsent` counts the commands that wait for a leader or for room in the send window. */
+  /**
+   * The number and total size of the pending commands. `unsent` counts those that have not been sent yet, because there
+   * is no leader or too many commands are in flight.
+   */
   get depth(): { readonly pending: number; readonly unsent: number; readonly bytes: number } {
     return { pending: this.pending.size, unsent: this.nextSequence - this.nextToSend, bytes: this.pendingBytes };
   }
@@ -232,7 +245,10 @@ export class CommandGateway {
     }
   }
 
-  /** Returns the commands to resend, in sequence order, followed by the new commands that fit in the send window. */
+  /**
+   * Returns the commands to send now. Commands that must be resent come first, in sequence order. New commands follow,
+   * as far as the limits on commands in flight allow.
+   */
   private takeSendable(): Pending[] {
     const sendable = [...this.toResend].sort((a, b) => a.sequence - b.sequence);
     this.toResend.clear();
@@ -318,25 +334,28 @@ export class CommandGateway {
 }
 
 /**
- * The most commands to resend at a time while no commands are being applied. The oldest go first, and the rest follow
- * once commands are applied again. The stall may be due to a lack of CPU, and resending thousands of commands would
- * make that worse.
+ * The most commands to resend at once during a stall, that is, while no command is being applied. The oldest commands
+ * are resent first, and the rest follow when the stall ends. The stall may be due to a lack of CPU, and resending
+ * thousands of commands would make that worse.
  */
 const MAX_RESENT_WHILE_STALLED = 64;
 /**
- * How long sending pauses after the leader first refuses a batch. Clients don't notice it, but it avoids a busy loop.
+ * How long to pause sending after the leader refuses a batch of commands for the first time. The pause is too short for
+ * clients to notice, but prevents a busy loop.
  */
 const BACKOFF_MIN_MS = 20;
 const BACKOFF_MAX_MS = 500;
 /**
- * The longest pause between resends while an election may be the cause of the refusals, that is, for the first
- * `ELECTION_REFUSALS` refusals in a row (about one second). A new leader refuses commands for a few hundred
- * milliseconds. If the pause kept doubling meanwhile, callers would still be waiting long after the leader was ready.
+ * The longest pause between resends during the first `ELECTION_REFUSALS` refusals in a row (about one second). Those
+ * refusals may come from a newly elected leader, which refuses commands for a few hundred milliseconds. Normally the
+ * pause doubles with each refusal. Without this cap, callers would still be waiting long after the new leader was
+ * ready.
  */
 const BACKOFF_IN_ELECTION_MS = 40;
 const ELECTION_REFUSALS = 25;
 /**
- * The retry delay suggested to refused callers: about the time for an election, or for a full leader queue to drain.
+ * How long a refused caller is told to wait before retrying. It is roughly the time that an election takes, or that an
+ * overloaded leader needs to work off its queue.
  */
 const RETRY_AFTER_MS = 500;
 

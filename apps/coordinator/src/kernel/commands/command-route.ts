@@ -9,6 +9,9 @@ export type SendOutcome =
 
 /** Where commands currently go: into the local log on the leader, or over the link to the leader on a follower. */
 export interface CommandRoute {
-  /** Sends encoded commands in order. `onOutcome` is called at most once, and a replaced route may never call it. */
+  /**
+   * Sends encoded commands to the leader's log, in order. `onOutcome` is called at most once. It may never be called if
+   * this route is replaced, for example after a leader change.
+   */
   send(commands: readonly Uint8Array[], onOutcome: (outcome: SendOutcome) => void): void;
 }

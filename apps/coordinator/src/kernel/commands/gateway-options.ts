@@ -3,20 +3,23 @@ import type { Command, CommandCaller, CommandReply } from '@synod/jobs';
 /** Limits of a CommandGateway. */
 export interface GatewayLimits {
   /**
-   * Limits the commands in flight: a command is sent only if its sequence number is within this distance of the oldest
-   * unapplied command. Keep it well below 4,096. The state machine remembers only that many replies per client, and
-   * needs them to recognize resent commands.
+   * The most commands in flight, measured in sequence numbers from the oldest command that is not applied yet. Keep it
+   * well below 4,096. The state machine remembers only 4,096 replies per sender, and needs those replies to recognize
+   * resent commands.
    */
   readonly maxInFlight: number;
   /**
-   * The most jobs that may be in submissions that were sent but not yet applied. A single submission above the limit is
-   * still sent. This bounds the time needed to apply them. A byte limit couldn't do that, because 10,000 identical jobs
-   * encode to only 200 bytes.
+   * The most jobs, summed over all submissions, that may have been sent to the leader but not yet applied. This limits
+   * how long applying those submissions takes. A byte limit would not, because 10,000 identical jobs encode to only 200
+   * bytes. A single submission that exceeds the limit is still sent.
    */
   readonly maxJobsInFlight: number;
-  /** With this many commands pending, sent or not, new job submissions (`sheddable` commands) are refused. */
+  /**
+   * When this many commands are waiting to be sent or applied, new job submissions are refused. Only commands marked as
+   * `sheddable` are refused.
+   */
   readonly maxPending: number;
-  /** Like `maxPending`, for the total size of the pending commands. */
+  /** When the pending commands reach this total size in bytes, new job submissions are refused. */
   readonly maxPendingBytes: number;
   /**
    * The target size of one batch of commands. A single larger command is sent on its own. Keep it below 8 MiB, the size
@@ -24,14 +27,14 @@ export interface GatewayLimits {
    */
   readonly maxBatchBytes: number;
   /**
-   * The timeout for resending commands that seem to be lost without any error. A command this old is resent if a later
-   * command has already been applied. The oldest commands are also resent if nothing at all was applied for this long.
-   * A command that is merely slow is not resent, because that would add to an overload.
+   * How long to wait before resending a command that may have been lost without an error. There are two signs of loss.
+   * Either a command has waited this long while a later command was applied, or no command at all was applied for this
+   * long. A command that is merely slow is not resent, because that would add to an overload.
    */
   readonly resendAfterMs: number;
 }
 
-/** The identity of the gateway's client session, and its limits. */
+/** The gateway's limits, and the ids that identify it to the state machine as the sender of its commands. */
 export interface GatewayOptions extends GatewayLimits {
   readonly groupId: number;
   readonly nodeId: string;
@@ -54,7 +57,8 @@ export interface ProposeOptions {
   readonly caller?: CommandCaller;
   readonly traceContext?: string;
   /**
-   * Whether the command may be refused under load. True for submissions; false for reports, cancels and administration.
+   * If true, the command may be refused when the cluster is overloaded. That is so for job submissions, but not for
+   * workers' reports, cancellations or administrative commands.
    */
   readonly sheddable: boolean;
   /**
@@ -63,8 +67,9 @@ export interface ProposeOptions {
    */
   readonly timeoutMs?: number;
   /**
-   * If true, the command is never resent: the call rejects with `outcomeUnknown` instead. Use it for a command that is
-   * based on the current leader's local knowledge, which would be out of date under a new leader.
+   * If true, the command is sent at most once. Where another command would be resent, this one fails with
+   * `outcomeUnknown`. Use it for a command that rests on what the current leader has observed, which would be out of
+   * date under a new leader.
    */
   readonly once?: boolean;
 }

@@ -30,7 +30,8 @@ export class LeaderProposals {
   constructor(private readonly modules: LeaderProposalsModules) {}
 
   /**
-   * The number of commands that were proposed but not yet applied or refused. The replica's own limits keep it bounded.
+   * The number of commands that were proposed but not yet applied or refused. It can't grow without bound, because the
+   * replica refuses proposals when too many are pending.
    */
   get outstandingCount(): number {
     return this.outstanding.size;

@@ -32,17 +32,19 @@ export async function listJobs(
   isVisible: (job: JobRecord) => boolean = () => true,
 ): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
-  // Read the active jobs first: a job that moves to the history meanwhile is then found twice instead of missed.
+  // Read the active jobs before the history. A job that finishes between the two reads then appears in both results. In
+  // the opposite order, it would appear in neither.
   const active = await activeJobs(modules.view, query);
   const { records, nextBeforeJobId: seenThrough } = await modules.history.list(filter, beforeJobId, limit);
-  // A retried job is active again, so its history record is stale.
+  // Drop history records of jobs that are in the live state. A retried job is active again, so its history record is
+  // out of date.
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
   const found = merged(active, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
   const all = summary ? found.map(summaryOf) : found;
   const jobs = all.slice(0, fitting(all, limit));
   const isCut = jobs.length === limit || jobs.length < all.length;
-  // Check the caller's access against each job's full record. The summary of a workflow omits its steps, whose queues
-  // also decide who may see it.
+  // Check the caller's access against each job's full record, not its summary. Seeing a workflow requires access to the
+  // queues of all its steps, and the summary omits the steps.
   const visible = jobs.filter((_, at) => isVisible(found[at] as JobRecord));
   return { jobs: visible, nextPageToken: pageTokenToWire(isCut ? jobs.at(-1)?.jobId : seenThrough) };
 }
@@ -71,7 +73,10 @@ function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): re
   return [...byId.values()].sort((a, b) => (a.jobId < b.jobId ? 1 : -1));
 }
 
-/** Returns how many of the jobs fit on a page, by count and by size. The first job fits whatever its size. */
+/**
+ * Returns how many of `jobs` fit on one page of results, which is limited to `limit` jobs and `MAX_PAGE_BYTES`. The
+ * first job is always included, however large.
+ */
 export function fitting(jobs: readonly JobRecord[], limit: number): number {
   let bytes = 0;
   for (const [index, job] of jobs.entries()) {

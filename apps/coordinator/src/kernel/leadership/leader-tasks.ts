@@ -8,7 +8,7 @@ export interface LeaderTask {
   /** The task's background loops. They are started and stopped together with the task. */
   readonly loops?: readonly LeaderLoop[];
   /**
-   * Whether the task also runs while the cluster is paused after a restore from a backup. Other tasks wait until an
+   * If true, the task also runs while the cluster is paused after a restore from a backup. Other tasks wait until an
    * operator ends that pause.
    */
   readonly runsWhileHeld?: boolean;

@@ -14,7 +14,10 @@ const member = (nodeId: string, changes: Partial<Member> = {}): Member => ({
   ...changes,
 });
 
-/** A group in which c1 leads and reaches all members. The members in `whole` have a complete history. */
+/**
+ * Creates a test group in which c1 is the leader and can reach all members. `whole` lists the members that have the
+ * records of all finished jobs.
+ */
 function group(members: readonly Member[], whole: readonly string[]) {
   const clock = new VirtualClock();
   let set: MemberSet = { version: 1, members };

@@ -32,8 +32,8 @@ const RETRY_MS = 20;
  */
 const CHANGE_TIMEOUT_MS = 10_000;
 /**
- * A joining member gets its vote once its log is at most this many slots behind. A gap this small closes almost at
- * once.
+ * A new member gets its vote once its log is at most this many slots behind the leader's log. The member catches up on
+ * so few slots almost at once.
  */
 export const CAUGHT_UP_SLOTS = 200;
 
@@ -84,7 +84,10 @@ export class MemberManager implements LeaderTask {
     return this.currentSet();
   }
 
-  /** Removes a member, and resolves when the group no longer needs its data. Returns false if `id` was not a member. */
+  /**
+   * Removes a member from the group, and resolves once the group no longer needs that member's data. Returns false if
+   * `id` was not a member.
+   */
   async remove(id: NodeId): Promise<boolean> {
     const { host, roster, logger } = this.modules;
     const set = this.currentSet();
@@ -126,9 +129,9 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * Checks that changing to `members` keeps a member that has the records of all finished jobs. Returns an explanation
-   * if not, and otherwise an empty string. The check is needed because a new member gets its vote long before it has
-   * copied those records.
+   * Checks that at least one coordinator in the proposed `members` has the records of all finished jobs. Returns an
+   * empty string if so, and otherwise an explanation for the user. The check is needed because a new member gets its
+   * vote long before it has copied those records.
    */
   private async whyHistoryWouldBeLost(members: readonly Member[]): Promise<string> {
     const stays = (id: NodeId): boolean => members.some(({ nodeId }) => nodeId === id);
@@ -203,8 +206,8 @@ export class MemberManager implements LeaderTask {
   }
 
   /**
-   * Returns the next membership change that the leader should make by itself, if any. It either gives the vote to
-   * joining members that have caught up, or records members' new addresses.
+   * Returns the next membership change that the leader should make without being asked, if any. There are two kinds:
+   * giving the vote to new members that have caught up, and recording members' changed addresses.
    */
   private dueChange(): Change | undefined {
     const { host, roster, logger } = this.modules;

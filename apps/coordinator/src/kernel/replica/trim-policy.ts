@@ -1,17 +1,24 @@
 import type { Slot } from '@synod/consensus';
 
-/** How much of the log is kept below the checkpoint, for members that lag. */
+/**
+ * How many old log entries to keep after a checkpoint has covered them. Lagging members use those entries to catch up.
+ */
 export interface TrimOptions {
   /**
-   * How many log slots are kept below the checkpoint. They let a restarted member catch up from the log, which is
-   * cheaper than sending it a snapshot. The default of 20,000 is at least half a minute of a busy cluster's log.
+   * How many log entries to keep although the checkpoint already covers them. A restarted member can catch up from
+   * those entries, which is cheaper than receiving a snapshot. The default of 20,000 is at least half a minute of a
+   * busy cluster's log.
    */
   readonly keptSlots: number;
-  /** Like `keptSlots`, in bytes on disk. The smaller of the two limits applies. */
+  /**
+   * The most bytes of log to keep on disk for slots that the checkpoint already covers. `keptSlots` limits the same
+   * entries by count, and the stricter limit applies.
+   */
   readonly keptBytes: number;
   /**
-   * A multiplier for `keptSlots` and `keptBytes`. The log is kept for a lagging, connected member if that member is
-   * within the multiplied limits. A member that is further behind gets a snapshot, which is then cheaper.
+   * Multiplies `keptSlots` and `keptBytes` to give a larger allowance for members that lag but are still connected.
+   * Within that allowance, the log entries that such a member needs are kept. A member that is further behind gets a
+   * snapshot instead.
    */
   readonly lagFactor: number;
   /** The log is trimmed only when at least this many slots can be removed at once. */
@@ -30,11 +37,11 @@ export const DEFAULT_TRIM_OPTIONS: TrimOptions = {
 export interface TrimFacts {
   readonly imageSlot: Slot;
   readonly trimmedThroughSlot: Slot;
-  /** Average size of an entry in the log. */
+  /** The average size of a log entry, in bytes. */
   readonly bytesPerSlot: number;
   /**
-   * For each reachable member, the slot up to which it has the chosen log. Unreachable members are left out, so that
-   * they can't prevent trimming (pitfall P20).
+   * For each reachable member, the slot up to which that member has all committed log entries. Unreachable members are
+   * left out, so that a dead member can't prevent old entries from being deleted (pitfall P20).
    */
   readonly connected: readonly Slot[];
   /**
@@ -42,12 +49,13 @@ export interface TrimFacts {
    * kept, or the member could never catch up (pitfall P19).
    */
   readonly served: readonly Slot[];
-  /** True if disk space is low. No extra slots are then kept for members that are far behind. */
+  /** True if disk space is low. Old log entries are then deleted even if a lagging member still needs them. */
   readonly diskIsLow: boolean;
 }
 
 /**
- * Returns the slot to trim the log through, which is never above the checkpoint. Undefined if a trim isn't worthwhile.
+ * Returns the slot up to which old log entries should be deleted. Only entries that the checkpoint covers are deleted.
+ * Returns undefined if fewer than `stepSlots` entries would go.
  */
 export function trimTarget(facts: TrimFacts, options: TrimOptions): Slot | undefined {
   const kept = Math.min(options.keptSlots, Math.floor(options.keptBytes / Math.max(1, facts.bytesPerSlot)));

@@ -6,14 +6,14 @@ import type { Pacer } from '../pacing.js';
 
 export interface CheckpointWriterOptions {
   /**
-   * A checkpoint write starts as soon as this many rows (such as jobs) need writing. Rows are stored in pages, and
-   * every row of a changed page counts. A higher value reduces disk traffic, because most jobs that both start and
-   * finish between two writes never reach the checkpoint.
+   * A checkpoint write starts as soon as this many rows (such as jobs) need writing. Rows are stored in pages, so one
+   * change makes all rows of its page need writing. A higher value reduces disk traffic, because a job that starts and
+   * finishes between two writes usually never has to be written.
    */
   readonly maxChanges: number;
   /**
-   * The longest that a change waits for a checkpoint write to start, if `maxChanges` isn't reached first. This bounds
-   * how much of the log a restart must replay.
+   * The longest delay between a change of the state and the start of the checkpoint write that saves it. This limits
+   * how much of the log must be replayed after a restart.
    */
   readonly maxDelayMs: number;
   /**
@@ -63,7 +63,8 @@ export interface CheckpointWriterModules {
   /** Called when the checkpoint at `slot` is durable. */
   readonly flushed: (slot: Slot) => void;
   /**
-   * Creates the throttle for one checkpoint write. It inserts pauses, which leave CPU time for other work on this host.
+   * Creates a throttle for one checkpoint write. The throttle inserts pauses into the write, to leave CPU time for
+   * other work on this host.
    */
   readonly newPacer: () => Pacer;
   /** Called when a write has failed, which leaves the checkpoint on disk in an unknown state. */
@@ -78,7 +79,10 @@ export interface CheckpointWriterStats {
   readonly batches: number;
   readonly records: number;
   readonly lastBatchRecords: number;
-  /** The longest time for which collecting the state's hash and changes for a checkpoint has blocked the event loop. */
+  /**
+   * The longest time so far that starting a checkpoint write has blocked the event loop. That time is spent on hashing
+   * the state and collecting its changes.
+   */
   readonly longestCutMs: number;
 }
 
@@ -87,9 +91,12 @@ const SLICE_GROWTH = 0.02;
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
 /**
- * Keeps the checkpoint on disk up to date, in the background. Each write (a batch) stores everything that changed since
- * the previous write, so the checkpoint always equals the state after some log entry. Only one write runs at a time. A
- * record that changes repeatedly in the meantime is written only once, so a slow disk doesn't build up a queue.
+ * Keeps the checkpoint (the copy of the state on disk) up to date, in the background. Each write stores everything
+ * that changed since the previous write. The checkpoint is therefore always an exact copy of the state as of one
+ * log entry.
+ *
+ * Only one write runs at a time. A record that changes many times during a write is stored only once by the next
+ * write, so a slow disk doesn't build up a queue.
  */
 export class CheckpointWriter {
   private phase: Phase = 'idle';
@@ -127,12 +134,15 @@ export class CheckpointWriter {
     });
   }
 
-  /** Resolves when the batch in progress, if any, has been written. */
+  /** Resolves when the checkpoint write in progress, if any, has finished. */
   async written(): Promise<void> {
     await this.currentWrite;
   }
 
-  /** Waits for the batch in progress, and then writes any remaining changes. Resolves when they are on disk. */
+  /**
+   * Waits for the checkpoint write in progress, and then writes any remaining changes. Resolves when all changes are on
+   * disk.
+   */
   async flush(): Promise<void> {
     await this.currentWrite;
     this.due = true;
@@ -156,7 +166,8 @@ export class CheckpointWriter {
   }
 
   /**
-   * Writes the remaining changes and stops. A paused writer skips that write, because the checkpoint is being replaced.
+   * Writes the remaining changes and stops. If the writer is paused, nothing is written, because a pause means that the
+   * checkpoint is about to be replaced.
    */
   async stop(): Promise<void> {
     if (this.phase === 'stopped') return this.currentWrite;
@@ -192,7 +203,7 @@ export class CheckpointWriter {
     this.currentWrite = this.write().then(() => {
       if (this.phase !== 'writing') return;
       this.phase = 'idle';
-      // Schedule the changes that accumulated during the write.
+      // The state may have changed during the write. If so, schedule another checkpoint write.
       if (this.modules.source().changedCount > 0) this.applied();
     });
   }
@@ -206,7 +217,8 @@ export class CheckpointWriter {
     const slot = state.appliedSlot;
     const stateHash = state.stateHash();
     const taken = state.takeChanges();
-    // This write includes all changes so far, so clear any request for another write that came in during `prepare`.
+    // Another write may have been requested while `prepare` ran. Drop that request, because this write already includes
+    // all changes so far.
     this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
@@ -226,16 +238,17 @@ export class CheckpointWriter {
   }
 
   /**
-   * Hashes the state's changed rows a slice at a time, pausing in between so that the event loop isn't blocked. More
-   * rows may change during the pauses. The slices therefore keep growing, which guarantees that the loop catches up and
-   * ends.
+   * Hashes the state's changed rows (such as jobs) in batches, with pauses in between so that the event loop isn't
+   * blocked. More rows may change during the pauses. The batches therefore grow over time, so that hashing eventually
+   * outpaces the changes and finishes.
    */
   private async prepare(pacer: Pacer): Promise<void> {
     const { source } = this.modules;
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      // Call `prepareChanges` even if there are few changes, because it also compacts waiting jobs to save memory.
+      // Even when only a few rows have changed, call `prepareChanges` before returning. Besides hashing rows, it packs
+      // waiting jobs into a form that uses less memory.
       const isFew = source().changedCount <= slice;
       if (source().prepareChanges(slice) || isFew) return;
       await pacer.rest();

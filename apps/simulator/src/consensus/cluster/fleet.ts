@@ -19,7 +19,10 @@ interface Introduction {
   readonly contacts: MemberSet | undefined;
 }
 
-/** All hosts of a group: the founding hosts and those that joined later, until they are wiped. */
+/**
+ * The simulated hosts of one consensus group, both the initial hosts and those that joined later. A host is removed
+ * when its disk is wiped.
+ */
 export class Fleet {
   readonly hosts: SimulatedHost[] = [];
   private readonly former: SimulatedHost[] = [];
@@ -65,8 +68,8 @@ export class Fleet {
     const node = plan.nodes[(this.hosts.length + this.former.length) % plan.nodes.length];
     const { clock: skew } = node ?? { clock: { rate: 1, wallOffsetMs: 0 } };
     const { members, contacts } = introduction;
-    // A ballot includes its node's priority. Give a joining node an unused priority, so that its ballots differ from
-    // those of a removed node with the same name.
+    // Give a joining node a priority that no node has had before. The priority is part of every ballot. So the node
+    // can't repeat a ballot of a removed node that had the same name.
     const priority = contacts === undefined ? (node?.priority ?? 0) : MAX_PRIORITY + contacts.version;
     const host = new SimulatedHost(nodeId, disk, {
       ...this.modules,

@@ -19,7 +19,10 @@ export function foundingOrigin(plan: RunPlan): GroupOrigin {
   return { clusterId: CLUSTER_ID, formerClusterIds: [], base: 0, members, ...nothing };
 }
 
-/** Returns the identity and initial state of a new one-member group that continues from another group's state. */
+/**
+ * Describes a new one-member group that takes over the state of an old group, as after a restore or recovery. Returns
+ * the new group's identity and initial state.
+ */
 export function successorOrigin(
   parent: GroupOrigin,
   succession: Succession,
@@ -63,7 +66,7 @@ export class Group {
     this.operator = new MemberOperator({ clock, random: random.fork(), fleet, checker, durability, origin });
   }
 
-  /** The slot of the group's initial state. */
+  /** The log slot at which the group's initial state was taken. The group's own log entries come after this slot. */
   get startsAfter(): Slot {
     return this.origin.inherited?.slot ?? this.origin.base;
   }
@@ -74,8 +77,8 @@ export class Group {
   }
 
   /**
-   * Shuts down all hosts, which then stay down until `bringBack`. Returns the hosts that were not already out of the
-   * group.
+   * Shuts down the hosts that are still part of the group, and returns them. They stay down until `bringBack` is
+   * called.
    */
   end(): readonly SimulatedHost[] {
     this.operator.stop();

@@ -13,8 +13,8 @@ export type KvInput =
 const LONGEST_VALUE = 60;
 
 /**
- * Returns the key's next value and the reply. `get` replies with the value, `append` with the new value, and `cas` with
- * whether it swapped.
+ * Applies one operation to a key's value, and returns the new value and the reply. The reply to `get` is the value, and
+ * the reply to `append` is the new value. The reply to `cas` (compare-and-swap) says whether the value was replaced.
  */
 export function perform(value: string, input: KvInput): readonly [next: string, output: string] {
   switch (input.kind) {
@@ -47,7 +47,7 @@ export const KEY_VALUE_MODEL: SequentialModel<string, KvInput, string> = {
 export interface KvCommand {
   readonly client: number;
   readonly sequence: number;
-  /** The lowest sequence number for which this client may still be waiting for a reply. */
+  /** The lowest sequence number among the commands for which the sending client still awaits a reply. */
   readonly lowest: number;
   readonly input: KvInput;
 }
@@ -72,7 +72,10 @@ export function decodeCommand(bytes: Uint8Array): KvCommand {
 
 /** A replicated state machine as the simulator drives it. On every node it applies each slot once, in order. */
 export interface SimulatedStateMachine {
-  /** The member set after the applied entries, or undefined while the founding members are still in force. */
+  /**
+   * The group's members according to the log entries applied so far. Undefined if no entry has changed the initial
+   * members.
+   */
   readonly members: MemberSet | undefined;
   /** Applies an entry, and returns one reply for each command, in order. */
   apply(slot: Slot, entry: Entry): readonly string[];
@@ -105,7 +108,10 @@ interface SnapshotContent {
   readonly members: MemberSet | undefined;
 }
 
-/** The reply to a duplicate command whose client has already moved on and is not waiting for it. */
+/**
+ * The reply to a duplicate of a command whose original reply is no longer stored. The client no longer waits for that
+ * reply.
+ */
 const FORGOTTEN = 'forgotten';
 
 /**

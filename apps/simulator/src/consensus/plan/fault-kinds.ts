@@ -41,7 +41,10 @@ export const INJECTED_KINDS = [
 
 export type InjectedKind = (typeof INJECTED_KINDS)[number];
 
-/** Faults of links and clocks that are continuous. If a run's plan includes one, it is active from the start. */
+/**
+ * Network and clock faults that act continuously, rather than at one moment. If a simulation run uses one of them, it
+ * is active from the start of the run.
+ */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
 /** The fault kinds that change the group's membership. */
@@ -57,11 +60,15 @@ export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
   'restore',
 ]);
 
-/** The fault kinds that replace the whole group with a new one. */
+/**
+ * The faults after which the whole consensus group is replaced by a new group, built from a surviving disk or from a
+ * backup.
+ */
 export const DISASTERS = ['recover', 'restore'] as const;
 
 /**
- * The fault kinds that strike during a membership change. They get extra time, because they must wait for one to begin.
+ * The faults that strike during a membership change. Each must first wait for a change to begin, so it is given more
+ * time than other faults.
  */
 export const LASTING_KINDS: ReadonlySet<string> = new Set<InjectedKind>(['crashChanging', 'splitChanging']);
 
@@ -75,7 +82,8 @@ export const LEADER_KINDS = [
 ] as const;
 
 /**
- * The fault kinds that a single-node cluster can't have: they need peers, or would damage its only copy of the data.
+ * The faults that are never injected into a single-node cluster. Each either involves other nodes, or would damage the
+ * cluster's only copy of the data.
  */
 export const NEEDS_PEERS: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'lossyLeaderCrash',

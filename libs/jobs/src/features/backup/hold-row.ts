@@ -13,12 +13,16 @@ const hold = record({
   /** The wall-clock time at which the group was restored. */
   restoredAtMs: count,
   /**
-   * The longest `lostAfterMs` among the unfinished jobs. Workers may have started attempts after the backup was taken,
-   * which the restored cluster doesn't know about. This is how long such an attempt may keep running.
+   * How long an attempt may keep running without contact with the cluster: the longest `lostAfterMs` among the
+   * unfinished jobs. This matters because workers may still run attempts that began after the backup, and the restored
+   * cluster doesn't know about those.
    */
   lostAfterMs: count,
 });
-/** A group that was restored from a backup is on hold: it starts nothing until an operator releases it. */
+/**
+ * Describes the pause of a cluster that was restored from a backup. The cluster starts no jobs until an operator ends
+ * the pause.
+ */
 export type Hold = ValueOf<typeof hold>;
 
 export class HoldEntry extends Row {
@@ -55,7 +59,10 @@ export class HoldRow {
     this.entry = undefined;
   }
 
-  /** Loads the record that pauses a restored cluster from a checkpoint. Returns undefined if one is already loaded. */
+  /**
+   * Loads from a checkpoint the record which says that the cluster is paused after a restore. Returns undefined if that
+   * record is already loaded.
+   */
   restore(value: Hold): HoldEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new HoldEntry(value);

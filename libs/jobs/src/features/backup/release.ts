@@ -44,8 +44,9 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
-  // A large submission creates its jobs in batches, and the backup may have caught one halfway. Create its remaining
-  // jobs now. The old cluster may have started them too, so the `atMostOnce` check below must cover them.
+  // A large submission creates its jobs in batches, so the backup may hold a submission with jobs still to be created.
+  // Create those jobs now, so that the `atMostOnce` check below sees them. The old cluster may have started them after
+  // the backup.
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
@@ -69,8 +70,9 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
 }
 
 /**
- * Marks the parent's `atMostOnce` child jobs that were still waiting in the backup as failed, because the old cluster
- * may have started them after the backup. Returns how many were failed.
+ * Fails the child jobs of a workflow or array that are `atMostOnce` and had not started when the backup was taken. The
+ * old cluster may have started them after the backup, so running them could be a second run. Returns the number of jobs
+ * that it failed.
  */
 function failWaitingChildren(state: JobsState, parent: ParentEntry): number {
   const { parts, spec } = parent;

@@ -7,7 +7,7 @@ import type { RateLimit } from './queue.js';
  */
 export interface BucketLevel {
   readonly units: number;
-  /** When the bucket had this level, on the state machine's clock. */
+  /** The time at which the bucket held `units`, on the state machine's clock. */
   readonly atMs: number;
 }
 
@@ -36,8 +36,8 @@ export function nextTokenMs(rate: RateLimit, level: BucketLevel): number | undef
 }
 
 /**
- * Recomputes a token bucket's level when its rate limit changes. The bucket keeps its whole tokens, up to the new
- * capacity (`burst`). If the capacity grows, the added room is filled with tokens.
+ * Converts a token bucket's level from the rate limit `from` to the rate limit `to`. The bucket keeps its whole tokens,
+ * up to the new capacity (`burst`). If the capacity grows, the bucket gains that many tokens.
  */
 export function rebased(from: RateLimit, to: RateLimit, level: BucketLevel): BucketLevel {
   const tokens = tokensOf(from, level) + Math.max(0, to.burst - from.burst);

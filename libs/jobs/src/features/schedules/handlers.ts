@@ -140,8 +140,8 @@ function changed(
   schedule: ScheduleEntry,
   change: 'created' | 'updated' | 'paused' | 'resumed',
 ): StoredReply {
-  // Take the revision from a counter that the whole state shares. A schedule that is deleted and created again then
-  // never repeats a revision.
+  // Take the new revision from a counter that is shared by the whole state, not from a counter per schedule. That way,
+  // a schedule that is deleted and created again never reuses a revision.
   const revision = state.nextOrder();
   schedule.revision = revision;
   schedule.changedAtMs = entry.timeMs;
@@ -151,7 +151,8 @@ function changed(
 }
 
 /**
- * Skips the schedule ahead to now. Any runs that were due and not yet handled are dropped and recorded as `notTaken`.
+ * Moves the schedule's progress forward to the current time, without starting any job. Runs that were due in the
+ * skipped period are recorded with the outcome `notTaken`.
  */
 export function passOver(state: JobsState, entry: EntryContext, schedule: ScheduleEntry, reason: FiringReason): void {
   const fromMs = schedule.decidedThroughMs;

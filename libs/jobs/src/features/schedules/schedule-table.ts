@@ -6,7 +6,7 @@ import type { RowTable } from '../../checkpoints/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
 
-/** The unfinished jobs that one schedule has submitted. They are still tracked after the schedule is deleted. */
+/** The unfinished jobs that one schedule has submitted. These jobs are tracked even after the schedule is deleted. */
 class UnfinishedJobs {
   readonly active = new Set<JobEntry>();
   readonly waiting = new Set<JobEntry>();
@@ -96,7 +96,10 @@ export class ScheduleTable {
     return inOrder(this.unfinished.get(scheduleId)?.waiting);
   }
 
-  /** Returns the oldest job that is waiting for the schedule's other jobs to finish. */
+  /**
+   * Returns the schedule's oldest job that is held back until the schedule's earlier jobs finish, if there is such a
+   * job.
+   */
   firstWaiting(scheduleId: string): JobEntry | undefined {
     let first: JobEntry | undefined;
     for (const job of this.unfinished.get(scheduleId)?.waiting ?? []) {

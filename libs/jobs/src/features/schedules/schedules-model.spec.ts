@@ -167,8 +167,8 @@ class World {
 }
 
 /**
- * Throws unless each scheduled time was handled exactly once. Only times at which the schedule existed and was not
- * paused are checked, up to the last time that was handled.
+ * Throws unless each run of a schedule was started or skipped exactly once. Runs are expected only while the schedule
+ * existed and was not paused. The check ends at the last run that the events mention.
  */
 function checkCoverage(events: readonly JobEvent[], world: World): void {
   const through = new Map<string, number>();
@@ -190,7 +190,7 @@ function checkCoverage(events: readonly JobEvent[], world: World): void {
   }
 }
 
-/** Checks the guarantees of the overlap policies, using only the events. */
+/** Checks from the emitted events that a schedule's jobs ran at the same time only as its overlap policy allows. */
 function checkOverlap(events: readonly JobEvent[], overlapOf: (scheduleId: string) => OverlapPolicy | undefined): void {
   const jobs = new Map<string, string>();
   const held = new Map<string, Set<string>>();
@@ -220,7 +220,8 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
         (level, overlap, catchUp, steps) => {
           const world = new World(level);
           const at = OVERLAPS.indexOf(overlap);
-          // Use one overlap policy for the whole run, so that its guarantee can be checked against all events.
+          // Give every schedule definition the same overlap policy. That policy's guarantee must then hold for all
+          // events.
           const fixed = steps.map((it) => (it.do === 'set' ? { ...it, overlap: at } : it));
           world.run([{ do: 'set', id: 0, overlap: at, catchUp, timing: 0 }, ...fixed]);
           const { events } = world.driver;
@@ -231,7 +232,7 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
           for (const what of world.seen) seen.add(what);
         },
       ),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
+      // Fix the seed, because the assertion below needs certain cases that a random seed might not generate.
       { numRuns: 150, seed: 1 },
     );
     const expected = [

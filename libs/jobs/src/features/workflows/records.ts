@@ -6,25 +6,29 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 // ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
 
 /**
- * An internal worker label that workflow steps and array tasks require, so that they go only to workers that support
- * them. A worker gets the label by declaring that support when it connects. Users can't set it.
+ * An internal label that marks a worker as able to run workflow steps and array tasks. Those jobs require the label, so
+ * they never go to a worker that can't run them. A worker gets the label by declaring this ability when it connects.
+ * Users can't set the label.
  */
 export const CHILD_JOBS_LABEL = '!parts';
 
 /**
- * The most items that a `forEach` may iterate over. Job arrays above this size are also treated differently: they don't
- * keep a record of every task, and don't collect the tasks' results into a list.
+ * The most items that a `forEach` may iterate over. The same number marks a job array as large. A larger array keeps no
+ * record of every task, and doesn't collect its tasks' results into a list.
  */
 export const MAX_ITEMS = 10_000;
 
 /**
- * The limit on the total length of the step results that one workflow stores, in UTF-16 code units. Results are sent to
- * workers along with later steps, so they must fit into one message.
+ * The most text that one workflow may store as the results of its steps, in UTF-16 code units. A later step receives
+ * these results in its assignment, so they must fit into one message to the worker.
  */
 export const MAX_RESULT_UNITS = 2 * 2 ** 20;
 
 export const arraySpec = record({
-  /** The number of tasks. 0 with `forEach` or `broadcast`, which determine the size at run time. */
+  /**
+   * The number of tasks in the array. It is 0 if the array uses `forEach` or `broadcast`, because the number is then
+   * known only at run time.
+   */
   size: count,
   /** The most tasks that are ready or running at once. 0 means no limit. */
   maxRunning: count,
@@ -35,9 +39,9 @@ export type ArraySpec = ValueOf<typeof arraySpec>;
 
 export const childPlace = record({
   parent: text,
-  /** The child's index in the array, or among the workflow's steps. */
+  /** The child job's index among the tasks of its array, or among the steps of its workflow. */
   index: count,
-  /** The step's name, if the child is a step. */
+  /** The name of the workflow step. Absent if the child job is a task of an array. */
   step: optional(text),
   /**
    * Set on the tasks of an array that has more than {@link MAX_ITEMS} tasks. Their routine progress is left out of
@@ -46,7 +50,7 @@ export const childPlace = record({
    */
   quiet: optional(only(true)),
 });
-/** Identifies a child job's parent and its position in that parent. */
+/** Says which workflow or array a child job belongs to, and which step or task it is. */
 export type ChildPlace = ValueOf<typeof childPlace>;
 
 const childNote = record({
@@ -55,20 +59,26 @@ const childNote = record({
   jobId: text,
   /** Why a step didn't succeed. */
   reason: text,
-  /** The child's result. Stored only if a later step may read it. */
+  /** The child job's result. Stored only if a later workflow step may read it. */
   result: text,
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
 export const childrenRecord = record({
   size: count,
-  /** The children's states, as encoded by `ChildStates`. */
+  /** The state of each child job, in the encoding of the class `ChildStates`. */
   states: texts,
-  /** Job ids, reasons and results of the children that have any, sorted by index. */
+  /**
+   * Extra details about individual child jobs: job id, failure reason and result. Sorted by child index. A child
+   * without such details has no entry.
+   */
   notes: list(childNote),
-  /** One value per child job: its item for a `forEach`, or its worker's id for a broadcast. */
+  /**
+   * For a `forEach`, the item that each child job processes. For a broadcast, the id of the worker that each child job
+   * runs on.
+   */
   items: texts,
-  /** Why the parent fails. Once this is set, the remaining children are cancelled. */
+  /** The reason why the workflow or array has failed. Once this is set, its remaining child jobs are cancelled. */
   failure: text,
   /**
    * When to try again to create child jobs, after a limit or a lack of workers prevented it. 0 if no retry is pending.
@@ -77,17 +87,17 @@ export const childrenRecord = record({
   /** When the workflow times out. 0 means never. */
   deadlineMs: count,
   /**
-   * The number of child jobs that were left failed when this job was last retried. They don't count towards
-   * `maxFailed`.
+   * How many child jobs stayed failed when their parent job was last retried. These old failures don't count towards
+   * the array's `maxFailed` limit.
    */
   failedBefore: count,
 });
-/** The progress of a parent's children. */
+/** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;
 
 /**
- * Returns the number of the block of 64 consecutive child jobs that contains `index`. The job history's search index
- * stores this number instead of each child's index, which keeps it small.
+ * Returns which block of 64 consecutive child jobs contains the child with this `index`. The job history's search index
+ * stores block numbers instead of child indexes, so that the search index stays small.
  */
 export function childGroupOf(index: number): number {
   return index >> 6;

@@ -40,13 +40,13 @@ export function graphOf(steps: readonly Step[]): StepGraph {
 }
 
 /**
- * Maps each step to the length of its longest dependency chain. Steps that are in a cycle or depend on one are left
- * out.
+ * Maps each step's index to its stage: the length of the longest chain of dependencies that leads to the step. Steps in
+ * a dependency cycle are left out, and so are the steps that depend on them.
  */
 export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, number> {
   const unmet = before.map(({ length }) => length);
   const stages = new Map(unmet.flatMap((count, index): [number, number][] => (count === 0 ? [[index, 0]] : [])));
-  // A Map's iterator also visits entries that are added during the loop.
+  // The loop adds steps to `stages`. Those steps are visited too, because a Map's iterator sees new entries.
   for (const [index, stage] of stages) {
     for (const next of behind[index] ?? []) {
       unmet[next] = (unmet[next] as number) - 1;
@@ -56,7 +56,10 @@ export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, num
   return stages;
 }
 
-/** Returns the steps in `from`, followed by up to `most` further steps reachable along `edges`, nearest first. */
+/**
+ * Searches the step graph breadth-first. Returns the indexes in `from`, followed by at most `most` other steps that can
+ * be reached from them along `edges`.
+ */
 export function reachable(edges: StepGraph['before'], from: readonly number[], most = Infinity): ReadonlySet<number> {
   const found = new Set(from);
   for (const index of found) {
