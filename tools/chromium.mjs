@@ -33,7 +33,10 @@ export function findChromium() {
   }
 }
 
-/** Downloads Chromium with the libraries that this system lacks, and a font, without which all text has zero size. */
+/**
+ * Downloads Chromium, the libraries that it needs and this system lacks, and a font. Without a font, Chromium renders
+ * all text with zero size.
+ */
 function fetchChromium() {
   const work = mkdtempSync(join(tmpdir(), 'synod-chromium-'));
   mkdirSync(join(CACHE, '..'), { recursive: true });

@@ -12,7 +12,10 @@ import { pathToFileURL } from 'node:url';
 import { aptIn, unpackAll } from './lib/apt.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
-/** The program of each server, and the Debian package that has it. */
+/**
+ * For each server that the benchmarks compare Synod with: the name of its executable, and the Debian package that
+ * provides it.
+ */
 const SERVERS = {
   redis: { program: 'redis-server', debianPackage: 'redis-server' },
   postgres: { program: 'postgres', debianPackage: 'postgresql' },

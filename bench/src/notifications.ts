@@ -5,8 +5,8 @@ import type { Row } from './report.js';
 const TIMED_FAILURES = 10;
 
 /**
- * Measures how soon a schedule's failure is notified by webhook, Slack and mail, and whether notifications survive
- * leader kills.
+ * Measures the delay from a scheduled job's failure to its notification by webhook, Slack and email. Also checks that
+ * no notification is lost when the leader is killed.
  */
 export async function measureNotifications(kills: number): Promise<Row[]> {
   const receivers = await Receivers.start();

@@ -4,8 +4,8 @@ import type { AgentServiceClient, WireAttemptRefInput, WireHeartbeatResponse, Wi
 
 export interface ThinAgentOptions {
   /**
-   * The coordinators' addresses. The agent first connects to the one that its `number` option selects, and moves to the
-   * next one whenever its session breaks.
+   * The coordinators' addresses. The agent's `number` selects the address to try first, which spreads the agents over
+   * the coordinators. Whenever its session breaks, the agent moves on to the next address.
    */
   readonly addresses: readonly string[];
   readonly number: number;
@@ -58,7 +58,10 @@ export class ThinAgent {
     });
   }
 
-  /** Sends a heartbeat if a real agent would. Call it once every {@link HEARTBEAT_INTERVAL_MS}. */
+  /**
+   * Sends a heartbeat if one is due, by the same rule as a real worker agent. Call it once every {@link
+   * HEARTBEAT_INTERVAL_MS}.
+   */
   tick(): void {
     const shortestLeaseMs = this.held.size === 0 ? Infinity : workerLeaseMs(this.options.lostAfterMs);
     const paceMs = heartbeatPaceMs({ intervalMs: HEARTBEAT_INTERVAL_MS, wantedMs: this.wantedMs, shortestLeaseMs });

@@ -11,7 +11,10 @@ const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const RARELY = { cron: '0 0 29 2 *' };
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
 
-/** A job spec with many fields that no form shows, and with strings that YAML would parse as other types. */
+/**
+ * A job spec that is hard to pass through the console unchanged. It has many fields that the console's forms don't
+ * show, and strings that YAML would parse as other types if they were unquoted.
+ */
 const ELABORATE: JobSpec = {
   exec: {
     command: 'report',
@@ -65,7 +68,10 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await cluster.stop();
   });
 
-  /** Returns the page's problems, checked on a wide screen in light mode and on a phone in dark mode. */
+  /**
+   * Checks the current page and returns the problems found. The page is checked twice: on a wide screen in light mode,
+   * and on a phone screen in dark mode.
+   */
   async function flaws(): Promise<string[]> {
     await page.locator('[aria-busy]').first().waitFor({ state: 'detached' });
     const found = (await page.locator('img, b').count()) > 0 ? ['text became markup'] : [];

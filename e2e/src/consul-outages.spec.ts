@@ -24,7 +24,8 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three se
   beforeAll(async () => {
     cluster = await LocalCluster.create({ coordinators: 3, agents: 2, agentArgs: [] });
     consuls = await ConsulCluster.start('path' in consul ? consul.path : '', cluster.directory, 2);
-    // Two hosts: c1, c2 and w1 on one, c3 and w2 on the other.
+    // Simulate two hosts, each with its own Consul agent. Coordinators c1 and c2 and worker w1 use the first.
+    // Coordinator c3 and worker w2 use the second.
     const hostOf = new Map(['c1', 'c2', 'w1', 'c3', 'w2'].map((id, index) => [id, consuls.clients[index < 3 ? 0 : 1]]));
     const args = (id: string): string[] => ['--consul', hostOf.get(id)?.url ?? ''];
     const store = ['--node-store', 'consul'];
@@ -107,7 +108,8 @@ describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three se
     }
     const [frozen, other] = consuls.clients as [ConsulNode, ConsulNode];
     frozen.freeze();
-    // Only c3 and w2 are on the other host.
+    // The first host's Consul agent is frozen. That leaves one healthy worker (w2) and one healthy coordinator (c3),
+    // both on the other host.
     await passing('synod-worker', 1, [other]);
     await passing('synod-coordinator', 1, [other]);
     expect((await cluster.client.workers()).map(({ workerId, state }) => [workerId, state])).toEqual(

@@ -56,8 +56,9 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     });
 
     /**
-     * Runs the code blocks under a heading of the documentation, as a reader would. Printed join tokens are pasted into
-     * later blocks, and shell functions persist. Returns the last block's output.
+     * Runs the shell code blocks under a heading of the documentation, as a user who follows it would. A join token
+     * that one block prints is pasted into later blocks. Shell functions that one block defines stay available. Returns
+     * the last block's output.
      */
     async function follow(heading: string): Promise<string> {
       let printed = '';

@@ -24,7 +24,10 @@ interface Line {
 describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   let cluster: LocalCluster;
   let journal: string;
-  /** Maps each acknowledged job's id to its key in the journal. */
+  /**
+   * For each job whose submission was acknowledged, maps the job's id to the name under which the job writes to the
+   * test's journal file.
+   */
   const acknowledged = new Map<string, string>();
 
   beforeAll(async () => {
@@ -104,7 +107,8 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   }
 
   /**
-   * Kills the agent that runs the long job. The job's first attempt never finishes, so the kill always interrupts it.
+   * Submits one long job and nine short ones, then kills the agent that runs the long job. The long job's first attempt
+   * never finishes by itself, so the kill is sure to interrupt it.
    */
   async function submitTenAndKillAgent(from: number): Promise<string> {
     const jobId = await submitTen(from, 'if [ "$SYNOD_ATTEMPT" = 1 ]; then sleep 600; fi', { priority: 1 });

@@ -4,8 +4,8 @@ import type { PlacementPolicy } from '@synod/client';
 import { LocalCluster, SteadyLoad, until } from './index.js';
 
 /**
- * The time between a client's submissions. It keeps jobs arriving and running throughout each change that the test
- * makes.
+ * The time between two submissions by one test client. It is short, so that jobs keep arriving and running while the
+ * test changes the cluster's workers and placement policies.
  */
 const INTERVAL_MS = 50;
 const JOBS_BETWEEN_CHANGES = 40;
@@ -95,8 +95,8 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
       command: 'sh',
       args: ['-c', 'echo "$SYNOD_JOB_ID $SYNOD_WORKER_ID" >> "$0"; sleep 0.1', journal.path],
     };
-    // Half of the jobs have a placement key, which overrides the queue's placement policy. The worker that the key maps
-    // to changes as workers join and leave.
+    // Half of the jobs have a placement key, so they are placed by consistent hashing instead of by their queue's
+    // policy. This tests keys that move to another worker as workers join and leave.
     const specs = [
       { queue: 'open', exec },
       { queue: 'keyed', placementKey: 'customer', exec },

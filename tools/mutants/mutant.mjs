@@ -16,21 +16,21 @@ const CORE_TESTS = tests('libs/consensus', '(?<!properties)\\.spec\\.ts');
 
 const CORE_PLACES = Object.freeze([SIMULATOR, CORE_TESTS]);
 /**
- * An order of checks that runs the consensus unit tests before the simulator. Use it for a deliberate bug that blocks
- * progress only during a fault. The simulator may miss such a bug, because it checks progress only after faults are
+ * Runs the consensus unit tests first, and then the simulator. Use this list for a deliberate bug that blocks progress
+ * only while a fault lasts. The simulator may miss such a bug, because it checks progress only after all faults are
  * repaired.
  */
 export const CORE_TESTS_FIRST = Object.freeze([CORE_TESTS, SIMULATOR]);
 
 /**
- * Defines a mutant.
- * - `id`: its name, which starts with its pitfall's number.
- * - `title`: the bug that it introduces.
- * - `quietBecause`: why nothing notices the bug unless there are faults.
+ * Defines a mutant: a deliberate bug that the tests must catch.
+ * - `id`: its name, which starts with the number of the pitfall (known kind of mistake) that it represents.
+ * - `title`: a description of the bug.
+ * - `quietBecause`: why the bug has no effect until faults are injected.
  * - `edits`: the changes to the source.
- * - `dies`: the simulations and tests that may kill it, in the order tried. The first is expected to.
- * - `quiet`: the fault-free checks that must not notice it.
- * - `smoke`: whether `npm run test:full` runs it. Such a mutant must die within a few seeds.
+ * - `dies`: the simulations and tests that may catch the bug, in the order tried. The first is expected to catch it.
+ * - `quiet`: the fault-free checks, which must not catch the bug.
+ * - `smoke`: if true, `npm run test:full` runs this mutant, so the bug must be caught within a few seeds.
  */
 export function mutant({
   id,
@@ -56,8 +56,8 @@ export function mutant({
 }
 
 /**
- * Defines a control: a source edit that, unlike a mutant, doesn't change behaviour. Every test and simulation must pass
- * with it. If one fails, the mutation testing setup reports bugs where there are none.
+ * Defines a control: a harmless source edit that is tested in the same way as a deliberate bug (a mutant). Every test
+ * and simulation must pass with the edit. A failure means that the mutation testing reports bugs where there are none.
  */
 export function control({
   id,

@@ -7,7 +7,10 @@ import { placeName } from './places.mjs';
 import { bundleSimulation, runSeeds } from './simulation.mjs';
 import { runTests, testsAt } from './unit.mjs';
 
-/** How many simulation seeds without faults a mutant must pass, to show that its bug appears only under faults. */
+/**
+ * How many fault-free simulation runs a mutant (a deliberate bug) must pass. Passing them shows that the bug appears
+ * only when faults are injected.
+ */
 const QUIET_SEEDS = 3;
 
 /**
@@ -43,7 +46,7 @@ class SourceVariant {
   }
 }
 
-/** Runs mutants against their tests and simulations. It writes only under `folder`. */
+/** Checks that tests and simulations catch mutants, which are deliberate bugs. It writes files only under `folder`. */
 export class MutantRunner {
   #folder;
   #cache;
@@ -95,7 +98,8 @@ export class MutantRunner {
   }
 
   /**
-   * Returns the failures that occur only with the mutant. A failure that the original source has too proves nothing.
+   * Returns the test failures that the mutant (a deliberate bug) caused, leaving out those that also occur with the
+   * original source.
    */
   async #confirmed(mutant, place, failures) {
     const { seed } = failures[0];

@@ -1,4 +1,4 @@
-// Runs a project's tests with a mutant applied to the code under test.
+// Runs a project's tests against source code that contains a deliberate bug (a mutant).
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

@@ -122,8 +122,8 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
 }
 
 /**
- * Applies the common settings to a command and its subcommands: global flags in the help, short flags, trimmed ids and
- * case-insensitive choices.
+ * Applies the settings that all CLI commands share to `command` and its subcommands. The help lists the global flags,
+ * short flags are accepted, whitespace around ids is trimmed, and choices are case-insensitive.
  */
 function configureCommandTree(command: UsageCommand, io: CliIo): void {
   const helpWidth = Math.min(120, io.stdout.columns ?? 100);

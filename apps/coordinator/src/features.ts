@@ -63,7 +63,8 @@ export interface FeatureHost {
 }
 
 /**
- * Creates all features. A feature may use the exports of those before it. The kernel starts them in this order and stops them in reverse.
+ * Creates all of the coordinator's features, such as jobs and backups. The order matters: a feature may use the exports
+ * of earlier features. The features are started in this order and stopped in reverse order.
  */
 export function createFeatures(
   kernel: Kernel & KernelInternals,

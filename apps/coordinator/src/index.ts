@@ -1,4 +1,4 @@
-// Exports for the simulator: the kernel and the scheduling features, without servers, files and connections.
+// Exports the parts of the coordinator that the simulator runs. They open no servers, files or connections.
 export { proposeForCallers } from './api/access/propose-for.js';
 export { EventWatch } from './features/events/event-watch.js';
 export type { EventLog } from './features/events/event-log.js';

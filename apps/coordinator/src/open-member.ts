@@ -16,8 +16,9 @@ import type { Durable, DurableOptions } from './kernel/storage/data-directory.js
 import type { joining, recovering } from './options.js';
 
 /**
- * How this coordinator becomes a member of a group. Founding, joining and restoring apply only to a data directory that
- * isn't in a group yet. Recovery applies to a directory that is.
+ * The options that determine how this coordinator becomes a member of a cluster. With a new data directory, it founds a
+ * cluster, joins one or restores a backup. With an existing data directory, it can recover a cluster that has lost its
+ * majority.
  */
 export interface OpenMemberOptions
   extends

@@ -93,8 +93,8 @@ export function parseArguments(argv: readonly string[]): SimulatorArguments {
 }
 
 /**
- * True if any flag overrides the randomly generated test plan. Such a series of runs isn't required to reach the
- * coverage targets.
+ * True if a command-line flag overrides part of the simulation's random plan, such as which faults to inject. A batch
+ * of runs with such a flag isn't required to exercise every kind of fault and event.
  */
 export function isRestricted({ overrides }: SimulatorArguments): boolean {
   return Object.values(overrides).some((value) => value !== undefined);

@@ -19,11 +19,11 @@ const RECORDED_JOBS = 2_500;
 
 export interface ConsoleOptions {
   /**
-   * How many jobs the cluster holds when the first page load is measured. Each run of the CPU measurement also uses
-   * this many jobs.
+   * How many jobs the benchmark uses. The cluster holds this many when the console's first page load is timed, and each
+   * measurement of CPU load runs this many.
    */
   readonly jobs?: number | undefined;
-  /** The number of rounds of the CPU measurement. */
+  /** How many times to repeat the measurement of the CPU load that an open console puts on the cluster. */
   readonly rounds?: number | undefined;
   /** The size in MiB of the job log that is used to measure how the console displays large output. */
   readonly logMib?: number | undefined;

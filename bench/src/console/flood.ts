@@ -17,7 +17,10 @@ const COUNT = `new Promise((resolve) => setTimeout(() => {
   setTimeout(() => resolve(long.length > before ? before : NaN), 500);
 }))`;
 
-/** Counts tasks over 50 ms on the loaded page's main thread while 10,000 events a second arrive. */
+/**
+ * Measures how well the console copes with 10,000 events per second. It counts the tasks that block the browser's main
+ * thread for over 50 ms.
+ */
 export async function measureFlood(browser: Browser, recording: Recording): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const isShared of [true, false]) {

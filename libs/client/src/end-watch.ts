@@ -8,7 +8,10 @@ import { watch, type WatchStep } from './watch.js';
  * subscribes to the events of all jobs.
  */
 const MAX_WATCHED_IDS = 1_000;
-/** How long to wait before opening an event stream, so that several waits that start close together can share it. */
+/**
+ * How long to wait before opening an event stream. Callers that start waiting for jobs during this time share the
+ * stream.
+ */
 const GATHER_MS = 10;
 /**
  * How long an event stream stays open at least, before it is replaced by another. Replacing a stream cancels it, and an
@@ -33,15 +36,15 @@ export interface EndWaiter {
 export class EndWatch {
   private readonly waiters = new Map<string, Set<EndWaiter>>();
   /**
-   * The ids of jobs that a caller has just started to wait for. Such a job may have finished before the event stream
-   * began to report on it. So each job is fetched once, as soon as the stream covers it.
+   * The ids of the jobs that a caller has just started to wait for. Such a job may already have finished, in which case
+   * no event will come. So each is fetched once, as soon as the event stream's filter includes it.
    */
   private readonly joined = new Set<string>();
   private running = false;
   private stream = new AbortController();
   private openedAtMs = -Infinity;
   private endPlanned = false;
-  /** Whether the event stream is established, meaning that the coordinator has sent its first message. */
+  /** True once the coordinator has sent the first message on the event stream, which shows that the stream works. */
   private standing = false;
   private watched: ReadonlySet<string> | undefined;
 
@@ -103,9 +106,10 @@ export class EndWatch {
   }
 
   /**
-   * Handles the jobs that callers have just started to wait for. If the event stream covers such a job, its callers are
-   * told to fetch it once, because it may have finished earlier. If the stream doesn't cover the job, the stream is
-   * ended, so that a new one is opened that does.
+   * Handles the jobs that callers have just started to wait for. The event stream is filtered by job id, so there are
+   * two cases for each job:
+   * - The filter includes the job. Its callers are told to fetch the job once, because it may have finished already.
+   * - The filter lacks the job. The stream is ended, and is then reopened with a new filter.
    */
   private checkJoined(): void {
     for (const jobId of this.joined) {

@@ -8,8 +8,8 @@ import type { HandlerContext } from './worker/attempt.js';
 type Names<Results> = keyof Results & string;
 
 /**
- * The dotted property paths in `Value`, up to three levels deep, whose type is `Wanted`. If `Value` is `unknown`, any
- * path is allowed.
+ * The union of the dotted property paths in `Value`, such as `a.b`, that lead to a property of type `Wanted`. Paths are
+ * at most three levels deep. If `Value` is `unknown`, any path is allowed.
  */
 type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []> = unknown extends Value
   ? Path | `${Path}.${string}`
@@ -31,7 +31,10 @@ export interface StepOptions<Results> {
   readonly when?:
     | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
     | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
-  /** Runs the job once for each item of a list, or of an earlier result. Non-string items are passed as JSON. */
+  /**
+   * Runs the step's job once for each item of a list. Give the list itself, or the path to a list in an earlier step's
+   * result. Items that aren't strings are passed to the job as JSON.
+   */
   readonly forEach?: ResultPath<Results, readonly unknown[] | string> | readonly unknown[];
 }
 

@@ -14,8 +14,9 @@ export interface FileValue {
 const MAX_FILE_BYTES = 1_048_576;
 
 /**
- * Reads a YAML mapping whose keys are among `knownKeys`. Throws {@link UsageError}: `configUnreadable`, `notText`, `configInvalid` (with
- * the line) or `unknownKey` (with the nearest name).
+ * Reads a YAML configuration file, which must be a mapping with keys from `knownKeys`. Throws a {@link UsageError} with
+ * the code `configUnreadable`, `notText`, `configInvalid` or `unknownKey`. A `configInvalid` error names the line, and
+ * an `unknownKey` error suggests the most similar known key.
  */
 export function readConfigFile(path: string, knownKeys: readonly string[]): ReadonlyMap<string, FileValue> {
   return parseConfig(path, decodeText(readFile(path), path), knownKeys);

@@ -1,14 +1,17 @@
 import { assert } from '@synod/base';
 
 /**
- * The version of the messages and of the commands in them. Replicas with different versions drop each other's messages,
- * so don't raise it for a change that older replicas can read.
+ * The format version of the messages between replicas, including the commands that they carry. Replicas with different
+ * versions drop each other's messages, so don't raise it for a change that older replicas can read.
  */
 export const MESSAGE_FORMAT_VERSION = 2;
 
-/** A replica's limits and timeouts, fully resolved. See `DEFAULT_REPLICA_OPTIONS` for the trade-offs. */
+/** A replica's limits and timeouts, with all defaults filled in. See `DEFAULT_REPLICA_OPTIONS` for the trade-offs. */
 export interface ReplicaOptions {
-  /** The length of an election round. A lower value detects a dead leader sooner, but sends more polls. */
+  /**
+   * The length of one round of leader election, in which a node polls its peers. A lower value detects a dead leader
+   * sooner, but causes more messages.
+   */
   readonly electionRoundMs: number;
   /** How long a message waits for its answer before it is sent again. */
   readonly resendAfterMs: number;
@@ -29,7 +32,10 @@ export interface ReplicaOptions {
   readonly maxQueuedBytes: number;
   /** The maximum number of waiting reads. Further ones are refused. */
   readonly maxQueuedReads: number;
-  /** Bytes of chosen entries kept in memory for peers that lag a little; older ones are loaded from the log. */
+  /**
+   * The size of the in-memory cache of recently chosen (committed) log entries. Peers that lag slightly are served from
+   * this cache. Older entries are read from disk.
+   */
   readonly maxCachedBytes: number;
   /** The maximum total size of the log entries in one `accept`, `fetched` or `promised` message. */
   readonly maxTransferBytes: number;
@@ -49,32 +55,33 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 
 /**
- * The defaults and their trade-offs. `assertReplicaOptions` enforces the ranges in parentheses.
+ * The default options and their trade-offs. `assertReplicaOptions` enforces the ranges in parentheses.
  *
  * - `electionRoundMs` 200 (10 to 10,000): should exceed the usual round trip between members. If replies are slower,
- *   rounds grow automatically, up to 16 times this value (`RoundLength`). A leader whose connections break is replaced
- *   after about one round trip regardless; a leader that hangs is replaced after two to three rounds. In a healthy
- *   cluster each follower polls its leader once per round, and all nodes poll each other every fifth round: 28 small
- *   messages per second at 200 ms and N = 3. A process pause longer than a round may depose the leader: at 100 ms,
- *   three members that share two busy cores change leader every few seconds.
- * - `resendAfterMs` 200 (10 to 60,000): at least one flush plus one round trip, or a slow disk causes needless resends.
- *   The leader also stops streaming to a follower that acknowledges nothing for this long.
- * - `maxOpenSlots` 256 (1 to 65,536): with one entry per flush, a follower must be 256 flushes behind to fill the
- *   window. It bounds the work of phase 1 and, together with `maxOpenBytes`, memory.
- * - `maxOpenBytes` 32 MiB (at least `maxEntryBytes`): the bandwidth-delay product. Above it, proposals queue up.
- * - `maxFlushesInFlight` 2 (1 to 64): one flush running and one waiting, so that the disk doesn't idle for a turn of
- *  the event loop. 1 gives the largest entries and fewest flushes; more lowers latency on disks that flush in parallel.
- * - `maxEntryBytes` 4 MiB, `maxEntryCommands` 2,000: bound how long applying one entry blocks the event loop. The
- *   largest command must fit. A larger one still gets an entry of its own, but the host should have refused it.
- * - `maxQueuedProposals` 50,000, `maxQueuedBytes` 64 MiB: room for a pause of a second before `overloaded`.
- * - `maxQueuedReads` 50,000: a waiting read costs only a few bytes.
- * - `maxCachedBytes` 64 KiB: a peer that lags by more is served from the log on disk, which is in the page cache. The
- *   cache is small because objects that live longer than about 100 ms are freed only by a full garbage collection.
- * - `maxTransferBytes` 4 MiB: at least one entry of the largest size, and below the transport's message limit (8 MiB).
- * - `maxClockSkewMs` 500 (at least 1): log entries are stamped with the leader's clock, so its error shifts all due
- *   times. Must exceed a round trip, which is part of the error in a measured clock offset.
- * - `transferTimeoutMs` 1,000 (10 to 60,000): enough to catch up one window and run an election. It is also the
- *   longest that a transfer delays callers.
+ *   rounds grow automatically, up to 16 times this value (`RoundLength`). A leader that hangs is replaced after two to
+ *   three rounds. A leader whose connections break is replaced after about one round trip. Shorter rounds cause more
+ *   polling: at 200 ms, three members send 28 small messages per second. They also make it likelier that a brief
+ *   process pause deposes the leader: at 100 ms, three members on two busy cores change leader every few seconds.
+ * - `resendAfterMs` 200 (10 to 60,000): should cover one disk flush plus one round trip, to avoid needless resends. The
+ *   leader also stops sending entries to a follower that acknowledges nothing for this long.
+ * - `maxOpenSlots` 256 (1 to 65,536): the leader writes one entry per flush, so only a follower that is 256 flushes
+ *   behind reaches this limit. It bounds memory use and the work of Paxos phase 1.
+ * - `maxOpenBytes` 32 MiB (at least `maxEntryBytes`): should cover the network's bandwidth-delay product. At this
+ *   limit, new proposals wait in a queue.
+ * - `maxFlushesInFlight` 2 (1 to 64): one flush runs while the next waits, so the disk is never idle. 1 gives the
+ *   largest entries and the fewest flushes. Higher values lower the latency on disks that flush in parallel.
+ * - `maxEntryBytes` 4 MiB, `maxEntryCommands` 2,000: these bound how long applying one entry blocks the event loop. The
+ *   caller should refuse a command above `maxEntryBytes`. If one arrives anyway, it gets an entry of its own.
+ * - `maxQueuedProposals` 50,000, `maxQueuedBytes` 64 MiB: enough to queue proposals during a one-second pause, instead
+ *   of refusing them as `overloaded`.
+ * - `maxQueuedReads` 50,000: can be high, because a waiting read costs only a few bytes.
+ * - `maxCachedBytes` 64 KiB: small, because entries that stay cached for over about 100 ms can be freed only by a full
+ *   garbage collection. A peer that needs older entries is served from the log on disk.
+ * - `maxTransferBytes` 4 MiB: must fit the largest entry, and stay below the transport's message limit of 8 MiB.
+ * - `maxClockSkewMs` 500 (at least 1): the leader's clock timestamps the log entries, so an error in that clock shifts
+ *   all due times. The value must exceed a round trip, which limits how precisely clocks can be compared.
+ * - `transferTimeoutMs` 1,000 (10 to 60,000): enough for the new leader to receive `maxOpenSlots` entries and win an
+ *   election. It is also the longest that a leadership transfer delays callers.
  */
 export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
   electionRoundMs: 200,
@@ -94,36 +101,36 @@ export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
 });
 
 /**
- * Limits how far ahead an acceptor accepts entries: at most this number × `maxOpenSlots` slots beyond the last slot
- * that it knows to be chosen. A follower that is further behind must catch up first, which bounds its memory. A factor
- * of 1 would suffice for an up-to-date follower. The larger factor allows for a follower that learns late which slots
- * are chosen.
+ * How far ahead a follower accepts log entries, as a multiple of `maxOpenSlots`. The distance is counted from the last
+ * slot that the follower knows to be chosen (committed). The limit bounds the memory of a follower that lags. It is
+ * above 1 because a follower learns with some delay which slots are chosen.
  */
 export const ACCEPT_HORIZON_WINDOWS = 4;
 
 /**
- * The longest time between two ticks (the inputs that tell the replica the time). Resends and timeouts are checked on
- * ticks, so they can be late by this much. The end of an election round is not delayed.
+ * The longest interval between two `tick` inputs, which tell the replica the current time. Resends and timeouts are
+ * checked only on a tick, so they can be late by this much.
  */
 export const MAX_TICK_INTERVAL_MS = 50;
 
 /**
- * The thresholds above which a lagging non-voting member fetches a snapshot instead of log entries, even if its peers
- * still have the entries. It fetches a snapshot if it lacks more than `slots` slots. It also does so if it lacks more
- * than `largeSlots` slots and their entries total more than `bytes`, as estimated from the entries that it fetched
- * last.
+ * When a lagging non-voting member downloads a snapshot instead of the log entries that it lacks. Either condition is
+ * enough:
+ * - It lacks more than `slots` entries.
+ * - It lacks more than `largeSlots` entries, and their estimated total size exceeds `bytes`.
  */
 export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
 
 /**
- * The number of election rounds from one full round to the next. In a full round, a member polls all other members. In
- * the other rounds it polls only the peers that it needs, such as its leader (see `Election`).
+ * How often a member polls all other members: once in this many election rounds. In the rounds between, it polls only
+ * the peers that it needs, such as its leader (see `Election`).
  */
 export const ROUNDS_BETWEEN_FULL_ONES = 5;
 
 /**
- * For how many election rounds a measurement of a peer's clock offset stays valid. Some peers are measured only every
- * `ROUNDS_BETWEEN_FULL_ONES` rounds, so this value must be larger than that.
+ * How many election rounds a measurement of a peer's clock offset stays valid. It must exceed
+ * `ROUNDS_BETWEEN_FULL_ONES`, the interval at which all peers are polled. Otherwise a measurement could expire before
+ * the next one is taken.
  */
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 
@@ -134,14 +141,14 @@ export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 export const MAX_UNHAPPY_ROUNDS = 5;
 
 /**
- * A candidate for leadership gives up if Paxos phase 1 makes no progress for this number × `resendAfterMs`. It then
- * retries with a new ballot.
+ * How long a candidate for leader waits for progress in Paxos phase 1, as a multiple of `resendAfterMs`. After that
+ * time, it starts over with a new ballot.
  */
 export const CANDIDACY_STALLS_AFTER_RESENDS = 5;
 
 /**
- * How many election rounds a node waits before it tries to become leader again, after it gave up because it needs a
- * snapshot. The wait lets another node win, which takes two or three rounds.
+ * How many election rounds a node waits before it runs for leader again, if it gave up because it is so far behind that
+ * it needs a snapshot. The wait gives another node time to win, which takes two or three rounds.
  */
 export const ROUNDS_BEFORE_STANDING_AGAIN = 4;
 

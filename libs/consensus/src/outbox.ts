@@ -16,12 +16,12 @@ interface Withheld {
 const NO_EFFECTS: readonly Effect[] = Object.freeze([]);
 
 /**
- * Collects the effects of one step of the replica, and holds back messages that must wait for a disk flush (invariant
- * I6, pitfall P1).
+ * Collects the effects (such as sends and disk writes) that the replica produces while it handles one input. It also
+ * holds back messages until the disk writes that they depend on are flushed (invariant I6).
  *
- * All disk writes of a step go into one `persist` effect, which is numbered by a token. A message that depends on those
- * writes is sent with `sendAfterFlush`. Flushes may finish in any order, so the message is released only when the
- * flushes for its token and for all lower tokens have finished.
+ * All disk writes for one input form one `persist` effect, which has a sequence number called its token. A message
+ * passed to `sendAfterFlush` waits for the newest token. Flushes may finish in any order, so the message also waits for
+ * all lower tokens.
  */
 export class Outbox {
   private readonly headers = new Map<NodeId, MessageHeader>();
@@ -49,12 +49,15 @@ export class Outbox {
     return this.issuedToken - this.durableThroughToken - this.doneOutOfOrder.size;
   }
 
-  /** The token (sequence number) of the newest write, including the writes of the current step. */
+  /**
+   * The sequence number (token) of the newest batch of disk writes. This may be the batch that is still being
+   * collected.
+   */
   get coveringToken(): number {
     return this.writes.length > 0 ? this.issuedToken + 1 : this.issuedToken;
   }
 
-  /** True if the current step has added a write. */
+  /** True if handling the replica's current input has produced a disk write so far. */
   get hasWrites(): boolean {
     return this.writes.length > 0;
   }
@@ -63,7 +66,10 @@ export class Outbox {
     this.effects.push(effect);
   }
 
-  /** Adds a disk write to the current step's `persist` effect. Returns the effect's sequence number (token). */
+  /**
+   * Adds a disk write to the batch that is being collected, which `finish` emits as one `persist` effect. Returns the
+   * batch's sequence number (token).
+   */
   write(write: LogWrite): number {
     this.writes.push(write);
     return this.issuedToken + 1;
@@ -78,8 +84,8 @@ export class Outbox {
   }
 
   /**
-   * Writes the slot number that was last passed to `hintChosenThrough` to disk in this step. Does nothing if the number
-   * on disk is already at least `slot`.
+   * Makes sure that the disk will record all log slots up to `slot` as chosen (committed). If no write has recorded
+   * that yet, writes the latest value that was passed to `hintChosenThrough`.
    */
   persistHint(slot: Slot): void {
     if (this.hintedThroughSlot < slot) this.writeHint();
@@ -109,7 +115,10 @@ export class Outbox {
     else this.withheld.push({ token, message: { header: this.header(to), body } });
   }
 
-  /** Marks one `persist` effect as durable, and releases the messages that waited for it. */
+  /**
+   * Records that the batch of disk writes numbered `token` has been flushed, and sends the messages that were waiting
+   * for that flush.
+   */
   persisted(token: number): void {
     const known = token > this.durableThroughToken && token <= this.issuedToken && !this.doneOutOfOrder.has(token);
     assert(known, 'storageDone answers one outstanding persist', () => String(token));
@@ -124,8 +133,8 @@ export class Outbox {
   }
 
   /**
-   * Ends the step and returns its effects. The `persist` effect comes last, so that messages that don't wait for the
-   * disk are sent first.
+   * Returns the effects (such as sends and disk writes) collected while the replica handled one input. The disk writes
+   * come last, so that they don't delay the messages that need not wait for them.
    */
   finish(): readonly Effect[] {
     if (this.writes.length > 0) {

@@ -3,7 +3,7 @@ import type { Awaited } from './round-length.js';
 
 const ONE_OF_TWO: Awaited = { leader: undefined, peers: 1 };
 
-/** Runs `count` rounds in which the one peer needed for a quorum replies after `roundTripMs`. */
+/** Simulates `count` election rounds. A quorum needs the reply of one peer, which arrives after `roundTripMs`. */
 function rounds(length: RoundLength, count: number, roundTripMs: number, state = { round: 0, nowMs: 0 }) {
   const onTheirWay: { round: number; atMs: number }[] = [];
   for (let index = 0; index < count; index += 1) {

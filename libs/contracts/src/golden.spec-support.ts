@@ -1,7 +1,8 @@
 import type { AttemptEnd, CommandEnvelope, JobRecord, JobSpec } from '@synod/jobs';
 
-// Commands as the first release wrote them. Changing one changes the log format. Logs from released versions must still
-// replay, so such a change needs a new command version and a decoder for the old one.
+// Sample commands, each with the exact encoding that the first release wrote to the log. Logs from released versions
+// must remain readable, so don't edit these encodings. To change a command's format, add a new command version and keep
+// a decoder for the old one.
 
 const SPEC: JobSpec = {
   task: {
@@ -129,8 +130,9 @@ export const GOLDEN_COMMANDS: readonly GoldenCommand[] = [
 ];
 
 /**
- * The checkpoint after applying {@link GOLDEN_COMMANDS} (except those that close or deregister something) and one
- * assignment, in generation 1 with feature levels up to 2.
+ * A sample checkpoint, which tests use to detect changes to the checkpoint format. It holds the state after applying
+ * {@link GOLDEN_COMMANDS} and assigning one job. Commands that close or deregister something were left out. The cluster
+ * was never restored (generation 1), and its feature level is 2.
  */
 export const GOLDEN_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
   { key: 'c', text: '[9,0,1,1763800000000,1,2,2]' },

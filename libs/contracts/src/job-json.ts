@@ -29,7 +29,8 @@ export function decodeJobJson(bytes: Uint8Array): JobRecord {
   try {
     const given = JSON.parse(Buffer.from(bytes).toString()) as JobRecord;
     const job = { ...USUAL_JOB, ...given, spec: { ...USUAL_SPEC, ...given.spec } };
-    // Validate the job by encoding and decoding it in the format of the job history. That decoder checks every field.
+    // Validate the job by encoding it in the job history's storage format and decoding it again. The decoder of that
+    // format checks every field, so no separate validation is needed.
     const columns = JSON.parse(JSON.stringify(jobRecord.write([job]))) as unknown;
     return readAll(jobRecord, columns, 1)[0] as JobRecord;
   } catch (cause) {

@@ -36,8 +36,9 @@ import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTas
 import type { StepJobReader } from './workflow-task.js';
 
 /**
- * Validates a job spec and fills in its defaults. Throws `invalidRequest` with all violations, whose paths start with
- * `field`. Maps and lists are not copied, so the caller must not modify the wire object afterwards.
+ * Validates a job spec from a request and fills in its defaults. Throws `invalidRequest`, listing every invalid field.
+ * `field` is the prefix for the field paths in that error. The result shares its maps and lists with `wire`, so the
+ * caller must not modify `wire` afterwards.
  */
 export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
   const violations = new Violations();
@@ -47,9 +48,9 @@ export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
 }
 
 /**
- * Returns the default values for jobs in a queue. They come from the queue's settings, or else from the cluster's
- * settings. The queue's default placement policy is not among them, because it is looked up later, when the job is
- * assigned.
+ * Returns the default values for the jobs of a queue. Each default comes from the queue's settings, or else from the
+ * cluster's settings. The default placement policy is not included: it is looked up later, when the job is assigned to
+ * a worker.
  */
 export type SpecDefaults = (queue: string) => Pick<JobSpec, 'lostAfterMs'>;
 
@@ -95,8 +96,9 @@ const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
 });
 
 /**
- * Like `jobSpecFromWire`, but adds problems to the `violations` of a larger request. The result is valid only if there
- * are none. `isLoop` is true for a workflow step that iterates over items.
+ * Validates and converts a job spec, like {@link jobSpecFromWire}, but doesn't throw. Each problem is added to
+ * `violations`, and the result is valid only if no problem was added. `isLoop` is true if the spec belongs to a
+ * workflow step that runs once for each item of a list.
  */
 export function readJobSpec(
   wire: WireJobSpec,
@@ -117,8 +119,8 @@ export function readJobSpec(
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
-    // A workflow without a queue gets the queue of its first step. That way, an access token that is limited to the
-    // steps' queues may also submit the workflow.
+    // A workflow that names no queue gets the queue of its first step, instead of the default queue. Otherwise a caller
+    // whose access token covers only the steps' queues could not submit the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
   const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
@@ -172,8 +174,9 @@ function stepJobReader(defaults: SpecDefaults): StepJobReader {
 }
 
 /**
- * Validates a workflow's steps one at a time, and yields after each step so that the caller can let other work run.
- * Call it before reading a large workflow's spec, which is then fast.
+ * Validates a workflow's steps in advance, one at a time. The generator yields after each step, so that the caller can
+ * let other work run. Run it before converting a large workflow's spec: the conversion then doesn't block the event
+ * loop for long.
  */
 export function readStepsAhead(wire: WireJobSpec, defaults: SpecDefaults): Generator<void> {
   return readEachStep(wire, stepJobReader(defaults));
@@ -207,8 +210,8 @@ function readOnFailure(
 }
 
 /**
- * Checks that an on-failure job's labels, environment or headers have room for one more entry: the id of the failed
- * job.
+ * Reports a violation if `map` has no room for one more entry. `map` is the labels, environment or headers of an
+ * `onFailure` job, to which the cluster later adds the id of the job that failed.
  */
 function checkRoom(violations: Violations, prefix: string, field: string, map: object, most: number): void {
   const count = Object.keys(map).length;
@@ -222,8 +225,8 @@ function without<Labels>(name: string, given: Labels): Labels {
 }
 
 /**
- * The result includes secrets, because workers need them. Pass a spec through `withoutSecrets` before showing it to
- * users.
+ * Converts a job spec to its protobuf form. The result includes secrets, because workers need them. Pass a spec through
+ * `withoutSecrets` before showing it to users.
  */
 export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   const { task, onFailure } = spec;

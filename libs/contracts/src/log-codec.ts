@@ -13,8 +13,8 @@ import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-c
 
 const FORMAT_VERSION = 2;
 /**
- * The format version as a one-byte character. As text, it can be joined to the rest of the command, so that a single
- * `Buffer.from` call encodes everything.
+ * The format version as a one-byte string. It is a string so that it can be concatenated with the rest of the command,
+ * and the whole encoded by a single `Buffer.from` call.
  */
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
 /** The width of a command's timestamp, in decimal digits. Sixteen digits can hold any safe integer. */
@@ -71,8 +71,9 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
 }
 
 /**
- * Throws unless this release knows the command's version and type. This works on commands from newer releases too,
- * because every release stores these two fields at the same array positions.
+ * Throws if this release doesn't know the command's version or type. `columns` is the command's parsed JSON, an array
+ * of field values. Every release stores the version and the type at the same array positions, so the check also works
+ * on commands from newer releases.
  */
 function stopIfUnknown(columns: unknown): void {
   const [, [version] = [], , , , [type] = []] = columns as readonly [unknown, [unknown]?, ...(readonly [unknown?][])];

@@ -3,15 +3,16 @@ import { cronInvalid } from './cron-error.js';
 import { parseCronFields } from './cron-fields.js';
 
 /**
- * The wall-clock times that match a cron expression, found by croner. There is no time zone here: a wall time is in
- * milliseconds, as if the clock showed UTC. `CronTimes` handles zones and daylight saving.
+ * Finds the local times that match a cron expression, using the `croner` library. This class knows no time zones: it
+ * represents a local date and time (a "wall time") as milliseconds, as if it were UTC. `CronTimes` handles time zones
+ * and daylight saving.
  */
 export class WallTimes {
   /** True if the expression's second, minute or hour field starts with `*`. */
   readonly isWildcard: boolean;
   private readonly cron: Cron;
 
-  /** Throws `cronInvalid`. */
+  /** Throws `cronInvalid` if the expression can't be parsed. */
   constructor(expression: string) {
     const { fields, isWildcard, bothDays } = parseCronFields(expression);
     this.isWildcard = isWildcard;
@@ -29,7 +30,8 @@ export class WallTimes {
 
   /** Returns the first matching wall time at or after `wallMs`. */
   notBefore(wallMs: number): number | undefined {
-    // croner returns times strictly after a whole second, so start one second earlier.
+    // The `croner` library works in whole seconds and returns only times strictly after its argument. Start from the
+    // previous whole second, so that `wallMs` itself can match.
     const secondBeforeMs = (Math.ceil(wallMs / 1_000) - 1) * 1_000;
     return this.cron.nextRun(new Date(secondBeforeMs))?.getTime();
   }

@@ -3,9 +3,15 @@ import { CronError } from './cron-error.js';
 
 /** A period in which a zone's UTC offset is constant: wall time is real time plus `offsetMs`. */
 export interface ZoneSegment {
-  /** The segment's first instant; -Infinity if the zone's offset never changed before. */
+  /**
+   * The first instant of this period of constant UTC offset, in Unix milliseconds. -Infinity if the offset never
+   * changed before.
+   */
   readonly startMs: number;
-  /** The first instant after the segment; Infinity if no later change is known. */
+  /**
+   * The first instant after this period of constant UTC offset, in Unix milliseconds. Infinity if no later change of
+   * offset is known.
+   */
   readonly endMs: number;
   readonly offsetMs: number;
   /**
@@ -23,7 +29,7 @@ export class ZoneClock {
   private readonly segments: ZoneSegment[] = [];
   readonly timeZone: string;
 
-  /** Throws `timeZoneUnknown`. */
+  /** Throws `timeZoneUnknown` if there is no time zone with this name. */
   constructor(timeZone: string) {
     this.timeZone = timeZone;
     try {
@@ -71,8 +77,9 @@ export class ZoneClock {
 const DAY_MS = 24 * 3_600_000;
 
 /**
- * Returns the instants at which a zone's clock shows `wallMs` (milliseconds, as if the clock showed UTC): none if the
- * clock skips that time, two if it repeats it. Throws `timeZoneUnknown`.
+ * Converts a local time in a time zone to Unix times. `wallMs` is the local date and time, encoded as milliseconds as
+ * if it were UTC. There is no result if a clock change skips that local time, and there are two if a clock change
+ * repeats it. Throws `timeZoneUnknown`.
  */
 export function momentsAt(wallMs: number, timeZone: string): readonly number[] {
   const clock = new ZoneClock(timeZone);

@@ -14,12 +14,17 @@ export interface StoreDriver {
   renew(node: NodeRecord): Promise<void>;
   /** Removes the node's registration, unless it has a higher incarnation (restart number) than the given one. */
   remove(nodeId: string, incarnation: number): Promise<void>;
-  /** Starts following nodes of this kind, or of all kinds if undefined. May be called repeatedly. */
+  /**
+   * Tells the backend to start tracking nodes of this kind, or of all kinds if `kind` is undefined. May be called
+   * repeatedly.
+   */
   watching(kind: NodeKind | undefined): void;
   close(): Promise<void>;
 }
 
-/** The shared state that a driver updates, and the dependencies that it uses. */
+/**
+ * What a `StoreDriver` (the backend-specific part of a node store) is given: the state to update, and its dependencies.
+ */
 export interface DriverContext {
   readonly membership: Membership;
   readonly health: HealthTracker;

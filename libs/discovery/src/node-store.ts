@@ -6,7 +6,7 @@ export type NodeKind = NodeRecord['kind'];
 
 export const NODE_KINDS: readonly NodeKind[] = ['coordinator', 'registry', 'worker'];
 
-/** The minimum, default and maximum time that a registration lives without being renewed. */
+/** The shortest allowed TTL, which is the time that a node's registration lasts without being renewed. */
 export const MIN_TTL_MS = 1_000;
 export const DEFAULT_TTL_MS = 10_000;
 export const MAX_TTL_MS = 3_600_000;
@@ -35,20 +35,24 @@ export type StoreHealth =
   | { readonly healthy: false; readonly reason: string; readonly sinceMs: number };
 
 /**
- * Tracks which nodes exist. It is used for discovery only: no job is reassigned because a node is missing here. Every
- * adapter passes the same conformance suite.
+ * A directory of the cluster's nodes, such as Consul or ZooKeeper. It is used only for discovery: no job is reassigned
+ * because a node is missing here. Every implementation passes the same conformance tests.
  *
- * If a node id is registered twice, the higher incarnation (restart number) wins and the older one is refused with
- * `incarnationOutdated`. An unreachable store keeps its last known membership and retries automatically.
+ * If two processes register the same node id, the one with the higher incarnation (restart number) wins, and the other
+ * is refused with `incarnationOutdated`. While the backend is unreachable, the store returns the last known nodes and
+ * keeps retrying.
  */
 export interface NodeStore {
   /**
-   * Registers the node and keeps renewing it until `deregister`, `close`, or a newer incarnation appears. If the
-   * backend loses the registration, it is created again. A second call with the same node id replaces the first.
+   * Registers the node, and keeps renewing the registration until `deregister` or `close` is called. If the backend
+   * loses the registration, it is created again. A second call with the same node id replaces the first.
    *
-   * Rejects with `incarnationOutdated` or `nodeInvalid` if the node is refused, and then stops. Rejects with
-   * `storeUnavailable` if the first attempt fails, but keeps retrying. `onOutdated` is called at most once, if a newer
-   * incarnation appears later.
+   * If the store refuses the node, the promise rejects with `incarnationOutdated` or `nodeInvalid`, and nothing is
+   * retried. If the store is unreachable, the promise rejects with `storeUnavailable`, but retries continue in the
+   * background.
+   *
+   * If the same node id later registers with a higher incarnation (restart number), renewals stop and `onOutdated` is
+   * called once.
    */
   register(node: NodeRecord, onOutdated?: (error: DiscoveryError) => void): Promise<void>;
   /**
@@ -57,8 +61,9 @@ export interface NodeStore {
    */
   renew(node: NodeRecord): Promise<void>;
   /**
-   * Removes the node's registration. Does nothing if the node is unknown, or if it is registered with a higher restart
-   * number than `incarnation`. If `incarnation` is omitted, the one that this store last saw is used.
+   * Removes the node's registration. `incarnation` is the restart number of the process to deregister, and defaults to
+   * the last one that this store saw. A registration with a higher restart number is left in place. An unknown node is
+   * ignored.
    */
   deregister(nodeId: string, incarnation?: number): Promise<void>;
   /**

@@ -13,7 +13,10 @@ function chiSquare(counts: Iterable<number>, mean: number): number {
   return [...counts].reduce((sum, count) => sum + (count - mean) ** 2 / mean, 0);
 }
 
-/** The claims of Thaler and Ravishankar, "Using name-based mappings to increase hit rates" (1998), sections III and IV. */
+/**
+ * Tests the properties that Thaler and Ravishankar claim for rendezvous hashing in "Using name-based mappings to
+ * increase hit rates" (1998), sections III and IV.
+ */
 describe('rendezvous hashing', () => {
   it('spreads keys as evenly as chance does (load balancing)', () => {
     const counts = tally(KEYS.map((key) => rendezvousOrder(key, NODES)[0]));

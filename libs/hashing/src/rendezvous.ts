@@ -5,9 +5,9 @@ const KEY_SEED = 0x3c6ef372;
 const NODE_SEED = 0x1f83d9ab;
 
 /**
- * Orders nodes by the key's preference, using rendezvous hashing (Thaler and Ravishankar 1998): each node bids a hash
- * of the key and its id, and the highest bid comes first. Adding or removing a node doesn't reorder the others. Every
- * call hashes every node, so it suits small sets.
+ * Ranks the nodes for a key by rendezvous hashing (Thaler and Ravishankar 1998). Each node's score is a hash of the key
+ * and the node's id, and the highest score comes first. Adding or removing a node doesn't reorder the others. Each call
+ * computes a hash for every node, so use it only for small sets of nodes.
  */
 export function rendezvousOrder(key: string, nodeIds: readonly string[]): string[] {
   const keyHash = murmur3(key, KEY_SEED);

@@ -8,7 +8,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 export interface LoggerSettings {
   /** The program's name, such as `coordinator`. */
   readonly name: string;
-  /** Default `info`. */
+  /** The lowest level that is logged. Default: `info`. */
   readonly level?: LogLevel;
   /** Fields added to every line, such as the node's id. */
   readonly fields?: LogFields;

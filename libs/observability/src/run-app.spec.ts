@@ -99,7 +99,8 @@ describe('an app as a process', () => {
     const ended = once(child, 'exit');
     await once(child.stdout as Readable, 'data');
     child.kill('SIGHUP');
-    // On SIGTERM the app logs a line to the full stderr. A clean exit shows that it survived both that and the SIGHUP.
+    // SIGTERM makes the app write a log line, although its stderr can't take any more output. A clean exit shows that
+    // the app survived both that write and the earlier SIGHUP.
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);
   });

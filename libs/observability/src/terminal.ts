@@ -18,7 +18,7 @@ function closeStreams(): void {
     try {
       closeSync(fd);
     } catch {
-      // It was closed already.
+      // The file descriptor was already closed.
     }
   }
 }

@@ -35,7 +35,7 @@ export interface BidiHandler<Request, Response> {
   readonly handle: (stream: ServerDuplexStream<Request, Response>, call: CallContext) => Promise<void> | void;
 }
 
-/** Answers UNIMPLEMENTED. */
+/** Marks a method that the server doesn't implement. Calls to it fail with the gRPC status UNIMPLEMENTED. */
 export interface UnimplementedHandler {
   readonly kind: 'unimplemented';
 }
@@ -82,7 +82,10 @@ export function clientStream<Request, Response>(
   return { kind: 'clientStream', handle };
 }
 
-/** Streams in both directions. The stream ends by the same rules as for {@link serverStream}. */
+/**
+ * Creates a handler that receives a stream of requests and sends a stream of responses. {@link serverStream} describes
+ * when the response stream ends.
+ */
 export function bidi<Request, Response>(
   handle: BidiHandler<Request, Response>['handle'],
 ): BidiHandler<Request, Response> {

@@ -10,7 +10,10 @@ export interface NaiveModules {
   readonly tieBreakIndex: number;
 }
 
-/** The policies that don't depend on earlier plans. The other policies are tested by their properties instead. */
+/**
+ * The placement policies that the reference planner in this file implements. The other policies depend on earlier
+ * planning rounds, so their tests check general properties instead of comparing with a reference.
+ */
 export const NAIVE_POLICIES = ['leastLoaded', 'consistentHash', 'boundedHash', 'binPack', 'spread'] as const;
 
 /** A reference implementation that computes the same plan as `Planner` by checking every worker for every job. */

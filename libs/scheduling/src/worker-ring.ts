@@ -5,18 +5,21 @@ import type { WorkerRecord } from '@synod/jobs';
 /** If more workers than this joined, left or changed, the ring is rebuilt instead of updated one worker at a time. */
 const MAX_CHANGES = 16;
 /**
- * The worker capacity that gets weight 1 on the hash ring. It is a constant rather than an average over the workers,
- * because an average would change all weights, and so move keys, whenever a worker joins.
+ * The worker capacity that gets weight 1 on the consistent-hash ring. It is a constant, not the workers' average
+ * capacity. An average would change whenever a worker joins, which would change every weight and move placement keys
+ * between workers.
  */
 const CAPACITY_OF_WEIGHT_1 = 16;
 const MIN_WEIGHT = 0.5;
 const MAX_WEIGHT = 4;
 
 /**
- * Returns a worker's weight on the hash ring, which determines its share of the keys. The weight is proportional to the
- * worker's capacity, with the capacity clamped to between 8 and 64. Below 8, a worker would have too few ring points to
- * get an even share. Above 64, more points would only waste memory, because a big worker also receives the jobs that
- * full workers can't take. The weight ignores measured speed, because every change of weight moves keys.
+ * Returns a worker's weight on the consistent-hash ring, which determines its share of the jobs' placement keys.
+ *
+ * The weight is proportional to the worker's capacity, clamped to between 8 and 64. With less than 8, the worker would
+ * have too few points on the ring to get an even share. More than 64 would only waste memory, because a large worker
+ * also receives the jobs that full workers can't take. The worker's measured speed is ignored, because every change of
+ * weight moves keys to other workers.
  */
 export function ringWeight(capacity: number): number {
   return Math.min(MAX_WEIGHT, Math.max(MIN_WEIGHT, capacity / CAPACITY_OF_WEIGHT_1));

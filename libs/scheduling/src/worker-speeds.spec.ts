@@ -7,7 +7,10 @@ class Fleet {
 
   constructor(private readonly usualMs = 100) {}
 
-  /** `times` maps each worker to its slowdown factor. Every worker completes 20 attempts per second. */
+  /**
+   * Simulates `forMs` of work. `times` maps each worker's id to the factor by which its attempts take longer than
+   * normal. Every worker reports 20 finished attempts per second.
+   */
   run(forMs: number, times: Readonly<Record<string, number>>, taskKey = 'task'): void {
     const endMs = this.nowMs + forMs;
     for (; this.nowMs < endMs; this.nowMs += 50) {

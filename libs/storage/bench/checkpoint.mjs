@@ -30,7 +30,7 @@ const keyOf = (index) => `j/${String(index).padStart(12, '0')}`;
 let isOver = false;
 let longestTurnMs = 0;
 
-/** Spins the event loop and records its longest turn. */
+/** Keeps the event loop turning until the benchmark ends, and records the longest time for which it was blocked. */
 async function watchTurns() {
   for (let last = performance.now(); !isOver;) {
     await nextTurn();

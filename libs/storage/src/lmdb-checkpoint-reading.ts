@@ -9,7 +9,8 @@ import type { EnvironmentReading, TreeRecord } from './lmdb-environment.js';
 import { imageDamaged, readingTooLong, storeClosed, StorageError } from './storage-error.js';
 
 /**
- * Records read per turn of the event loop: about 2 ms of work, at 8 us per record including the caller's processing.
+ * The most records to read in one turn of the event loop. That is about 2 ms of work: each record takes 8 microseconds,
+ * including the caller's processing.
  */
 const RECORDS_PER_CHUNK = 250;
 const BYTES_PER_CHUNK = 2 ** 18;
@@ -31,7 +32,8 @@ export class LmdbCheckpointReading implements CheckpointReading {
     const { slot, stateHash, records } = manifest;
     this.state = { slot, stateHash, records };
     if (limitMs === Infinity) return;
-    // Enforce the time limit with a timer. A check on each read wouldn't work, because a stuck caller stops reading.
+    // Limit how long the read transaction stays open. This needs a timer: a check on each read would never run if the
+    // caller got stuck and stopped reading.
     this.#timer = setTimeout(() => this.#end(readingTooLong(limitMs)), limitMs).unref();
   }
 

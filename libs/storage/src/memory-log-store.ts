@@ -29,7 +29,7 @@ export interface MemoryDisk {
   readonly entries: Map<Slot, AcceptedEntry>;
   /** Slots whose record is damaged; see {@link damageSlot}. */
   readonly unknownSlots: Set<Slot>;
-  /** Tests set this to make the next opening fail, as a damaged record on a real disk would. */
+  /** Tests set this to simulate damage to the stored Paxos promise or list of peers. Opening the store then fails. */
   damagedRecord: 'promise' | 'peers' | undefined;
   /** The store that currently has this disk open. */
   holder: LogStore | undefined;
@@ -53,7 +53,10 @@ export function newMemoryDisk(): MemoryDisk {
   };
 }
 
-/** Damages the record of a slot that the disk holds, also while a store is open. */
+/**
+ * Simulates corruption of the log entry in `slot`, which must exist on the disk. It may be called while a store has the
+ * disk open.
+ */
 export function damageSlot(disk: MemoryDisk, slot: Slot): void {
   assert(disk.entries.has(slot), 'only a slot that is held can be damaged', () => String(slot));
   disk.unknownSlots.add(slot);
@@ -67,7 +70,10 @@ export interface MemoryLogStoreOptions {
   readonly onFatal?: (error: Error) => void;
 }
 
-/** Opens an in-memory {@link LogStore}, which follows the same contract without files, timers or clocks. */
+/**
+ * Opens a {@link LogStore} that keeps its data in memory. It behaves like the store on disk, but uses no files, timers
+ * or clocks.
+ */
 export async function openMemoryLogStore(options: MemoryLogStoreOptions): Promise<MemoryLogStore> {
   const { disk } = options;
   if (disk.holder !== undefined) throw directoryLocked('memory', undefined);
@@ -113,7 +119,10 @@ export class MemoryLogStore implements LogStore {
   #hint: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** If `recover` found a gap in the log, all slots up to this one count as trimmed. The next flush saves that. */
+  /**
+   * The slot through which the log counts as trimmed because `recover` found a gap in it. The next flush writes this
+   * value to the simulated disk.
+   */
   #recoveredTrim: Slot = 0;
   #state: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
   #closed: Promise<void> | undefined;
@@ -247,7 +256,10 @@ export class MemoryLogStore implements LogStore {
     for (const pending of lost) pending.reject(error);
   }
 
-  /** Updates the in-memory state for a write. Returns false if the write needs no flush of its own. */
+  /**
+   * Updates the in-memory state for a write. Returns true if the write must be flushed now, and false if it can wait
+   * for a later flush.
+   */
   #note(write: LogWrite): boolean {
     switch (write.kind) {
       case 'chosenThrough':

@@ -13,7 +13,10 @@ export interface SnapshotState {
   readonly records: number;
 }
 
-/** What a receiver needs to know before it requests chunks. Chunk indexes start at 0. */
+/**
+ * Describes a snapshot that one node offers to another. The receiver needs this before it requests the snapshot's
+ * chunks, which are numbered from 0.
+ */
 export interface SnapshotOffer extends SnapshotState {
   /**
    * An id made of the snapshot's slot and SHA-256 digest. Snapshots with the same id are byte-identical, so a transfer
@@ -47,15 +50,15 @@ const MAX_HEADER_BYTES = 4096;
  */
 export const FRAME_HEAD_BYTES = 12;
 /**
- * The size of the snapshot file's trailer, without its magic bytes: checksum 4, version 1, chunk count 4, total size 8
- * and digest 32.
+ * The size of a snapshot file's trailer, without its magic bytes. Its fields are a checksum (4 bytes), the version (1),
+ * the chunk count (4), the total size (8) and the digest (32).
  */
 const TRAILER_BODY_BYTES = 49;
 export const TRAILER_BYTES = TRAILER_BODY_BYTES + TRAILER_MAGIC.length;
 
 /**
- * Builds a snapshot's id. `digest` is the hexadecimal SHA-256 of the file's header and of all chunks with their
- * prefixes.
+ * Builds a snapshot's id from its log slot and `digest`, the hexadecimal SHA-256 of the snapshot file without its
+ * trailer.
  */
 export function snapshotIdOf(slot: Slot, digest: string): string {
   return `${String(slot)}-${digest}`;
@@ -88,14 +91,17 @@ export function encodeHeader(state: SnapshotState): Buffer {
   return Buffer.concat([HEADER_MAGIC, length, body]);
 }
 
-/** Returns the header's total length from its first 12 bytes; undefined if they don't start a valid header. */
+/**
+ * Returns the total length of a snapshot file's header, given the file's first 12 bytes. Returns undefined if those
+ * bytes are not the start of a valid header.
+ */
 export function headerLength(prefix: Buffer): number | undefined {
   if (prefix.length < HEADER_PREFIX_BYTES || !prefix.subarray(0, 8).equals(HEADER_MAGIC)) return undefined;
   const length = prefix.readUInt32BE(8);
   return length <= MAX_HEADER_BYTES ? HEADER_PREFIX_BYTES + length : undefined;
 }
 
-/** Returns undefined if the header is damaged. The caller must check `formatVersion`. */
+/** Decodes a snapshot file's header. Returns undefined if it is damaged. The caller must check `formatVersion`. */
 export function decodeHeader(header: Buffer): (SnapshotState & { readonly formatVersion: number }) | undefined {
   const body = unseal(header.subarray(HEADER_PREFIX_BYTES));
   if (body === undefined) return undefined;
@@ -124,7 +130,10 @@ export function decodeFrameHead(head: Buffer): FrameHead | undefined {
   return { index: head.readUInt32BE(0), length, checksum: head.readUInt32BE(8) };
 }
 
-/** The end of a snapshot file. Field sizes in bytes: CRC 4, version 1, chunks 4, bytes 8, digest 32, magic 8. */
+/**
+ * The trailer at the end of a snapshot file. It is stored as a CRC (4 bytes), the version (1), `chunks` (4), `bytes`
+ * (8), the digest (32) and a magic number (8).
+ */
 export interface Trailer {
   readonly chunks: number;
   readonly bytes: number;
@@ -149,9 +158,9 @@ export function decodeTrailer(trailer: Buffer): Trailer | undefined {
 }
 
 /**
- * Starts computing a snapshot's SHA-256 digest, beginning with its header. The caller then adds each chunk's prefix
- * (index, length and CRC) and data. Because the prefixes are included, the same records give a different digest if they
- * are split into different chunks.
+ * Starts computing a snapshot's SHA-256 digest by hashing its header. The caller then adds each chunk's prefix (index,
+ * length and CRC) and data. The digest therefore depends on how the records are split into chunks, not only on the
+ * records.
  */
 export function startDigest(header: Buffer): Hash {
   return createHash('sha256').update(header);
@@ -167,7 +176,7 @@ export class ChunkBuilder {
 
   constructor(private readonly chunkBytes: number) {}
 
-  /** Adds a record, and returns the chunk if that filled it. */
+  /** Adds a record to the current chunk. Returns the chunk if it is now full, and undefined otherwise. */
   add({ key, bytes }: CheckpointRecord): Buffer | undefined {
     const keyBytes = Buffer.from(key);
     const head = Buffer.alloc(6 + keyBytes.length);
@@ -189,7 +198,10 @@ export class ChunkBuilder {
   }
 }
 
-/** Decodes a chunk into records whose bytes are views into it. Returns undefined if the lengths don't add up. */
+/**
+ * Decodes a chunk into records. The records share memory with `chunk`. Returns undefined if the length fields in the
+ * chunk don't match its size.
+ */
 export function decodeChunk(chunk: Buffer): CheckpointRecord[] | undefined {
   const records: CheckpointRecord[] = [];
   let offset = 0;

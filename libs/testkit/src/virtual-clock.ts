@@ -3,7 +3,10 @@ import type { CancelTimer, Clock, Timers } from '@synod/base';
 
 interface Event {
   readonly atMs: number;
-  /** Events with equal times run in the order in which they were scheduled, which keeps runs deterministic. */
+  /**
+   * A sequence number that breaks ties. Events that are due at the same time run in the order in which they were
+   * scheduled, which keeps runs deterministic.
+   */
   readonly order: number;
   callback: (() => void) | undefined;
 }
@@ -111,7 +114,10 @@ function isBefore(left: Event, right: Event): boolean {
 
 /** A node's clocks. The monotonic clock drifts from the true time, and the wall clock has an adjustable offset. */
 export class NodeClock implements Clock {
-  /** Wall clock minus the true time; may change at any moment, in either direction. */
+  /**
+   * How far this node's wall clock is ahead of the simulation's true time; negative if it is behind. It may be changed
+   * at any moment.
+   */
   wallOffsetMs: number;
 
   constructor(

@@ -4,7 +4,7 @@ import { messageFields } from './message-fields.js';
 const codec = loadWire().messages.SubmitJobsRequest;
 const decode = (field: Uint8Array) => codec.deserialize(Buffer.from(field));
 
-/** Jobs whose encoded lengths need varints of one, two and three bytes. */
+/** Job specs of different sizes, chosen so that their protobuf length prefixes take one, two and three bytes. */
 const specs = [0, 1, 100, 127, 128, 16_383, 16_384, 70_000].map((length) => ({
   handler: { handler: 'h', payload: Buffer.alloc(length, 1) },
 }));
@@ -21,7 +21,8 @@ describe('the fields of an encoded message', () => {
   });
 
   it('may be unknown fields of any wire type', () => {
-    // Fields 100 to 103: a varint, a fixed64, a fixed32 and a string.
+    // Encodes four protobuf fields that the schema doesn't have, numbered 100 to 103: a varint, a fixed64, a fixed32
+    // and a string.
     const unknown = Buffer.from('a006ffffffffffffffff7fa9060102030405060708b50601020304ba0603616263', 'hex');
     const fields = messageFields(Buffer.concat([unknown, message]));
     expect(fields.slice(0, 4).map((field) => field.length)).toEqual([11, 10, 6, 6]);

@@ -16,8 +16,8 @@ export interface CommandMatch {
 const JOB_ID = /^j[0-9a-z]{16}$/;
 
 /**
- * Guesses which commands the user meant when the typed words are not a synod command. If some of the guesses accept as
- * many arguments as the user typed, returns only those.
+ * Guesses which commands the user meant when the typed words are not a synod command. Guesses that accept the number of
+ * arguments that the user typed are preferred: if there are any, the other guesses are dropped.
  */
 export function matchCommands(root: Command, words: readonly string[]): readonly CommandMatch[] {
   const all = allMatches(root, words);
@@ -59,9 +59,11 @@ function resourceOf(word: string): string | undefined {
 }
 
 /**
- * Finds the commands that the verb `word` may mean for a resource such as `queue`. These are the resource's subcommand
- * of that name, and any command that has the verb as an alias. `used` is 1 if the user typed only the verb. In that
- * case the subcommand is suggested but not run, because other resources may have a subcommand of the same name.
+ * Finds the commands that the verb `word` may mean for a resource such as `queue`. The candidates are the subcommand
+ * `<resource> <word>`, and every command that has `word` as an alias.
+ *
+ * `used` is the number of typed words that a match replaces. If it is 1, the subcommand is only suggested and not run,
+ * because other resources may have a subcommand of the same name.
  */
 function commandsOf(root: Command, resource: string, word: string, used: 1 | 2): readonly CommandMatch[] {
   const group = childOf(root, resource);
@@ -76,8 +78,9 @@ function commandsOf(root: Command, resource: string, word: string, used: 1 | 2):
 }
 
 /**
- * Matches a resource name typed without a verb. `nodes` alone runs the list command. `queue mail` suggests `queue show
- * mail`, unless `mail` looks like a mistyped subcommand.
+ * Guesses the command when the user typed a resource name without a verb. For `nodes` alone, the command that lists
+ * nodes is run. For `queue mail`, the command `queue show mail` is suggested. Nothing is suggested if the second word
+ * looks like a mistyped subcommand.
  */
 function matchBareResource(root: Command, resource: string, words: readonly string[]): readonly CommandMatch[] {
   const [first = '', second] = words;

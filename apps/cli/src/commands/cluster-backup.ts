@@ -139,8 +139,8 @@ function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
   command.action(async ({ dryRun }: { readonly dryRun?: boolean }) => {
     const plan = await session.client.releaseCluster({ dryRun: true });
     if (dryRun === true || !plan.wasHeld) return session.show(plan, planText);
-    // Print the plan in advance only for table output. JSON and YAML output must be a single document, which holds the
-    // result.
+    // Print the plan only if the output is meant for a person. JSON or YAML output must be a single document, and that
+    // document is the command's result, printed later.
     if (!session.structured) await session.print(planText(plan));
     await waitUntil(session, plan.notBeforeMs);
     return session.show(await session.client.releaseCluster(), releaseText);
@@ -153,7 +153,8 @@ async function waitUntil(session: CliSession, wallMs: number): Promise<void> {
   session.note(
     `workers may still run jobs of the cluster before: waiting until ${localTime(wallMs)}, Ctrl-C leaves all as it is`,
   );
-  // Add 200 ms, because the coordinator checks the time by its own clock, which may be slightly behind.
+  // Wait an extra 200 ms. The coordinator rejects a request that comes too early by its own clock, which may be
+  // slightly behind this host's clock.
   await new Promise((resolve) => setTimeout(resolve, waitMs + 200));
 }
 

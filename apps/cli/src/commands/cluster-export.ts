@@ -62,7 +62,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
-    // Ignore a failure to list: older clusters have no notifications, and a queue-scoped token may not see them.
+    // Ignore a failure to list the notifications. An older cluster doesn't support them, and a token that is limited to
+    // certain queues isn't allowed to list them.
     for (const { name } of await client.notifications.list().catch(() => []))
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);

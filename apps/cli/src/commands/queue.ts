@@ -179,7 +179,8 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(most === undefined ? {} : { maxRunning: most }),
     ...(perKey === undefined ? {} : { maxRunningPerKey: perKey }),
     ...(rate === undefined ? {} : { rate: rate === 'none' ? undefined : rate }),
-    // Changing the policy clears the placement options, because the cluster refuses options of a different policy.
+    // When the placement policy changes, clear the old policy's options. The cluster would reject options that don't
+    // belong to the new policy.
     ...(placement === undefined
       ? {}
       : { placement: placement === 'none' ? undefined : placement, placementOptions: undefined }),

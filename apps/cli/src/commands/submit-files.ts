@@ -19,12 +19,12 @@ export interface FilesFlags {
 
 /** How many jobs `--wait` waits for concurrently. */
 const WAITS_AT_ONCE = 32;
-/** The tail of the output is printed for at most this many failed jobs. */
+/** With `--wait`, the most failed jobs for which the last lines of output are printed. */
 const MOST_QUOTED = 3;
 
 /**
- * Applies the queues, schedules and notifications of all files, then submits their jobs atomically. The name `-` means
- * standard input.
+ * Submits job files. First creates or updates the queues, schedules and notifications that they define, and then
+ * submits all their jobs atomically. The file name `-` means standard input.
  */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
   const files: JobFile[] = [];
@@ -54,7 +54,7 @@ export function placesOf(files: readonly JobFile[]): (field: string) => string {
   };
 }
 
-/** Picks the submission's idempotency key. A flag takes precedence over the file. */
+/** Picks the submission's idempotency key. `--idempotency-key` takes precedence over a key in the job file. */
 function keyOf(files: readonly JobFile[], names: readonly string[], flags: FilesFlags): ReturnType<typeof keyOptions> {
   const keyed = files.findIndex(({ idempotencyKey }) => idempotencyKey !== undefined);
   if (files.length > 1 && keyed !== -1 && flags.idempotencyKey === undefined) {

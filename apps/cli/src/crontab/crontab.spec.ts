@@ -101,7 +101,8 @@ describe('a line of a crontab', () => {
     const texts = fc.array(fc.constantFrom('%', '\\', 'a', ' b'), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(texts, (parts) => {
-        // End with a letter, because cron drops the final newline after a trailing backslash.
+        // End the text with a letter, to avoid a special case: if a line ends in a backslash, cron drops the final
+        // newline.
         const text = `x${parts.join('')}y`;
         const exec = execOf(`* * * * * ${text}`);
         const stdin = exec?.stdin === undefined ? '' : Buffer.from(exec.stdin).toString();

@@ -99,7 +99,10 @@ export function wholeNumber(value: unknown, place: FilePlace): number {
   return number;
 }
 
-/** Reads a value with a parser that flags also use, and reports an invalid value with its file location. */
+/**
+ * Parses a job-file value with `parse`, the parser of the equivalent command-line flag. An invalid value is reported
+ * with its location in the file.
+ */
 export function parsed<Value>(value: unknown, place: FilePlace, parse: (text: string) => Value): Value {
   try {
     return parse(isNumber(value) ? String(value.value) : scalar(value, place));
@@ -136,7 +139,7 @@ function keyedFields(message: string): readonly KeyedField[] {
 }
 
 /**
- * Returns the keys that a job file may use for the fields of a protobuf message. Each field is accepted under two keys:
+ * Returns the YAML keys that a job file may use for the fields of a protobuf message. Each field has two accepted keys:
  * its job-file name, such as `delay`, and its API name, such as `delayMs`.
  */
 export function keysOf(message: string): readonly string[] {
@@ -144,8 +147,9 @@ export function keysOf(message: string): readonly string[] {
 }
 
 /**
- * Reads a mapping into a message, choosing a reader by each field's type. `own` overrides the reader for fields that
- * have a special syntax in job files. Enum values are validated later, by the client.
+ * Converts a YAML mapping from a job file to the protobuf message named `message`. Each value is parsed according to
+ * the type of its field. `own` supplies custom parsers for fields that have a special syntax in job files. Enum values
+ * are not validated here, but later by the client library.
  */
 export function messageOf<Message>(
   message: string,

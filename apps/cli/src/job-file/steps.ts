@@ -51,8 +51,9 @@ export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[
 }
 
 /**
- * Whether the value of `jobs` is a mapping from names to jobs, rather than a single job. Looking for a task key such as
- * `http` is not enough. A job in a mapping may be named `http`, and a single job may have a label named `http`.
+ * True if the value of `jobs` in a job file is a mapping from names to jobs, and false if it is a single job. The
+ * presence of a task key such as `http` doesn't settle this, because `http` could also be the name of a job in the
+ * mapping.
  */
 function isByName(jobs: Fields): boolean {
   const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);
@@ -60,8 +61,8 @@ function isByName(jobs: Fields): boolean {
 }
 
 /**
- * Whether the jobs form a workflow: there are several and at least one has a `name`, or any job has `needs`, `when` or
- * `forEach`.
+ * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when` or `forEach`. It is
+ * also the case if there are several jobs and at least one has a `name`.
  */
 export function isWorkflow(jobs: readonly ListedJob[]): boolean {
   const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
@@ -118,7 +119,10 @@ function filled(value: unknown, place: FilePlace): string {
   return text;
 }
 
-/** Refuses keys from other workflow systems, and step-only keys on a job outside a workflow. */
+/**
+ * Throws if a job has a key that doesn't belong there. That is a key from another workflow system, such as
+ * `depends_on`, or a key that only workflow steps may have.
+ */
 export function refuseMisplaced(job: Fields, place: FilePlace): void {
   for (const key of Object.keys(job)) {
     const [, here] = FOREIGN_KEYS.find(([keys]) => keys.test(key)) ?? [];

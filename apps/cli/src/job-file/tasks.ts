@@ -83,8 +83,9 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
 }
 
 /**
- * Parses a task's secret settings. `namesKey` is the key that lists the secret variables or headers, and `contentKey`
- * is the key that marks stdin or the body as secret.
+ * Parses the job-file keys that mark parts of a task as secret. `namesKey` is the name of the key that lists the secret
+ * environment variables or HTTP headers. `contentKey` is the name of the key that marks stdin or the HTTP body as
+ * secret.
  */
 function secretFields(task: Fields, at: FilePlace, namesKey: string, contentKey: string): Fields {
   const { secrets, [namesKey]: names, [contentKey]: content } = task;

@@ -179,7 +179,7 @@ export class CliSession {
     return writeOut(stdout, this.watches && stdout.isTTY === true ? `${CLEAR_SCREEN}${text}` : text);
   }
 
-  /** Switches to `--watch` mode, in which each print replaces the previous screen on a terminal. */
+  /** Switches to `--watch` mode. On a terminal, each new output then replaces the previous one on the screen. */
   beginWatch(): void {
     this.watches = true;
   }

@@ -13,8 +13,9 @@ interface JobOutcome {
 }
 
 /**
- * Determines the CLI's exit status for a finished job. It is the exit status of the job's command, or 128 + N if signal
- * N killed the command. If there is neither, it is 0 for a job that succeeded or was skipped, and 1 otherwise.
+ * Determines the CLI's exit status for a finished job. If the job's command exited, its exit status is used. If signal
+ * N killed the command, the status is 128 + N. In all other cases, a succeeded or skipped job gives 0, and any other
+ * job gives 1.
  */
 function outcomeOf(job: Job): JobOutcome {
   const last = job.attempts.at(-1);
@@ -47,8 +48,9 @@ function outcomeOf(job: Job): JobOutcome {
 }
 
 /**
- * Explains the job's outcome on stderr if needed, and returns the exit status. If `missesOutput` is set, also prints
- * the worker's message, which may explain why output is missing.
+ * Returns the CLI's exit status for a finished job. If that status alone doesn't explain the result, prints an
+ * explanation on stderr. Pass `missesOutput` when some of the job's output could not be shown: the worker's message is
+ * then printed too, because it may give the cause.
  */
 export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
   const { status, line } = outcomeOf(job);

@@ -53,8 +53,9 @@ export function statusOf({ lateSinceMs, paused, nextNominalMs }: Schedule): stri
 }
 
 /**
- * One entry in a schedule's calendar: a single scheduled run, or several consecutive ones. If a run started a job,
- * `word` is the job's state. If it didn't, `word` says what happened instead. For a future run, `word` is `coming`.
+ * One entry in a schedule's calendar: a single scheduled run, or several consecutive ones. `word` is the entry's
+ * status. It is the job's state for a run that started a job, `coming` for a future run, and otherwise says why no job
+ * was started.
  */
 export interface CalendarTime {
   readonly fromMs: number;

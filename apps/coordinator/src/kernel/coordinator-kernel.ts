@@ -34,9 +34,9 @@ export interface KernelOptions {
     readonly snapshots: SnapshotSource & SnapshotInbox;
   };
   readonly transport: Pick<Transport, 'send' | 'openForward' | 'fetchSnapshot' | 'fetchHistory'>;
-  /** The highest feature level that this member supports. */
+  /** The highest feature level (version of the replicated commands) that this coordinator supports. */
   readonly featureLevel: number;
-  /** How much of the log is kept for members that lag. */
+  /** How much of the log to keep after a checkpoint, so that lagging members can still catch up from it. */
   readonly trim?: TrimOptions | undefined;
   readonly diskLevel: () => DiskLevel;
   /** Status fields that exist only in a real process, not in the simulator. */
@@ -204,8 +204,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.leaderTasks.add([this.replication.featureLevels]);
     for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
     this.leadership.onChange(() => this.leaderTasks.update());
-    // After a restore from a backup, some background tasks of the leader are paused until an operator releases the
-    // cluster. The release arrives as a log entry, so check after each entry whether those tasks can start.
+    // A cluster that was restored from a backup starts paused, and some of the leader's background tasks don't run
+    // until an operator runs `synod cluster release`. That command arrives as a log entry, so check after each entry
+    // whether the tasks can start.
     this.onApplied(() => this.leaderTasks.update());
   }
 
@@ -238,7 +239,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     for (const feature of this.features) await feature.prepare?.();
   }
 
-  /** Starts the replica from what `load` found, and then the features. */
+  /** Starts the replica and then the features. `recovered` is the result of `load`. */
   start(recovered: RecoveredLog): void {
     this.replication.start(recovered);
     for (const feature of this.features) feature.start?.();
@@ -259,7 +260,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   }
 
   /**
-   * Stops the leader tasks and makes the features refuse new work. Resolves when their work in progress has finished.
+   * Stops the background tasks that run on the leader, and makes the features refuse new work. Resolves when the
+   * features have finished their work in progress.
    */
   async drain(): Promise<void> {
     this.stopLeaderTasks();
@@ -292,8 +294,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   }
 
   /**
-   * Refuses all further requests after this member was removed. The process keeps running until the others no longer
-   * need its log, but it applies no new commands, so callers must use another member.
+   * Refuses all further requests, because this member was removed from the cluster. A removed member applies no new
+   * commands, so callers must use another member. The process keeps running only until the other members no longer need
+   * its log.
    */
   private refuseRequests(): void {
     for (const feature of this.features) feature.removed?.();

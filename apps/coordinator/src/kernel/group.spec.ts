@@ -52,7 +52,8 @@ describe('group (N=3)', () => {
     const others = group.followers().map(({ id }) => id);
     const answer = follower.propose(submit());
     const reply = watched(answer);
-    // Wait until both followers have accepted the entry. It is then chosen, but no member has applied it.
+    // Wait until both followers have accepted the entry. At that point Paxos has chosen (committed) it, but no member
+    // has applied it yet.
     const held = (node: TestNode): boolean =>
       node.log.recover().accepted.some(({ entry }) => entry.kind === 'commands');
     await group.until('an accepted entry', () => group.followers().every(held));
@@ -92,8 +93,8 @@ describe('group (N=3)', () => {
       await group.until('another leader', () => group.leader() !== undefined);
       await group.startNode(id);
     }
-    // Not every command gets an answer: the node at which it was proposed may since have become leader and been
-    // crashed. Give all the other commands time to be answered.
+    // Don't wait for every answer: a command is never answered if the test crashed the node at which it was proposed.
+    // Instead, let enough time pass for all other commands to be answered.
     await group.pass(3_000, 5);
     await converged();
     const [log = [], ...others] = group.all.map((node) => [...new Set(submittedAt(node))]);

@@ -3,7 +3,7 @@ import { LatencyHistogram } from '../common/latency.js';
 import type { Failure, RunReport, World } from '../common/world.js';
 import type { Simulators } from './simulators.js';
 
-/** How much a batch of 1,000 or more simulation runs must exercise. A batch that misses these targets fails. */
+/** The minimum coverage required of a batch of 1,000 or more simulation runs. A batch that falls short fails. */
 export const ACCEPTANCE = {
   runs: 1_000,
   faultsOfEachKind: 100,
@@ -42,12 +42,18 @@ export interface CampaignReport {
   readonly faults: Readonly<Record<string, number>>;
   readonly events: Readonly<Record<string, number>>;
   readonly mustReach: Readonly<Record<string, number>>;
-  /** The coverage targets that the campaign missed. Always empty below `RUNS_TO_REACH_ALL` runs. */
+  /**
+   * The kinds of fault and event that this batch of runs exercised too rarely. Always empty for a batch of fewer than
+   * `RUNS_TO_REACH_ALL` runs, which is too small to judge.
+   */
   readonly shortfalls: readonly string[];
-  /** The seeds that were simulated twice to check determinism. `differingSeeds` lists those whose two runs differed. */
+  /** The seeds that were simulated twice, to check that the simulation is deterministic. */
   readonly repeatedSeeds: readonly number[];
   readonly differingSeeds: readonly number[];
-  /** A hash of all runs' results. They are hashed in seed order, so it doesn't depend on how many ran in parallel. */
+  /**
+   * A hash of the results of all runs. The results are hashed in seed order, so the hash is the same however many runs
+   * were executed in parallel.
+   */
   readonly digest: string;
   readonly passed: boolean;
 }
@@ -59,15 +65,17 @@ export interface CampaignOptions {
   readonly repeats: number;
   readonly stopAtFirstFailure: boolean;
   /**
-   * Whether the runs must meet the coverage targets in `ACCEPTANCE`. Default true. It is false when command-line flags
-   * restrict what is simulated.
+   * If true (the default), the batch of runs fails when it misses the coverage targets in `ACCEPTANCE`. It is false
+   * when command-line flags restrict what is simulated.
    */
   readonly mustReach?: boolean;
   /** Called when a run finishes. Runs can finish in any order. */
   readonly onRun?: (report: RunReport) => void;
 }
 
-/** The few fields that are kept from each run's report, so that a campaign of 10,000 runs fits in memory. */
+/**
+ * The fields that are kept from one simulation run's report. The rest is dropped, so that 10,000 runs fit in memory.
+ */
 interface RunSummary {
   readonly seed: number;
   readonly digest: string;

@@ -55,14 +55,13 @@ export interface CheckerView {
 }
 
 /**
- * The time allowed for a worker's guard process, after it resumes from a pause, to kill jobs whose leases expired
- * meanwhile.
+ * How long a worker may take, after it resumes from a pause, to kill the jobs whose leases expired during the pause.
  */
 const RESUME_GRACE_MS = 150;
 
 /**
- * Observes the true time, every job process and every log entry. Throws {@link Violation} as soon as one of the
- * scheduler's guarantees is broken.
+ * Checks the scheduler's guarantees during a simulation, and throws {@link Violation} as soon as one is broken. It sees
+ * every job process, every log entry and the simulation's exact time.
  */
 export class SchedulerChecker {
   readonly jobs = new Map<string, KnownJob>();
@@ -152,8 +151,8 @@ export class SchedulerChecker {
   }
 
   /**
-   * Checks that a heartbeat was not acknowledged by a deposed leader (pitfall P8 in docs/internals/mutants.md). No
-   * newer leader may have been serving when the worker sent the heartbeat.
+   * Called when `leader` acknowledges a worker's heartbeat. Fails if a newer leader was already serving when the worker
+   * sent the heartbeat (pitfall P8 in docs/internals/mutants.md).
    */
   heard(workerId: string, sentAtMs: number, leader: Ballot): void {
     const newer = this.served.find(({ ballot, atMs }) => atMs < sentAtMs && compareBallots(ballot, leader) > 0);
@@ -189,9 +188,9 @@ export class SchedulerChecker {
     const { mode } = job.spec;
     const newest = job.processes.at(-1);
     if (mode !== 'atLeastOnce' && newest !== undefined) {
-      // Each process of a job must start with a higher fencing token than the previous one. There is one exception. If
-      // the worker's guard process was paused just before a launch, it launches on resume with a token that is now
-      // outdated, and then kills the process at once.
+      // Each process of a job must start with a higher fencing token than the job's previous process. The exception is
+      // a worker whose guard (the process that launches jobs) has just resumed from a pause. The guard may then
+      // complete a launch whose token became outdated during the pause. It kills that process at once.
       const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustResumed(workerId);
       this.expect(rises, 'fencing tokens rise', () => `${at()} after ${newest.fencingToken}`);
     }
@@ -221,14 +220,15 @@ export class SchedulerChecker {
   }
 
   /**
-   * Checks that a job has at most one live process. A process on a paused worker doesn't count, because nothing on that
-   * worker can kill it; only its outdated fencing token makes it harmless. Such an overlap is recorded in the run's
-   * statistics.
+   * Checks that a job has at most one live process. A process on a paused worker is not counted, because that worker
+   * can't kill it. (Its outdated fencing token keeps it from doing harm.) Such an overlap is only recorded in the
+   * simulation's statistics.
    */
   private checkHolders(jobId: string, holders: ReadonlySet<JobProcess>): void {
     const now = this.view.nowMs();
-    // A process is also excused for a short time after its worker resumes, if it started before the resume. The
-    // comparison is `<=` because a launch that the pause delayed happens exactly at the resume.
+    // Don't count a process whose worker is paused. Also give a worker that has just resumed a short time to kill the
+    // processes that it started before. `startedAtMs <= resumedAtMs` includes equality because a launch that the pause
+    // delayed happens at the very moment of the resume.
     const excused = ({ workerId, startedAtMs }: JobProcess): boolean => {
       const resumedAtMs = this.view.guardResumedAtMs(workerId);
       return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + RESUME_GRACE_MS);

@@ -14,8 +14,8 @@ const FIRST_SEQUENCE = 2 ** 50;
 const RETRY_MS = 150;
 
 /**
- * Sends a guard's final report over simulated connections, mirroring the worker agent's `final-report.ts`. Returns true
- * if a coordinator accepted the report.
+ * Tells a coordinator that a worker agent has died. This is the simulated version of the worker agent's
+ * `final-report.ts`. Returns true if a coordinator accepted the report.
  */
 export async function reportGuardEnded(
   caller: Caller,
@@ -45,7 +45,10 @@ export async function reportGuardEnded(
   return false;
 }
 
-/** Opens a session on the agent's behalf, to deliver the results that the agent never reported. */
+/**
+ * Opens a session in the name of a worker agent that has died, to deliver the job results that the agent never
+ * reported.
+ */
 function deliver(
   caller: Caller,
   address: string,

@@ -25,7 +25,10 @@ interface Entry {
   readonly exits: EventEmitter;
   readonly code: number;
   readonly ignoresTerm: boolean;
-  /** The run time that was left at `resumedAtMs`, or at the moment of the freeze while the machine is frozen. */
+  /**
+   * How much longer the process has to run, counted from `resumedAtMs`. While the machine is frozen, it is the time
+   * that was left when the freeze began.
+   */
   remainingMs: number;
   resumedAtMs: number;
   cancel: () => void;
@@ -36,7 +39,10 @@ export function commandLine(durationMs: number, exitCode: number, ignoresTerm: b
   return [String(durationMs), String(exitCode), ignoresTerm ? 'ignore' : 'obey'];
 }
 
-/** The job processes on one machine. They survive the death of their guard, but not a power loss. */
+/**
+ * The simulated job processes on one machine. They keep running if the process that supervises them (the guard) dies,
+ * but not if the machine loses power.
+ */
 export class ProcessTable {
   frozen = false;
   private readonly entries = new Map<number, Entry>();

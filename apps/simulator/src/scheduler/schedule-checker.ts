@@ -15,11 +15,14 @@ import { intervalOf } from './schedules.js';
 interface KnownSchedule {
   spec: ScheduleSpec;
   paused: boolean;
-  /** Every scheduled time up to this one is accounted for: it was run, skipped or missed, or passed during a pause. */
+  /**
+   * The time up to which the checker has accounted for all of the schedule's due times. Each was run, skipped or
+   * missed, or fell in a period in which the schedule was paused.
+   */
   throughMs: number;
 }
 
-/** A spec that created or changed a schedule, and the log time at which it was applied. */
+/** One version of a schedule's spec, with the state machine's time at which that version took effect. */
 interface Definition {
   readonly spec: ScheduleSpec;
   readonly atMs: number;
@@ -49,8 +52,9 @@ export class ScheduleChecker {
   constructor(private readonly event: (name: string) => void) {}
 
   /**
-   * Checks one log entry, the first time that any replica applies it. `isNew` is false for commands that repeat an
-   * earlier command. Returns the specs of the jobs that schedules created in this entry.
+   * Checks one log entry, the first time that any replica applies it. `isNew` has a flag for each command in the entry,
+   * which is false if the command is a duplicate of an earlier one. Returns the specs of the jobs that schedules
+   * created in this entry.
    */
   learn(
     { events, replies }: AppliedEntry,
@@ -60,7 +64,7 @@ export class ScheduleChecker {
     const definitions: Definition[] = [];
     const startedByHand = new Set<string>();
     envelopes.forEach(({ body, stampMs }, index) => {
-      // Time advances within an entry: each command has its own timestamp.
+      // Update the time for each command, because the commands in one log entry have separate timestamps.
       this.timeMs = Math.max(this.timeMs, stampMs);
       const reply = replies[index];
       if (body.type === 'retryJob' && reply?.type === 'jobChanged') startedByHand.add(body.jobId);
@@ -121,8 +125,8 @@ export class ScheduleChecker {
   }
 
   /**
-   * Checks that a decision to run, skip or miss a schedule's times leaves no gap. It must start at the first time that
-   * has no decision yet, and cover `decision.count` consecutive times.
+   * Checks that no due time of a schedule is left out. A `decision` runs, skips or misses `decision.count` consecutive
+   * due times. The first of them must be the earliest due time that no previous decision covered.
    */
   private checkTimes({ spec, throughMs: before }: KnownSchedule, decision: FiringDecision, at: string): void {
     const { everyMs, offsetMs } = intervalOf(spec);
@@ -164,7 +168,8 @@ export class ScheduleChecker {
         return;
       }
       case 'jobReopened': {
-        // A job that an operator retried is exempt from the schedule's overlap policy, so record it without checking.
+        // The schedule's overlap policy doesn't apply to a job that an operator retried. Count the job as active
+        // without checking the policy.
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).add(event.jobId);
         return;
@@ -188,7 +193,7 @@ export class ScheduleChecker {
   private begins(jobId: string, job: FiredJob): void {
     const { overlap, waits } = job;
     const active = this.activeOf(job);
-    // Skip a job that becomes ready again after a retry delay. It was checked when it first became active.
+    // This job was already checked when it first became active. It is ready again only because its retry delay ended.
     if (active.has(jobId)) return;
     if (overlap !== 'allowAll' && active.size > 0) {
       throw new Violation('of a schedule without overlap one job is active', `${jobId} beside ${[...active].join()}`);

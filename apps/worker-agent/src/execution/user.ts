@@ -17,8 +17,8 @@ const run = promisify(execFile);
 const runOnHost: RunTool = async (tool, args) => (await run(tool, args)).stdout;
 
 /**
- * Looks up a user by name or uid: first in /etc/passwd, then in the host's directory service (LDAP, sssd) through
- * `getent`, then through `id`, which doesn't know the home directory. An agent that isn't root accepts only its own
+ * Looks up a user by name or uid. It tries /etc/passwd first, then `getent` (which asks LDAP or sssd), and finally `id`
+ * (which gives no home directory). An agent that doesn't run as root can't switch users, so it accepts only its own
  * user.
  */
 export async function findUser(user: string, ownUid = process.getuid?.(), runTool = runOnHost): Promise<HostUser> {
@@ -46,7 +46,7 @@ function fromPasswd(line: string): HostUser {
 
 async function byGetent(user: string, runTool: RunTool): Promise<HostUser | undefined> {
   try {
-    // The directory service may return a longer name, for example with a domain.
+    // Don't compare the returned name with `user`: a directory service such as LDAP may add a domain to it.
     return fromPasswd(await runTool('getent', ['--', 'passwd', user]));
   } catch (error) {
     return unknown(error);

@@ -2,7 +2,7 @@ import { TypedError } from '@synod/base';
 import { errnoOf } from '../platform/platform.js';
 
 export type GuardFacts =
-  /** Another guard serves this data directory. */
+  /** Another guard (the process that supervises jobs) is already running for this data directory. */
   | { readonly code: 'guardRunning'; readonly directory: string; readonly pid: number }
   | { readonly code: 'cgroupUnusable'; readonly path: string }
   | { readonly code: 'secretUnusable'; readonly secret: string }

@@ -24,7 +24,8 @@ const CALL_DEADLINE_MS = 5_000;
 const MAX_BATCH = 256;
 
 /**
- * The first sequence number for reports sent on behalf of a dead agent. It is above any that the agent can have used.
+ * The first sequence number for the reports that are sent in the name of an agent that has died. It is higher than any
+ * number that the agent itself can have used.
  */
 const FIRST_SEQUENCE = 2 ** 50;
 
@@ -57,7 +58,8 @@ export async function reportGuardEnded(
       new AddressRotation(target.addresses),
       async ({ address, deadlineMs }) => {
         const client = clients.get(address);
-        // After a failover the reports may be delivered twice, which is harmless.
+        // If one coordinator fails and the next is tried, these reports may be delivered twice. Duplicates are
+        // harmless.
         if (reports.length > 0) await deliver(client, report, reports, signal);
         const options = { deadlineMs: Math.min(deadlineMs, CALL_DEADLINE_MS), signal };
         await callUnary(client, 'reportGuardEnded', request, options);
@@ -85,7 +87,10 @@ function resultReport(
   return [endReport(ref, ending, tailsIn(attemptDirectory(directory, key).root))];
 }
 
-/** Opens a session on the agent's behalf, sends the reports, and closes the session once they are acknowledged. */
+/**
+ * Opens a session in the name of the agent that died, and sends its attempt reports. Closes the session once the
+ * coordinator has acknowledged them.
+ */
 function deliver(
   client: AgentServiceClient,
   { workerId, incarnation, target, ended }: FinalReport,

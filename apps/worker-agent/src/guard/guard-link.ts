@@ -23,7 +23,7 @@ import { AgentError } from '../errors.js';
 
 export interface GuardLinkOptions {
   readonly directory: DataDirectory;
-  /** Path of the guard's script. */
+  /** The path of the script that runs the guard, the separate process that supervises jobs. */
   readonly guardEntry: string;
   readonly guard: Omit<GuardArguments, 'data'>;
   readonly workerId: string;
@@ -40,7 +40,7 @@ export interface GuardListener {
 /** How long to wait for the guard (the process that supervises jobs) to answer before treating it as broken. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
-/** Base delay between tries to start a guard. It applies only after a start has failed. */
+/** The initial delay before retrying after the guard (the process that supervises jobs) failed to start. */
 const RETRY_MS = 250;
 const MAX_RETRY_MS = 5_000;
 
@@ -76,7 +76,10 @@ export class GuardLink {
     return this.#socket !== undefined;
   }
 
-  /** Whether the connected guard process has this feature. The guard may run an older Synod version than the agent. */
+  /**
+   * True if the connected guard (the process that supervises jobs) supports this feature. The guard may run an older
+   * Synod version than the agent.
+   */
   supports(feature: GuardFeature): boolean {
     return this.#features.has(feature);
   }
@@ -86,12 +89,14 @@ export class GuardLink {
     await this.#obtain(START_TRIES);
   }
 
-  /** Sends a message to the guard, or drops it while no guard is connected. */
+  /**
+   * Sends a message to the guard (the process that supervises jobs). The message is dropped if no guard is connected.
+   */
   send(message: AgentMessage): void {
     this.#socket?.write(encodeLine(message));
   }
 
-  /** Sets the coordinators that the guard reports to if the agent dies. */
+  /** Tells the guard (the process that supervises jobs) which coordinators to notify if this agent dies. */
   setTarget(target: ReportTarget): void {
     this.#target = target;
     this.send({ type: 'target', target });
@@ -107,7 +112,8 @@ export class GuardLink {
     if (socket === undefined) return;
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     if (how === 'retire') this.send({ type: 'retire' });
-    // After a `retire` message, the guard process exits and so closes the socket. For `leave`, we must close it.
+    // A guard process that is told to `retire` exits, which closes the socket. With `leave` the guard keeps running, so
+    // the agent must close the socket itself.
     if (how === 'leave') socket.end();
     await Promise.race([closed, this.#wait(WELCOME_TIMEOUT_MS)]);
     socket.destroy();
@@ -186,8 +192,8 @@ export class GuardLink {
     this.#socket = undefined;
     if (this.#stopped) return;
     this.modules.log.warn({}, 'connection to the guard lost');
-    // Never stop trying to reconnect. If the guard process died, its jobs may still be running, and the agent kills
-    // them only once it has connected to a new guard.
+    // Never stop trying to reconnect to a guard (the process that supervises jobs). If the old guard died, its jobs may
+    // still be running. The agent can clean them up only after it has connected to a new guard.
     void this.#obtain(Number.POSITIVE_INFINITY);
   }
 

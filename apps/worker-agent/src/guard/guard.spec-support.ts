@@ -22,7 +22,7 @@ import {
 import { readStream } from '../output/segments.js';
 import { guardArguments, type GuardArguments } from './options.js';
 
-/** An agent's end of the guard's socket, driven by a test. */
+/** A fake worker agent that lets a test exchange messages with a guard, the process that supervises jobs. */
 export class TestAgent {
   readonly messages: GuardMessage[] = [];
   closed = false;
@@ -90,7 +90,7 @@ export interface RunningGuard {
   readonly log: () => string;
 }
 
-/** Starts a guard as its agent would and waits until it takes connections. */
+/** Starts a guard (the process that supervises an agent's jobs), and waits until it accepts connections. */
 export async function startGuard(
   file: string,
   data: string,
@@ -106,8 +106,8 @@ export async function startGuard(
   let closed = false;
   child.once('close', () => (closed = true));
   await eventually('the guard is ready', () => {
-    // Exit code 0 also counts as a successful start: a guard exits if no agent connects in time, which may happen
-    // between two polls.
+    // Exit code 0 also counts as a successful start. The guard process exits normally if no agent connects in time, and
+    // that can happen before this check has seen its "ready" line.
     if (out.includes('ready') || child.exitCode === 0) return true;
     if (closed) throw new Error(`the guard ended with ${child.exitCode}: ${log}`);
     return false;
@@ -115,7 +115,10 @@ export async function startGuard(
   return { process: child, data, log: () => log };
 }
 
-/** Starts a guard process that exits soon unless an agent connects, and connects an agent in time. */
+/**
+ * Starts a guard process with a short timeout for an agent to connect, and connects a fake agent before that timeout
+ * expires.
+ */
 export function startImpatientGuard(file: string): Promise<{ guard: RunningGuard; agent: TestAgent }> {
   return withEnoughTime(300, async (orphanGraceMs) => {
     const guard = await startGuard(file, temporaryFolder(), { orphanGraceMs });
@@ -126,7 +129,10 @@ export function startImpatientGuard(file: string): Promise<{ guard: RunningGuard
   });
 }
 
-/** An order to run a shell script as attempt 1 of a job, without lease or time-out. */
+/**
+ * Builds the message that tells the guard process to run a shell script as attempt 1 of a job, with no lease and no
+ * timeout.
+ */
 export function shellOrder(jobId: string, script: string, rest: Partial<StartOrder> = {}): StartOrder {
   return {
     key: attemptKey(jobId, 1),

@@ -10,8 +10,8 @@ export interface Arrived {
 }
 
 /**
- * The lowest size limit of an index file. The limit is normally an eighth of the size of the output file that it
- * indexes.
+ * The minimum size limit of an index file. An index file may grow to an eighth of the size of the output file that it
+ * indexes, or to this size if that is larger.
  */
 const MIN_BYTES = 16 * 1024;
 

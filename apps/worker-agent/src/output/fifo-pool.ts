@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Logger } from '@synod/base';
 import { errnoOf, messageOf } from '../platform/platform.js';
 
-/** Both ends of a pipe. The writing end is for a child; the reading end doesn't block. */
+/** The file descriptors of a pipe. `writeFd` is passed to a child process. `readFd` is non-blocking. */
 export interface PipeEnds {
   readonly readFd: number;
   readonly writeFd: number;
@@ -31,8 +31,8 @@ export class FifoPool {
   ) {}
 
   /**
-   * Opens a pipe. Returns undefined if the host has no `mkfifo`, and the caller falls back to sockets. Throws if the
-   * host is out of a resource.
+   * Opens a pipe. Returns undefined if the host has no `mkfifo`; the caller then uses a socket instead. Throws if the
+   * host has run out of a resource, such as disk space.
    */
   async take(): Promise<PipeEnds | undefined> {
     while (this.#names.length === 0 && !this.#unavailable) {
@@ -82,8 +82,8 @@ export class FifoPool {
    * undefined if the host simply has no `mkfifo` or doesn't support named pipes.
    */
   #shortage(error: Error): Error | undefined {
-    // If `mkfifo` couldn't be started, the error code says why. If it started and then failed, there is no error code.
-    // To get one, try creating a file in the same directory.
+    // An error from spawning `mkfifo` has an error code, which gives the cause. A `mkfifo` that ran and then failed
+    // gives no code. In that case, find the cause by trying to create an ordinary file in the same directory.
     if (errnoOf(error) !== '') return errnoOf(error) === 'ENOENT' ? undefined : error;
     const name = join(this.directory, `probe.${process.pid}`);
     try {

@@ -10,7 +10,7 @@ import { drainPipe } from './pipe-drain.js';
 import { SegmentWriter } from './segment-writer.js';
 
 export interface OutputLimits {
-  /** The most bytes of one stream to keep on disk. Above it, the oldest segment is dropped. */
+  /** The most bytes of stdout, or of stderr, to keep on disk. Above this limit, the oldest output file is deleted. */
   readonly streamBytes: number;
   /**
    * The size of each file (segment) into which the output stream is split: an eighth of `streamBytes`. At least this
@@ -38,19 +38,16 @@ export interface OutputLoss {
  * output time to connect.
  */
 const READER_GRACE_MS = 1_000;
-/**
- * Old output isn't deleted while a client that wants the complete output still needs it. This is how often the client's
- * progress is checked.
- */
+/** How often to check a slow client's progress while waiting to delete old output that the client still needs. */
 const HOLD_CHECK_MS = 50;
 
 /** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
 const HIGH_WATER_BYTES = 256 * 1024;
 
 /**
- * Copies one output stream of an attempt from a pipe into rotated files of bounded total size. Each file name holds the
- * position of its first byte, so readers can resume by position, and an index beside it records arrival times. Output
- * that can't be written is reported as lost; it never stops the job.
+ * Copies an attempt's stdout or stderr from a pipe into a series of files with a limited total size. Each file's name
+ * contains the stream offset of its first byte, so that a client can resume reading at an offset. An index next to each
+ * file records when the bytes arrived. Output that can't be written is reported as lost, and the job keeps running.
  */
 export class OutputFile {
   readonly #closed: Promise<void>;
@@ -162,8 +159,8 @@ export class OutputFile {
     const writer = this.#writer;
     while (writer.filledSegments > keep - 1) {
       if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionAfterOldest)) {
-        // Once the command has exited, don't wait for readers. Keep its remaining output, even though that exceeds the
-        // limit.
+        // Once the job's command has exited, stop waiting for slow clients. Keep the files that they still need, even
+        // though the output then exceeds its size limit.
         if (this.#finishing) return;
         await new Promise<void>((resolve) => this.modules.timers.after(HOLD_CHECK_MS, resolve));
       } else {
@@ -173,9 +170,9 @@ export class OutputFile {
   }
 
   /**
-   * Whether a client that is reading the output may still need the bytes before position `end`. Bytes that were just
-   * sent to the client can get lost in transit and be requested again. So the client must be past `end` by half of
-   * `streamBytes` before this returns false.
+   * True if a client that wants the complete output may still need the bytes before position `end`. A client may
+   * request recent bytes again if they were lost in transit. So the bytes count as needed until the client has read
+   * past `end` by a safety margin, which is half of `streamBytes`.
    */
   #isHeld(end: number): boolean {
     const { clock } = this.modules;

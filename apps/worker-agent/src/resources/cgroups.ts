@@ -19,13 +19,16 @@ const CONTROLLERS = ['memory', 'cpu', 'pids'] as const;
 
 /** The control group of one attempt. It holds every process that the attempt started, including daemons. */
 export interface Containment {
-  /** Directory of its control group. */
+  /** The directory of the attempt's control group. */
   readonly path: string;
   /** Sends SIGKILL to all processes in the group. */
   kill(): void;
   /** Kills the remaining processes. Resolves when the group is empty and removed. */
   end(): Promise<void>;
-  /** Removes the group. Remaining daemons move to a group without limits and keep running. */
+  /**
+   * Removes the attempt's control group without killing anything. Processes that are still running move to a group
+   * without limits.
+   */
   release(): void;
 }
 
@@ -37,9 +40,11 @@ export class Cgroups {
   ) {}
 
   /**
-   * Opens the control group under which jobs will run, and kills any jobs left in it by an earlier run. `setting` is
-   * the directory of that group, or `auto`. `auto` means the agent's own group or, if that group is named `agent`, its
-   * parent. Throws `cgroupUnusable`.
+   * Opens the control group under which jobs will run, and kills any jobs that an earlier run left in it. Throws
+   * `cgroupUnusable`.
+   *
+   * `setting` is the group's directory, or `auto` for the group in which this agent runs. If the agent runs in a
+   * subgroup named `agent`, `auto` selects the parent of that subgroup.
    */
   static open(setting: string, data: string, modules: { readonly timers: Timers; readonly log: Logger }): Cgroups {
     const base = setting === 'auto' ? ownCgroup() : setting;
@@ -167,7 +172,10 @@ function removed(path: string): boolean {
   }
 }
 
-/** Enables the available controllers for child groups. A missing controller is reported when a job needs it. */
+/**
+ * Enables the cgroup controllers (memory, cpu, pids) for the child groups of `path`. A controller that the host lacks
+ * is skipped here, and reported later if a job needs it.
+ */
 function enableControllers(path: string, log: Logger): void {
   const available = readFileSync(join(path, 'cgroup.controllers'), 'utf8').trim().split(' ');
   for (const controller of CONTROLLERS.filter((name) => available.includes(name))) {

@@ -73,7 +73,7 @@ function trimmed(value: Buffer): Buffer {
 }
 
 class Search {
-  /** Length of the longest prefix of the value that the stream currently ends with. */
+  /** How many leading bytes of the secret match the end of the output seen so far. */
   matched = 0;
   /** The KMP failure table: for each match length, the length to fall back to after a mismatch. */
   readonly #fallback: Uint32Array;
@@ -84,7 +84,10 @@ class Search {
       this.#fallback[at + 1] = this.#step(this.#fallback[at] ?? 0, value[at]);
   }
 
-  /** Scans `bytes` starting at `from`, and flags each occurrence of the value in `covered`. */
+  /**
+   * Searches `bytes` for the secret, starting at offset `from`. For each byte of an occurrence, sets the flag at the
+   * same offset in `covered`.
+   */
   cover(bytes: Buffer, from: number, covered: Buffer): void {
     const { length } = this.value;
     let coveredUntil = 0;

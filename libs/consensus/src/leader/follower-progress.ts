@@ -10,7 +10,7 @@ interface Sent {
  * Tracks how far the leader has replicated its log to one follower: which slots it sent, and which are unacknowledged.
  */
 export class FollowerProgress {
-  /** Next slot to send. */
+  /** The next log slot that the leader will send to this follower. */
   nextSlot: Slot;
   /** The highest log slot that the leader has announced to this follower as chosen (committed). */
   sentChosenThroughSlot: Slot = 0;
@@ -58,8 +58,8 @@ export class FollowerProgress {
   }
 
   /**
-   * Records that the follower has acknowledged all slots up to `slot`, which makes room to send it more. This doesn't
-   * count the follower's vote for those slots: the class `Phase2` does that.
+   * Records that the follower has acknowledged all slots up to `slot`, so that the leader may send it more entries.
+   * This is only flow control: the class `Phase2` counts the acknowledgements towards a quorum.
    */
   noteAnswered(slot: Slot, nowMs: number): void {
     this.progressedAtMs = nowMs;

@@ -125,8 +125,9 @@ describe('reads by read-index', () => {
     ask(2, { ballot: ballot(own.round - 1, 'c3') });
     expect(solo.take('readReady').map(({ readIds }) => readIds)).toEqual([[1], [2]]);
     expect(solo.sent('confirm')).toEqual([]);
-    // These four reads carry a promise that must not count as confirming the leader. In order: a promise to a higher
-    // ballot, one from a replaced disk, one from a non-voter, and one from the leader itself.
+    // A follower sends its Paxos promise with a read, to confirm the leader. These four promises must not count as a
+    // confirmation. Read 3 promises a higher ballot, read 4 comes from a replaced disk, read 5 from a non-voter, and
+    // read 6 from the leader itself.
     ask(3, { ballot: ballot(own.round + 1, 'c3') });
     ask(4, { storageId: 'another disk' });
     ask(5, { nodeId: 'c9' });

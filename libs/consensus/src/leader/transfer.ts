@@ -60,16 +60,17 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Once the target member has every log entry, sends it `handOver`, which tells it to start an election. Resends the
-   * message until the target has become the leader.
+   * Advances the leadership transfer. Once the intended new leader has every log entry, sends it `handOver`, which
+   * tells it to start an election. The message is resent until that member has become the leader.
    */
   settle(phase2: Phase2, queue: ProposalQueue): void {
     const { current } = this;
     if (current === undefined) return;
     // A different ballot means that this node lost leadership and was re-elected since the transfer began. Give up.
     if (!equalBallots(phase2.ballot, current.ballot)) return this.end('timedOut');
-    // Check the target's health only until `handOver` is sent. That message makes the target start an election. During
-    // the election it reports that it has no leader, which this check would mistake for bad health.
+    // Check the health of the intended new leader (`current.to`) only until it has been sent `handOver`. That message
+    // makes it start an election, during which it reports having no leader. The check would mistake that for bad
+    // health.
     if (current.handedOverAtMs === undefined && !this.mayLead(current.to)) return this.end('unfitTarget');
     const { nowMs, options, counters, outbox } = this.env;
     const repeats = current.handedOverAtMs !== undefined;
@@ -98,7 +99,10 @@ export class LeadershipTransfer {
     this.end('transferred');
   }
 
-  /** Ends the transfer if the connection to the target breaks before the hand-over. */
+  /**
+   * Abandons the leadership transfer if the connection to the intended new leader breaks before that member was told to
+   * take over.
+   */
   onDisconnected(peer: NodeId): void {
     if (this.current?.to === peer && this.current.handedOverAtMs === undefined) this.end('unfitTarget');
   }

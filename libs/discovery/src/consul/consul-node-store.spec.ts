@@ -13,8 +13,8 @@ import type { Asked } from './fake-consul.spec-support.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-// Disable socket timeouts. The Consul client uses one for each request in addition to a normal timer, and it runs on
-// real time, which the fake timers in these tests can't control.
+// Disable socket timeouts. The Consul client limits each request with both a timer and a socket timeout. The socket
+// timeout runs on real time, so the fake timers in these tests can't control it.
 beforeAll(() => {
   jest.spyOn(ClientRequest.prototype, 'setTimeout').mockReturnThis();
 });
@@ -213,7 +213,8 @@ describe('node store on a Consul that misbehaves', () => {
     const nodes = Array.from({ length: 200 }, (_, index) => testNode({ nodeId: `w${index}` }));
     await Promise.all(nodes.map((node) => store.renew(node)));
     const paths = consul.asked.map(({ path }) => path);
-    // Each of the 200 registrations needs Consul's list of health checks. They must share a few requests for it.
+    // Each of the 200 registrations needs Consul's list of health checks. The store must fetch that list only a few
+    // times, not once per registration.
     expect(paths.filter((path) => path === '/v1/agent/checks').length).toBeLessThan(5);
     expect(paths.lastIndexOf('/v1/health/service/synod-worker')).toBeGreaterThan(100);
   });

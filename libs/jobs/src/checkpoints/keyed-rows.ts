@@ -13,7 +13,8 @@ export function keyedRowKind<Value>(letter: string, shape: Shape<Value>): RowKin
 }
 
 /**
- * A map of replicated values. They are listed by their `order`, which increases as values are added and never changes.
+ * A map of values in the replicated state. The values are listed in the order in which they were added. Each value's
+ * `order` field records that position, and never changes.
  */
 export class KeyedRows<Key, Value extends { readonly order: number }> {
   private byKey = new Map<Key, KeyedRow<Value>>();

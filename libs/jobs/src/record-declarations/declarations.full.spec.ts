@@ -19,8 +19,8 @@ import { readAll } from './shape.js';
 import type { Shape } from './shape.js';
 
 /**
- * Replace the modules that declare data types with wrappers. The wrappers register a generator of random values for
- * each type that is declared.
+ * Mock the modules that declare the types of stored records. For each type that is declared, the mocks also register a
+ * generator of random values, which the tests below use.
  */
 jest.mock('./cells.js', () =>
   jest
@@ -46,7 +46,9 @@ const DECLARED: Readonly<Record<string, Shape<unknown>>> = {
   'a worker': WORKER_ROWS.shape,
 };
 
-/** Shrinking is turned off, because for these values it is too slow to be useful. */
+/**
+ * Settings for fast-check. `endOnFailure` skips the shrinking of a failing example, which is too slow for these values.
+ */
 const RUNS = { numRuns: 50, endOnFailure: true };
 
 function hashOf(shape: Shape<unknown>, value: unknown): string {

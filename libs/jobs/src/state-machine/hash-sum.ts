@@ -12,15 +12,18 @@ export class HashSum {
   private b = 0;
   private readonly lanes = new HashLanes();
 
-  /** Replaces the row's contribution to the sum with the hash of `value`. */
+  /**
+   * Updates the sum after a row (a job, worker or other record) has changed: subtracts the row's previous hash, and
+   * adds the hash of its new `value`.
+   */
   add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Row, value: Value): void {
     const { a, b } = this.hashOf(kind, value);
     this.replace(row, a, b);
   }
 
   /**
-   * Adds the row's hash to the sum. Unlike `add`, it leaves the row's stored hash alone, so it suits recomputing a sum
-   * from scratch.
+   * Adds the hash of a row (a job, worker or other record) to the sum. Use it to recompute a sum from scratch. Unlike
+   * `add`, it doesn't update the hash that is cached in the row.
    */
   mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
     const { a, b } = this.hashOf(kind, kind.valueOf(row));

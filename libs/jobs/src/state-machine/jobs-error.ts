@@ -11,7 +11,10 @@ export type JobsErrorFacts =
   /** A newer program wrote the checkpoint or the log. The data is intact, but this program must stop. */
   | { readonly code: 'featureLevelUnsupported'; readonly level: number; readonly supported: number };
 
-/** An error in reading stored data, or an unsupported feature level. Commands are refused by replies instead. */
+/**
+ * The error for damaged stored data or an unsupported feature level. It is not thrown for an invalid command: the state
+ * machine returns a refusal as that command's reply.
+ */
 export class JobsError extends TypedError<JobsErrorFacts> {}
 
 export function levelUnsupported(level: number, supported: number): JobsError {

@@ -13,17 +13,17 @@ export interface Explanation {
   /** A one-sentence explanation. */
   readonly summary: string;
   /**
-   * Every reason why the job can't start, each with a remedy. Empty if nothing blocks the job. The list is in the order
-   * in which to apply the remedies: first those that move the job ahead of other jobs, then those that add capacity.
-   * After all remedies, the job starts at once, unless other jobs have taken the capacity.
+   * Every reason why the job can't start, each with a remedy. Empty if nothing blocks the job. Remedies that move the
+   * job ahead of other jobs are listed first, and remedies that add capacity last. Applying them all in that order lets
+   * the job start, provided that no other job takes the new capacity.
    */
   readonly hindrances: readonly PendingReason[];
 }
 
 /**
- * Explains why a job is not running. Returns undefined if the job is not in the applied state. `isReachable` tells whether
- * a worker sent a heartbeat recently. Only the leader knows that; other coordinators omit it, and all workers then
- * count as reachable.
+ * Explains why a job is not running. Returns undefined if `view` doesn't contain the job. `isReachable` tells whether a
+ * worker has sent a heartbeat recently. Only the leader knows that, so other coordinators omit the argument, and all
+ * workers then count as reachable.
  */
 export function explainJob(
   view: JobsView,

@@ -3,8 +3,8 @@ import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob, PlacementStrategy } from './strategy.js';
 
 /**
- * Returns the text that is hashed to choose a job's worker: the job's placement key, or its id if it has no key. The
- * key can be missing when the hashing policy comes from the job's queue.
+ * Returns the text that is hashed to choose a job's worker: the job's placement key, or its id if it has none. A job
+ * may lack a placement key when it inherits consistent hashing from its queue's settings.
  */
 export function keyOf({ placementKey, jobId }: PlacedJob): string {
   return placementKey === '' ? jobId : placementKey;
@@ -33,9 +33,9 @@ export class ConsistentHash implements PlacementStrategy {
     const key = keyOf(job);
     const ring = round.ring();
     while (free.size > 0) {
-      // There are two ways to find the first free worker on the ring. Walking the ring takes about `ring.size /
-      // free.size` steps. Comparing all free workers takes `free.size` steps. Use the cheaper way, which never takes
-      // much more than sqrt(ring.size) steps.
+      // There are two ways to find the next worker on the hash ring that has room. Walking along the ring takes about
+      // `ring.size / free.size` steps. Comparing the ring positions of all free workers takes `free.size` steps. Use
+      // the cheaper way, which takes at most about sqrt(ring.size) steps.
       const owner =
         free.size * free.size > ring.size
           ? ring.firstAccepted(key, (workerId) => free.has(workerId))

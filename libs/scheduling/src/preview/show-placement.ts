@@ -11,22 +11,24 @@ export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfi
 
 export interface PreferredWorker {
   readonly worker: WorkerRecord;
-  /** The worker's share of the keys, relative to other workers. */
+  /** The worker's weight on the hash ring. Its share of the placement keys is proportional to this weight. */
   readonly weight: number;
   readonly verdict: PlacementVerdict;
 }
 
 export interface ShownPlacement {
   /**
-   * The first active worker after the key on the hash ring that meets the job's requirements, even if it is full.
-   * Undefined if there is none.
+   * The worker to which the placement key maps, ignoring load. It is the first active worker after the key on the hash
+   * ring that meets the job's requirements. Undefined if there is none.
    */
   readonly owner: string | undefined;
-  /** The worker that the policy would choose now for a job with this key. Undefined if no worker can take it. */
+  /**
+   * The worker to which a job with this placement key would be assigned now. Undefined if no worker can take the job.
+   */
   readonly chosen: string | undefined;
-  /** The online workers in the order in which the hash ring prefers them for this key. */
+  /** The online workers, in the order in which consistent hashing tries them for this placement key. */
   readonly preferred: readonly PreferredWorker[];
-  /** The key's position on the hash ring, from 0 to 1. */
+  /** The placement key's position on the consistent-hash ring, from 0 to 1. */
   readonly keyPlace: number;
   readonly ringOwners: readonly string[];
 }
@@ -36,16 +38,22 @@ export interface PlacementQuestion {
   readonly queue: string;
   readonly needs: WorkerNeeds;
   readonly placement: Placement;
-  /** How many workers to list, in the order in which the hash ring prefers them for the key. */
+  /**
+   * How many workers to list. They are listed in the order in which consistent hashing tries them for the placement
+   * key.
+   */
   readonly count: number;
   /**
-   * If set, the ring is sampled at this many evenly spaced positions, and the result names the worker that owns each
-   * one.
+   * If set, the hash ring is sampled at this many evenly spaced positions, and the result lists the worker to which
+   * each position maps.
    */
   readonly ringPlaces?: number;
 }
 
-/** Finds the worker that owns a key, and the worker that would get a job with that key now. Uses the real planner. */
+/**
+ * Shows where consistent hashing puts a job with a given placement key. Returns the worker to which the key maps, and
+ * the worker that the planner would choose now. They differ if, for example, the first one is full.
+ */
 export function showPlacement(
   view: PlannerView,
   question: PlacementQuestion,

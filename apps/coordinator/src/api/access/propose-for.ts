@@ -11,7 +11,8 @@ import { callerOf } from './caller.js';
 export function proposeForCallers(propose: Propose, view: Pick<JobsView, 'access' | 'featureLevel'>): ProposeFor {
   return (command, options, call) => {
     const caller = callerOf(call);
-    // Leave out the caller until the cluster has enabled access control: members on older versions couldn't decode it.
+    // Don't add the caller's identity to the command while the cluster's feature level is below `ACCESS_LEVEL`. Some
+    // members may still run an older version that can't decode it.
     if (caller === undefined || view.featureLevel < ACCESS_LEVEL) return propose(command, options);
     const refusal = view.access.refusalOf(command, caller);
     if (refusal !== undefined) return Promise.resolve({ type: 'refused', refusal });

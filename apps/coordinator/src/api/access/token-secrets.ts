@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewToken } from '@synod/jobs';
 
-/** Lets secret scanners recognize a token in repositories and logs. */
+/** The prefix of every access token. It lets secret scanners recognize a leaked token in a repository or log. */
 const PREFIX = 'synod_';
 const ID_DIGITS = 12;
 

@@ -4,7 +4,7 @@ import type { JsonSchema } from './message-schemas.js';
 // a second property that accepts text or JSON directly.
 
 export interface FieldAlias {
-  /** The bytes field that the alias fills. */
+  /** The name of the protobuf bytes field in which the alias's value is stored. */
   readonly field: string;
   readonly schema: JsonSchema;
   readonly toBytes: (value: unknown) => Buffer;
@@ -37,12 +37,18 @@ const NAMES = new Map(
   ),
 );
 
-/** The name of the alias for a bytes field, if the field has an alias. */
+/**
+ * Returns the name of a bytes field's alias: a second JSON property that accepts text or JSON instead of base64.
+ * Undefined if the field has no alias.
+ */
 export function aliasNameOf(field: string): string | undefined {
   return NAMES.get(field);
 }
 
-/** The aliases in a message, by property name. */
+/**
+ * Returns the aliases of a protobuf message's bytes fields, by property name. An alias is a second JSON property that
+ * accepts text or JSON instead of base64.
+ */
 export function aliasesOf(message: string): Readonly<Record<string, FieldAlias>> {
   return ALIASES[message] ?? {};
 }

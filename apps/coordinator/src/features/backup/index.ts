@@ -25,7 +25,7 @@ export { wireHold } from './release-cluster.js';
 
 export interface BackupOptions {
   readonly propose: ProposeFor;
-  /** Undefined if this coordinator creates backups only on request. */
+  /** The settings for scheduled backups, or undefined if this coordinator creates backups only on request. */
   readonly plan: BackupPlan | undefined;
   readonly peers: Peers;
   readonly transport: Pick<Transport, 'clusterClient'>;
@@ -131,8 +131,8 @@ function scheduledBackups(
     },
     isHeld: () => view.hold !== undefined,
   });
-  // Followers run this callback too. On a follower, `onLeadershipLost` aborts the download of any backup that it is
-  // copying.
+  // This callback also runs on a follower. There, `onLeadershipLost` aborts any download of a backup that is in
+  // progress.
   kernel.leadership.onChange(({ serving }) => {
     if (!serving) manager.onLeadershipLost();
   });

@@ -11,7 +11,7 @@ import { replay } from '../../kernel/replica/replay.js';
 import type { ReplicatedState } from '../../kernel/state/replicated-state.js';
 import { isMember, logOf, ownerOf } from '../../kernel/storage/data-directory.js';
 
-/** The log on the disk of a member that survived the loss of its group's majority. */
+/** The log of one surviving member of a cluster that has permanently lost a majority of its members. */
 export interface Survivor {
   /** The data directory as given on the command line. */
   readonly directory: string;
@@ -92,10 +92,12 @@ function refuse(directory: string, reason: string, cause?: unknown): UsageError 
 }
 
 /**
- * Sorts the other surviving members so that their logs can be replayed after the log of `own` without a gap.
+ * Sorts the logs of the other surviving members, so that they can be replayed after the log of `own` without a gap.
  *
- * Throws UsageError if they aren't distinct members of one cluster, or if every order leaves a gap. Unless `acceptLoss`
- * is set, it also throws if a log entry is unreadable, because skipping that entry could lose an acknowledged write.
+ * Throws UsageError in these cases:
+ * - The logs don't belong to distinct members of one cluster.
+ * - Every order leaves a gap.
+ * - A log entry is unreadable and `acceptLoss` is not set. Skipping that entry could lose an acknowledged write.
  */
 export function orderSurvivors(
   own: Survivor,
@@ -139,14 +141,15 @@ function tooFarAhead({ directory, log, found }: Survivor, own: Survivor): UsageE
   return refuse(directory, `is too far ahead of --data${hasState ? ':' : ','} ${advice}`);
 }
 
-/** Returns the slot above which the survivor's log is neither trimmed nor damaged. */
+/** Returns the highest slot that is trimmed or damaged in a surviving member's log. All entries above it are intact. */
 function intactAfterSlot({ found }: Survivor): Slot {
   return Math.max(found.trimmedThroughSlot, found.damagedSlots.at(-1) ?? 0);
 }
 
 /**
- * Applies every log entry that any surviving member accepted to the state of `own`, the member being recovered.
- * `others` must be sorted by {@link orderSurvivors}.
+ * Used when recovering a cluster that lost its majority. Applies to `state` every log entry that any surviving member
+ * had accepted. `own` is the surviving member whose state is being rebuilt. `others` are the remaining survivors,
+ * sorted by {@link orderSurvivors}.
  */
 export async function applyAll(
   state: Pick<ReplicatedState, 'appliedSlot' | 'apply'>,

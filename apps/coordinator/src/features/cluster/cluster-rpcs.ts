@@ -153,9 +153,9 @@ function transferModules(modules: ClusterRpcModules, call: CallContext): Transfe
 }
 
 /**
- * Picks the leader to show in the cluster status. Among the reachable members that claim to lead, the highest ballot
- * wins. If none claims to lead, returns the leader that this coordinator follows, provided that it is reachable.
- * Otherwise returns an empty string.
+ * Returns the id of the leader to show in the cluster status, or an empty string if there is none. Only reachable
+ * members are considered. The first choice is the member that claims to lead with the highest Paxos ballot. The second
+ * choice is the leader that this coordinator follows.
  */
 function leaderAmong(members: readonly WireMemberInput[], own: OwnStatus, ownId: NodeId): string {
   const able = members.filter(({ id, role }) => role !== undefined && (id !== ownId || reachesMajority(own)));
@@ -188,7 +188,10 @@ async function peerStatus(
   }
 }
 
-/** Distinguishes a member that accepts the call but doesn't answer from a member that can't be connected to. */
+/**
+ * Returns the text that explains why a member is unreachable: either it didn't answer in time, or the connection
+ * failed.
+ */
 function whyUnreachable(error: unknown): string {
   if (error instanceof RpcError && error.status === 'DEADLINE_EXCEEDED') return 'unreachable: no answer within 1 s';
   return 'unreachable';

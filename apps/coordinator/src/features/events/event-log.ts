@@ -2,7 +2,7 @@ import { compareEventPositions, cursorToWire, RequestRefusedError } from '@synod
 import type { EventPosition } from '@synod/contracts';
 import type { AppliedEntry, JobEvent } from '@synod/jobs';
 
-/** An event and its position in the log. The position is the same on every replica. */
+/** An event and its position in the sequence of all events. The position is the same on every replica. */
 export interface PlacedEvent {
   readonly position: EventPosition;
   readonly timeMs: number;
@@ -25,9 +25,7 @@ const DEFAULT_MAX_EVENTS = 200_000;
  */
 export class EventLog {
   private blocks: Block[] = [];
-  /**
-   * The index of the first element of `blocks` that is still in use. Earlier elements are dropped and await removal.
-   */
+  /** The index of the oldest element of `blocks` whose events are still kept. Earlier elements are removed later. */
   private head = 0;
   private kept = 0;
   private lastSlot = 0;
@@ -47,11 +45,11 @@ export class EventLog {
     return this.readers.size;
   }
 
-  /** Call with every applied entry, in order. */
+  /** Stores the events that a log entry produced. Call it for every applied entry, in order. */
   append(applied: AppliedEntry): void {
     this.lastSlot = applied.slot;
-    // Leave out the assignment events of very large job arrays, whose tasks are marked `quiet`. There are so many of
-    // these events that they would push all others out of memory.
+    // Leave out the `attemptAssigned` events of tasks in very large job arrays, which have `part.quiet` set. There are
+    // so many of these events that they would push all other events out of memory.
     const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
     if (events.length === 0) return;
     this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
@@ -73,15 +71,17 @@ export class EventLog {
     for (const wake of [...this.readers]) wake();
   }
 
-  /** Returns the position after all events so far. */
+  /** Returns the current end of the event log. Reading from this position gives only future events. */
   now(): EventPosition {
     return endOf(this.lastSlot);
   }
 
   /**
-   * Returns up to `limit` events that follow the position `after`. Throws `cursorOutdated` if some events after that
-   * position were already dropped. Also throws it if the position lies in the future. Such a position comes from a
-   * different cluster, and a reader that waited for it would miss all events until then.
+   * Returns up to `limit` events that follow the position `after`.
+   *
+   * Throws `cursorOutdated` if some of those events were already dropped. Also throws that error if `after` lies beyond
+   * the newest position. Such a position comes from a different cluster, and a client that waited for it would silently
+   * miss events.
    */
   read(after: EventPosition, limit: number): readonly PlacedEvent[] {
     if (compareEventPositions(after, this.dropped) < 0 || compareEventPositions(after, this.now()) > 0) {
@@ -146,8 +146,8 @@ export class EventLog {
 }
 
 /**
- * An empty placeholder that overwrites a dropped element of `EventLog.blocks`. The array is shortened only
- * occasionally, and overwriting lets the dropped events be garbage-collected before then.
+ * An empty placeholder for the elements of `EventLog.blocks` whose events were dropped. Dropped elements are removed
+ * from that array only occasionally. Replacing them with this placeholder frees their events' memory sooner.
  */
 const EMPTY: Block = { slot: 0, timeMs: 0, events: [] };
 

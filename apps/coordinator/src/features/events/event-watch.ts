@@ -22,7 +22,7 @@ const MAX_EVENTS_PER_RESPONSE = 500;
  * sends an empty response, so that the client's cursor moves past the skipped events.
  */
 const MAX_UNWANTED_EVENTS = 5_000;
-/** The most concurrent watches. */
+/** The most WatchEvents streams that this coordinator serves at once. */
 const MAX_WATCHES = 2_000;
 const RETRY_AFTER_MS = 1_000;
 
@@ -35,7 +35,7 @@ export class EventWatch {
     private readonly findJob: FindJob,
   ) {}
 
-  /** The number of open watches. */
+  /** The number of open WatchEvents streams. */
   get count(): number {
     return this.watches;
   }
@@ -55,8 +55,8 @@ export class EventWatch {
     this.watches += 1;
     try {
       const position = query.after ?? this.log.now();
-      // This read only checks the starting position: it throws if those events are no longer kept. The empty response
-      // after it tells the client where the watch starts.
+      // Read one event only to validate the starting position: `read` throws if the events after it are no longer kept.
+      // Then send an empty response, whose cursor tells the client where the watch starts.
       this.log.read(position, 1);
       yield { events: [], cursor: cursorToWire(position) };
       yield* query.everyMs === undefined ? this.follow(position, query, signal) : this.merge(position, query, signal);
@@ -91,8 +91,9 @@ export class EventWatch {
   }
 
   /**
-   * Yields one summary per interval. A summary has only the latest event of each job, worker, queue and schedule. It is
-   * built from a limited number of the newest events, so its cost doesn't grow with the cluster's activity.
+   * Yields a summary of recent events at regular intervals, instead of every event. A summary has only the latest event
+   * of each job, worker, queue and schedule. Only a limited number of the newest events is examined, so the cost
+   * doesn't grow with the cluster's activity.
    */
   private async *merge(
     position: EventPosition,

@@ -20,15 +20,15 @@ export interface JobsOptions {
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /**
-   * Called when one submission on a stream is refused. The gRPC server can't notice such a failure by itself, because
-   * the stream stays open.
+   * Called when one submission on a stream of submissions is refused. The stream stays open after a refusal, so the
+   * gRPC server's own reporting of failed calls doesn't see it.
    */
   readonly failed: JobRpcModules['failed'];
 }
 
 /**
- * Submits, reads, cancels and retries jobs. On the leader, it also advances the replicated time so that delayed jobs
- * and retries become due.
+ * Creates the feature that submits, reads, cancels and retries jobs. On the leader, the feature also advances the state
+ * machine's time, so that delayed jobs and retries become due.
  */
 export function jobsFeature(
   kernel: Kernel,
@@ -65,8 +65,8 @@ export function jobsFeature(
 }
 
 /**
- * Returns clients for the other members, the leader first. While this coordinator lacks the records of some finished
- * jobs, it forwards requests for job lists to those members.
+ * Returns JobService clients for the other coordinators, with the leader first. They are used to forward requests for
+ * job lists while this coordinator's own history of finished jobs is incomplete.
  */
 function otherJobClients({ members, leadership }: Kernel, transport: JobsOptions['transport']) {
   const { leader } = leadership;

@@ -6,8 +6,8 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 export interface TimeAdvancerModules {
   readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs'>;
   /**
-   * Must be the same clock that timestamps log entries. With a different clock, an `advanceTime` command could carry a
-   * timestamp that is too early to fire the timer it was proposed for.
+   * The clock that also timestamps the log entries. With any other clock, this class could propose `advanceTime` for a
+   * timer that is due, and the command's timestamp could still be too early to fire that timer.
    */
   readonly clock: Clock;
   readonly timers: Timers;
@@ -22,9 +22,9 @@ export interface TimeAdvancerModules {
  */
 const MAX_SLEEP_MS = 1_000;
 /**
- * The minimum time between two `advanceTime` commands, which keeps frequent timers from flooding the log. For example,
- * a queue limited to 1,000 starts per second starts ten jobs every 10 ms instead of one every millisecond. The wait is
- * skipped if the previous command left due timers unfired.
+ * The minimum time between two `advanceTime` commands, which keeps frequent timers from flooding the log. As a result,
+ * a queue limited to 1,000 starts per second starts ten jobs every 10 ms, instead of one job every millisecond. The
+ * minimum doesn't apply if the previous command could not fire all timers that were due.
  */
 const MIN_INTERVAL_MS = 10;
 /** The retry delay after a proposal whose outcome is unknown. */
@@ -57,8 +57,8 @@ export class TimeAdvancer implements LeaderTask {
     const dueMs = view.nextDueMs;
     this.awaitedDueMs = undefined;
     if (dueMs === undefined) return Infinity;
-    // Use the later of the two times. The state machine's time is the later one if the previous leader's clock ran
-    // fast.
+    // Take the current time as the later of this node's clock and the state machine's time. The state machine's time
+    // can be ahead if the previous leader's clock ran fast.
     const waitMs = dueMs - Math.max(clock.wallMs(), view.timeMs);
     if (waitMs <= 0) return this.propose();
     this.awaitedDueMs = dueMs;

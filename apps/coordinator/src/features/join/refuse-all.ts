@@ -9,8 +9,8 @@ interface Method {
 }
 
 /**
- * Registers all coordinator services with handlers that fail with UNAVAILABLE. Only the PaxosService methods in
- * `exceptions` are really served.
+ * Registers every gRPC service of a coordinator with handlers that fail with UNAVAILABLE. `exceptions` holds real
+ * handlers for the few PaxosService methods that must work anyway.
  */
 export function refuseAll(
   server: RpcServer,

@@ -5,13 +5,13 @@ import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
 /**
- * Returns the job, after checking that the attempt whose output is requested exists. Call this only after
- * `reads.pass()`, which waits until this replica is up to date.
+ * Looks up the job whose output is requested, and checks that the requested attempt exists. First await `reads.pass()`,
+ * which waits until this replica is up to date.
  *
- * Throws `jobUnknown` for an unknown job. Throws `invalidRequest` for an unknown attempt, because its output would
- * otherwise just look empty. (NOT_FOUND would be wrong here: clients take that to mean a lagging replica, and retry.)
+ * Throws `jobUnknown` for an unknown job. Throws `invalidRequest` for an unknown attempt, which would otherwise look
+ * like an attempt without output. That error is not NOT_FOUND, because clients retry after NOT_FOUND.
  *
- * With `follow`, the request may also name a future attempt, or an old one that the job record no longer lists.
+ * A request with `follow` may also name a future attempt, or an old one that the job record no longer lists.
  */
 export async function checkAttempt(
   { findJob }: Pick<RpcContext, 'findJob'>,

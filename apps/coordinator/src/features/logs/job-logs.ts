@@ -26,7 +26,7 @@ export interface JobLogsModules {
   ) => AsyncIterable<WireGetJobLogsResponse>;
   /** This coordinator's log archive, or undefined if logs are not archived. */
   readonly archive?: Pick<LogArchive, 'read'> | undefined;
-  /** The ids of the other members, any of which may have archived a log. */
+  /** Returns the ids of the other coordinators. Any of them may have a job's output in its archive. */
   readonly others?: () => readonly string[];
   /** Resolves when the job may have changed, or after `orAfterMs` at the latest. */
   readonly jobChanged: (jobId: string, signal: AbortSignal, orAfterMs: number) => Promise<void>;
@@ -40,16 +40,16 @@ export interface JobLogsRequest extends JobLogsQuery {
   readonly relayed: boolean;
 }
 
-/** How long to wait between checks while the worker is unreachable or the job hasn't changed. */
+/** How often to check again while waiting for a job's worker to become reachable, or for the job's state to change. */
 const POLL_INTERVAL_MS = 500;
 
-/** Follows the output of a job across its attempts, wherever their worker is connected. */
+/** Reads a job's output across all its attempts, even if the job's worker is connected to another coordinator. */
 export class JobLogs {
   constructor(private readonly modules: JobLogsModules) {}
 
   /**
-   * Streams a job's output until it ends or `signal` aborts. Reads the attempt named in the request, or by default the
-   * latest attempt. If no attempt is named and `follow` is set, also reads any later attempts.
+   * Streams a job's output until the output ends or `signal` aborts. If the request names an attempt, reads only that
+   * attempt. Otherwise reads the latest attempt and, with `follow`, all later attempts too.
    */
   async *read(request: JobLogsRequest, signal: AbortSignal): AsyncGenerator<WireGetJobLogsResponseInput> {
     const { jobId, follow, lossless, endsOnly } = request;
@@ -99,8 +99,8 @@ export class JobLogs {
       if (!isMissing(attempt, position)) return 'complete';
       if (relayed) {
         const isComplete = yield* this.readArchive(attempt, tail, position);
-        // If only part of the log was sent, throw. The coordinator that forwarded the request would take a normal end
-        // of the stream to mean that it has the whole log.
+        // Throw if the archive had only part of the output. If the stream ended normally, the coordinator that
+        // forwarded this request would assume that it had received all of the output.
         if (!isComplete && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
         return 'complete';
       }
@@ -127,7 +127,10 @@ export class JobLogs {
     return chunks === undefined ? false : yield* trackPosition(chunks, position);
   }
 
-  /** Reads from the local archive, then from other members. Returns true if one of them had the rest of the log. */
+  /**
+   * Yields the rest of an attempt's output from this coordinator's archive, or else from another coordinator's. Returns
+   * true if the output was read to its end.
+   */
   private async *readAnyArchive(
     attempt: AttemptRecord,
     tail: TailRequest,
@@ -147,8 +150,8 @@ export class JobLogs {
       const before = position.stdout + position.stderr;
       try {
         yield* trackPosition(this.modules.relay(member, rest, signal), position);
-        // Count the read as successful only if it returned data. The other coordinator also ends the stream normally,
-        // but with no data, when the worker has deleted its log files and there is no archived copy.
+        // Count the read as successful only if it returned data. A normal end of the stream proves nothing: the other
+        // coordinator also ends it normally when it has no copy of the output.
         if (position.stdout + position.stderr > before) return true;
       } catch {
         // This member has no complete copy or is unreachable. Try the next member.

@@ -16,7 +16,7 @@ export interface LogArchiveModules {
   readonly limits: LogArchiveLimits;
 }
 
-/** A byte offset in each stream of a log. */
+/** A position in a job's output: one byte offset for stdout and one for stderr. */
 export interface LogPositions {
   readonly stdout: number;
   readonly stderr: number;
@@ -25,7 +25,7 @@ export interface LogPositions {
 interface Manifest {
   /** True if the log was archived through to its end. */
   readonly complete: boolean;
-  /** For each stored blob (piece) of the log, the stdout and stderr offsets at which it ends. */
+  /** For each blob in which the log is stored, the stdout and stderr byte offsets at the end of that blob. */
   readonly ends: readonly LogPositions[];
   /**
    * For stdout and for stderr, the offset just past the last byte that was stored. Output that was lost after that byte
@@ -34,16 +34,19 @@ interface Manifest {
   readonly lastBytes?: LogPositions;
 }
 
-/** The size of one stored piece of a log, which is also the most that a writer buffers in memory. */
+/** The size of each blob (piece) in which a job's output is archived. A writer buffers at most one piece in memory. */
 export const PIECE_BYTES = 2 ** 20;
-/** How many logs must at least fit into the archive. One log may use at most `maxBytes` divided by this number. */
+/**
+ * Limits the size of one attempt's archived output, so that at least this many logs fit into the archive. The limit is
+ * the archive's `maxBytes` divided by this number.
+ */
 const MIN_LOGS_THAT_FIT = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
 /**
- * Keeps logs in a task store so that they outlive their workers. An attempt's log is stored as a series of blobs
- * ("pieces") that hold the chunks as they were received, plus a manifest that lists the pieces. Each job also has a
- * record in the store, which pruning uses to find and delete the oldest logs.
+ * Archives the output (logs) of jobs, so that it stays available after their workers are gone. An attempt's log is
+ * stored as a series of blobs ("pieces"), plus a manifest that lists the pieces. Each job also has a record in the
+ * store, through which the oldest logs are found and deleted.
  */
 export class LogArchive {
   private cancelPrune: CancelTimer | undefined;
@@ -102,8 +105,8 @@ export class LogArchive {
         const stream = streamOf(chunk);
         const position = Number(chunk.position);
         const seen = Math.max(0, reached[stream] - position);
-        // Skip chunks that end at or before the reader's offset. An empty chunk after that offset is not skipped,
-        // because it tells the reader that output is missing.
+        // Skip chunks that the caller already has: those that end at or before the offset reached. An empty chunk at a
+        // higher offset is passed on, because it tells the caller that some output was lost.
         if (position + chunk.data.length <= reached[stream]) continue;
         reached[stream] = position + chunk.data.length;
         const rest = { ...chunk, position: String(position + seen), data: chunk.data.subarray(seen) };
@@ -172,8 +175,9 @@ export class LogWriter {
     const { jobId, attempt, ends } = this;
     const open = this.bytes === 0 ? [] : [{ ...this.reached }];
     const lastBytes = { ...this.lastBytes };
-    // The order of these writes matters if one fails. The job's record goes first, because pruning finds a log's blobs
-    // through it. The manifest goes last, because it tells readers that the new blob exists.
+    // The order of these three writes matters if one of them fails. The job's record goes first, because the cleanup of
+    // old logs finds a job's data only through that record. The manifest (the list of the log's blobs) goes last, so
+    // that it never lists a blob that doesn't exist.
     await this.store.putRecords([{ jobId, finishedAtMs: this.wallMs(), bytes: new Uint8Array(0) }]);
     if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.chunks));
     const manifest: Manifest = { complete, ends: [...ends, ...open], lastBytes };

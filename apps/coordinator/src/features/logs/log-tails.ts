@@ -11,16 +11,18 @@ export interface TailRequest {
   readonly follow: boolean;
   readonly stdoutPosition: number;
   readonly stderrPosition: number;
-  /** If true, no output is dropped when this reader falls behind. The job is slowed down instead. */
+  /** If true, the worker slows the job down when the client falls behind, instead of dropping output. */
   readonly lossless: boolean;
-  /** If true, the worker may skip everything but the end of each stream. */
+  /** If true, the worker may send only the last part of stdout and of stderr. */
   readonly endsOnly?: boolean;
 }
 
-/** A log that a worker pushes. */
+/** A job's output, as a worker streams it to this coordinator over a PushLogs call. */
 export interface PushedLog {
   readonly chunks: AsyncIterator<WireGetJobLogsResponse>;
-  /** Ends the worker's call when the reader is done. `complete` is true if the whole log was read. */
+  /**
+   * Ends the worker's PushLogs call. Call it when reading stops, with `complete` set to true if the whole log was read.
+   */
   readonly release: (complete: boolean) => void;
 }
 
@@ -28,7 +30,7 @@ interface OpenTail {
   readonly resolve: (log: PushedLog | undefined) => void;
 }
 
-/** How long a worker may take to open the PushLogs stream for a request. */
+/** How long to wait for a worker to open its PushLogs stream, after asking the worker for a job's output. */
 const OPEN_TIMEOUT_MS = 5_000;
 /** The most log streams that can be read through this coordinator at once. */
 const MAX_TAILS = 2_000;
@@ -45,7 +47,10 @@ export class LogTails {
 
   constructor(private readonly timers: Timers) {}
 
-  /** The number of logs that are being read or are waiting for their worker's stream. */
+  /**
+   * The number of job logs that clients are reading through this coordinator, including reads for which the worker has
+   * not opened its stream yet.
+   */
   get count(): number {
     return this.tails;
   }

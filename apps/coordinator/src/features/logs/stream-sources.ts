@@ -24,8 +24,8 @@ class ChunkBuffer {
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
     const position = Number(at ?? 0);
     const data = Buffer.from((bytes ?? []) as Uint8Array);
-    // An empty chunk means that the last bytes of the stream were lost. Ignore it: the next line would otherwise
-    // discard the output collected so far.
+    // Ignore an empty chunk, which only signals that the last bytes of the stream were lost. Otherwise the check below
+    // would see a gap, and discard the output collected so far.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
     this.isTailOnly ||= position === 0 && truncated === true;

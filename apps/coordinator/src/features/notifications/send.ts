@@ -54,12 +54,14 @@ interface SendError extends Error {
 function failure({ name, message, cause, responseCode = 0, code }: SendError): Outcome {
   const reason =
     name === 'TimeoutError' ? `no answer within ${TIMEOUT_MS / 1_000} s` : cause?.message || cause?.code || message;
-  // SMTP codes from 500 up are permanent failures, except a failed login: an operator can fix the password.
+  // An SMTP code of 500 or more is a permanent failure, which is not retried. A failed login (`EAUTH`) is retried
+  // anyway, because an operator can correct the password.
   return { error: (reason || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
 }
 
 /**
- * Signs a webhook as the Standard Webhooks specification describes, so that receivers can verify it with its libraries.
+ * Returns the HTTP headers that sign a webhook request. They follow the Standard Webhooks specification, so receivers
+ * can verify the signature with an existing library.
  */
 function signature(id: string, body: string, signingKey: string, nowMs: number): Record<string, string> {
   const timestamp = String(Math.floor(nowMs / 1_000));

@@ -19,7 +19,7 @@ export interface TaskStoreOptions {
   readonly historyFor: number;
 }
 
-/** Finds and lists finished jobs, in the local history or the task store. */
+/** Finds and lists finished jobs, in this coordinator's own history or in the external database (the task store). */
 export interface FinishedJobs {
   readonly findJob: FindJob;
   readonly history: Pick<History, 'list'>;
@@ -28,7 +28,10 @@ export interface FinishedJobs {
 /** The size limit of a job record as JSON, enough for 16 attempts with their results and outputs. */
 const MAX_RECORD_BYTES = 64 * 2 ** 20;
 
-/** Copies finished jobs into a Redis outside the cluster, and finds them there when the history no longer has them. */
+/**
+ * Creates the feature that copies finished jobs into an external Redis. Lookups fall back to that Redis for jobs that
+ * the coordinator's own history has dropped.
+ */
 export function taskStoreFeature(
   kernel: Kernel,
   options: TaskStoreOptions | undefined,

@@ -17,8 +17,8 @@ import type { AgentSessionModules } from './agent-session.js';
 const MAX_AHEAD_MS = 300_000;
 
 /**
- * Returns the session dependencies for one caller. If the caller uses a token, every proposal is checked against that
- * token.
+ * Returns the dependencies for a worker's session, bound to the caller that opened it. If the caller authenticated with
+ * an access token, every command that the session proposes is checked against that token's permissions.
  */
 export function sessionModulesFor(
   call: CallContext,
@@ -40,8 +40,8 @@ export function sessionModulesFor(
         ? shared.propose(command, timeoutMs)
         : propose(boundTo(token, command), { sheddable: false, timeoutMs }, call);
     },
-    // A worker's first message can show that this cluster's state is out of date. Only the cluster's own processes are
-    // trusted with such evidence, so ignore it if the caller authenticated with an access token.
+    // A worker's first message can reveal that this cluster has lost recent state. The holder of an access token could
+    // forge such a message, so ignore this evidence from callers that authenticated with a token.
     foundOutdated: (...found) => {
       if (callerOf(call)?.token === undefined) shared.foundOutdated(...found);
     },
@@ -70,15 +70,18 @@ function boundTo(token: TokenRecord, command: Command): Command {
   return { ...command, worker: { ...worker, token: { tokenId: token.tokenId, queues: token.queues } } };
 }
 
-/** Refuses a Hello whose worker id doesn't match the caller's certificate. */
+/**
+ * Checks the first message (Hello) of a worker's session. Throws if its worker id doesn't match the caller's
+ * certificate.
+ */
 export function checkHello(workerId: string, call: CallContext): void {
   if (callerOf(call)?.token === undefined) checkCallerName(workerId, call);
 }
 
 /**
- * Whether the caller may send heartbeats for this worker. A caller with an access token may do so only if the worker's
- * session was opened with that token. A mismatch returns false instead of throwing, because this replica may simply not
- * have applied the log entry that opened the session yet.
+ * True if the caller may send heartbeats for this worker. A caller with an access token must use the same token that
+ * opened the worker's session. A mismatch is not treated as an error: this replica may just not have applied the log
+ * entry that opened the session yet.
  */
 export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<JobsView, 'worker'>): boolean {
   const { token, endedBy } = callerOf(call) ?? {};

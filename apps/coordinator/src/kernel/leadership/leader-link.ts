@@ -10,7 +10,7 @@ import type {
 } from '@synod/wire';
 
 /**
- * The methods that this class uses of the gRPC `Forward` stream, over which a follower sends requests to the leader.
+ * The methods that `LeaderLink` uses of the gRPC `Forward` stream, over which a follower sends requests to the leader.
  */
 export interface ForwardCall {
   write(request: WireForwardRequestInput): boolean;
@@ -37,8 +37,9 @@ export interface LeaderLinkModules {
   /** Opens a stream to the leader. Returns undefined if the leader is not in this node's list of members. */
   readonly open: (leader: NodeId) => ForwardCall | undefined;
   /**
-   * Returns this node's current Paxos promise. It is sent with requests for which the leader must confirm that it still
-   * leads, such as reads, and counts as this node's confirmation.
+   * Returns this node's current Paxos promise. Before serving a read, the leader needs a quorum to confirm that it
+   * still leads. This node attaches its promise to such requests, and the leader counts the promise as this node's
+   * confirmation.
    */
   readonly promise: () => HeldPromise | undefined;
   readonly timers: Timers;

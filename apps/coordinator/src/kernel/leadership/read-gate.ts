@@ -8,9 +8,12 @@ export interface ReadGateModules {
   readonly refusal: () => 'diskFull' | 'catchingUp' | 'shuttingDown' | undefined;
   /** True while this node is the leader and has applied all entries from earlier leaders. */
   readonly serving: () => boolean;
-  /** On the leader: confirms its leadership with a quorum, and returns the slot that a read must wait for. */
+  /**
+   * Used on the leader. Confirms with a quorum that this node still leads, and returns the log slot that must be
+   * applied before a read may be served.
+   */
   readonly readHere: () => Promise<Slot>;
-  /** On a follower: asks the leader for the slot that a read must wait for. */
+  /** Used on a follower. Asks the leader which log slot this node must have applied before it may serve a read. */
   readonly readAtLeader: () => Promise<Slot>;
   readonly appliedThrough: (slot: Slot) => Promise<void>;
   /** Resolves at the next change of leadership, or after a short time. */
@@ -34,7 +37,10 @@ const RETRY_AFTER_MS = 500;
  * request to the leader is in flight at a time. Reads that arrive meanwhile share the next request.
  */
 export class ReadGate {
-  /** The reads that wait for the current request to the leader. All of them arrived before that request was sent. */
+  /**
+   * The reads that the request now in flight to the leader will serve. A read may use the leader's answer only if the
+   * read arrived before the request was sent.
+   */
   private currentBatch = new Set<Waiter>();
   /** The reads that arrived too late for the current request to the leader, and wait for the next request. */
   private nextBatch = new Set<Waiter>();
@@ -48,8 +54,9 @@ export class ReadGate {
   }
 
   /**
-   * Resolves when the local state may be read. Rejects with `noLeader` after `timeoutMs`, with `overloaded`, or with
-   * the code that `refusal` returns.
+   * Resolves when this replica is up to date, so that the caller may read its state. Rejects with `noLeader` after
+   * `timeoutMs`, and with `overloaded` if too many reads are waiting. If this node can't serve reads at all, rejects
+   * with the code from `modules.refusal()`.
    */
   pass(timeoutMs: number): Promise<void> {
     const code = this.stopped ? 'shuttingDown' : this.modules.refusal();
@@ -93,12 +100,13 @@ export class ReadGate {
   }
 
   /**
-   * Asks the leader for its applied slot, and waits until this replica has applied it too. Retries until that succeeds
-   * or no read is waiting.
+   * Asks the leader for the last log slot that the leader has applied, and waits until this replica has applied that
+   * slot too. After a failure, retries while any read is still waiting.
    */
   private async awaitReadPoint(): Promise<void> {
     do {
-      // Each retry sends a new request to the leader, so reads that arrived after the previous request can share it.
+      // Each try sends a new request to the leader. All reads that are waiting by now arrived before that request, so
+      // they can all use its answer.
       for (const waiter of this.nextBatch) this.currentBatch.add(waiter);
       this.nextBatch.clear();
       try {

@@ -5,9 +5,9 @@ import type { RosterMember } from './roster.js';
 type Progress = Pick<ReplicaStatus, 'leader' | 'needsSnapshot' | 'appliedSlot' | 'highestKnownChosenSlot'>;
 
 /**
- * Returns why this member refuses requests, or undefined if it serves them. A member can answer a request only when its
- * own copy of the log is up to date. A joining member may need a minute for that, and a removed member never gets
- * there. So such members refuse at once, and the caller tries another member.
+ * Returns why this coordinator refuses requests, or undefined if it serves them. A coordinator can answer only when its
+ * copy of the log is up to date. One that is still joining may need a minute to catch up, and one that was removed
+ * never will. Both refuse at once, so that the caller tries another coordinator.
  */
 export function rejectionReason(
   self: Pick<RosterMember, 'votes'> | undefined,

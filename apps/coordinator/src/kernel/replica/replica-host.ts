@@ -24,8 +24,8 @@ import { logLeadership } from './leadership-log.js';
 /** Receives the replica's events. All methods are called synchronously, in order. */
 export interface ReplicaListener {
   /**
-   * Called for each applied log entry, in slot order. `proposalIds` is set if this node is the leader and proposed the
-   * entry since it was last elected.
+   * Called for each applied log entry, in slot order. `proposalIds` identifies the proposals in the entry. It is set
+   * only if this node proposed the entry in its current term as leader.
    */
   applied(slot: Slot, entry: Entry, proposalIds: readonly number[] | undefined): void;
   refused(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void;
@@ -55,7 +55,7 @@ export interface SnapshotPort {
   discard(slot: Slot): void;
 }
 
-/** Why a coordinator must end at once. */
+/** The reasons for which a coordinator process exits immediately. */
 export type DeathCause =
   | 'invariantBroken'
   /** The log contains an entry that only a newer version can apply. */
@@ -64,11 +64,11 @@ export type DeathCause =
   /** A peer has seen this node id with a different data directory, so this node may have lost data (invariant I10). */
   | 'storageIdRefused'
   /**
-   * This node's data directory was replaced by an older copy: its count of log flushes is lower than a count that the
-   * node once reported to another member.
+   * This node's data directory was replaced by an older copy. The evidence is that the directory records fewer log
+   * flushes than this node once reported to another member.
    */
   | 'oldCopy'
-  /** This member was removed, and the group no longer needs its data. */
+  /** This member was removed from the cluster, and the remaining members no longer need its data. */
   | 'removed'
   /** The cluster was replaced by a restored or recovered cluster that doesn't include this member. */
   | 'superseded'
@@ -90,8 +90,8 @@ export interface ReplicaHostModules {
 }
 
 /**
- * How outdated the consensus core's notion of the time may be. If its last tick is at least this old, it gets a new
- * tick before the next input.
+ * How stale the consensus core's time may get. The core has no clock, and learns the time from `tick` inputs. If the
+ * last tick is at least this old, a new tick is sent before the next input.
  */
 const MAX_TIME_LAG_MS = 10;
 
@@ -108,8 +108,8 @@ export class ReplicaHost {
   private readonly transfers = new Map<number, (outcome: TransferOutcome) => void>();
   private readonly memberChanges = new Map<MemberSet, (outcome: MembersOutcome) => void>();
   /**
-   * The storage id (the id of the data directory) that each peer had when it first contacted this node, even before a
-   * restart. A peer must never appear with another one (invariant I10).
+   * For each peer, the id of the data directory (storage id) that the peer had when it first contacted this node. These
+   * ids are remembered across restarts. A peer must never appear with a different id (invariant I10).
    */
   private readonly storageIds = new Map<NodeId, string>();
   private replica: Replica | undefined;
@@ -122,8 +122,9 @@ export class ReplicaHost {
   constructor(private readonly modules: ReplicaHostModules) {}
 
   /**
-   * Starts the consensus core and gives it its first tick. Inputs that arrived before this call were dropped. The state
-   * machine must already have applied the entries up to the replica's applied slot.
+   * Starts the consensus core and tells it the current time. Messages and other inputs that arrived before this call
+   * have been dropped. The caller must already have brought the state machine up to the slot that `replica` regards as
+   * applied.
    */
   start(replica: Replica, peers: ReadonlyMap<NodeId, string>): void {
     if (this.replica !== undefined || this.stopped) return;
@@ -158,7 +159,10 @@ export class ReplicaHost {
     return this.current?.serving ?? false;
   }
 
-  /** Returns the storage id that the peer had at first contact; undefined if there was no contact yet. */
+  /**
+   * Returns the id of the data directory (storage id) that the peer had when it first contacted this node. Undefined if
+   * the peer never has.
+   */
   storageIdOf(peer: NodeId): string | undefined {
     return this.storageIds.get(peer);
   }
@@ -168,7 +172,7 @@ export class ReplicaHost {
     return this.replica?.status();
   }
 
-  /** This node's current Paxos promise; undefined until the node has started and may vote. */
+  /** This node's current Paxos promise. Undefined if the replica hasn't started or may not vote yet. */
   get promise(): HeldPromise | undefined {
     return this.replica?.promise;
   }
@@ -186,10 +190,12 @@ export class ReplicaHost {
   }
 
   /**
-   * Resolves with a slot at which a read is linearizable: this leader's applied slot, once a quorum has confirmed that
-   * it still leads. Only confirmations given after this call count. For a read that a follower forwarded, pass the
-   * Paxos `promise` that came with the request; it counts as that follower's confirmation. Rejects with {@link
+   * Confirms with a quorum that this node is still the leader, and resolves with its last applied slot. A read of the
+   * state at that slot is linearizable. Only confirmations that are given after this call count. Rejects with {@link
    * NotLeading}.
+   *
+   * If a follower forwarded the read, pass the Paxos `promise` from its request, which counts as that follower's
+   * confirmation.
    */
   read(promise?: HeldPromise): Promise<Slot> {
     if (this.replica === undefined || this.stopped) return Promise.reject(new NotLeading(undefined));
@@ -213,7 +219,7 @@ export class ReplicaHost {
     return outcome;
   }
 
-  /** Proposes the member set that succeeds the current one. */
+  /** Proposes a membership change. `set` is the complete new set of members. */
   changeMembers(set: MemberSet): Promise<MembersOutcome> {
     if (this.replica === undefined || this.stopped) return Promise.resolve('notLeader');
     const outcome = new Promise<MembersOutcome>((resolve) => this.memberChanges.set(set, resolve));

@@ -37,7 +37,7 @@ export interface ReplicationModules {
   readonly log: LogStore;
   readonly checkpoint: CheckpointStore;
   readonly roster: Roster;
-  /** The highest feature level that this member supports. */
+  /** The highest feature level (version of the replicated commands) that this coordinator supports. */
   readonly featureLevel: number;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -47,7 +47,7 @@ export interface ReplicationModules {
   readonly send: (message: Message) => void;
   readonly openForward: (leader: NodeId) => ForwardCall | undefined;
   readonly snapshots: SnapshotPort;
-  /** The slots of the snapshots that other members are fetching from this one. */
+  /** Returns the log slots of the snapshots that other members are currently downloading from this member. */
   readonly servedSlots: () => readonly Slot[];
   /** How much of the log to keep after a checkpoint has made it redundant. Default: {@link DEFAULT_TRIM_OPTIONS}. */
   readonly trim?: TrimOptions | undefined;
@@ -71,14 +71,15 @@ export interface Replication {
   readonly featureLevels: FeatureLevels;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
   /**
-   * Starts the replica from the log read from disk. First apply all of that log's chosen entries to the state machine.
+   * Starts the replica from `recovered`, the log as read from disk. The caller must first apply that log's chosen
+   * (committed) entries to the state machine.
    */
   readonly start: (recovered: RecoveredLog) => void;
 }
 
 /**
- * The most changed records (such as jobs) to hash without yielding to the event loop. This many take a few
- * milliseconds. The hashes are needed to compare the members' states.
+ * The most changed records (such as jobs) to hash in one turn of the event loop, which takes a few milliseconds.
+ * Records are hashed so that the members can compare their states.
  */
 const MAX_HASHED_AT_ONCE = 2_000;
 
@@ -138,8 +139,8 @@ export function buildReplication(modules: ReplicationModules): Replication {
       gateway.settled(sequence, reply);
     background.comparison.applied(applied.slot, () => state.stateHash());
     background.checkpointWriter.applied();
-    // Report the commands to the component that slows background work while clients are active. Skip commands that are
-    // replayed at startup, because no client is waiting for them.
+    // `pacing` slows background work down while clients are active, so tell it about these commands. Leave out commands
+    // that are replayed at startup, because no client is waiting for them.
     if (host.leadership !== undefined) background.pacing.applied(envelopes);
   });
   state.onReplaced(() => {
@@ -153,7 +154,8 @@ export function buildReplication(modules: ReplicationModules): Replication {
   const start = (recovered: RecoveredLog): void => {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
     const flushed = modules.checkpoint.state?.slot ?? 0;
-    // Checkpoints may have been written while the log was replayed. The replica didn't exist yet, so tell it now.
+    // Tell the replica about any checkpoint that was written while the log was replayed at startup. The replica didn't
+    // exist at that time, so it missed the notification.
     if (flushed > recovered.imageSlot) host.checkpointFlushed(flushed);
     background.comparison.start();
   };
@@ -186,7 +188,10 @@ function followMembers(state: ReplicatedState, roster: Roster): void {
   state.onReplaced(learn);
 }
 
-/** Builds the leader's path for proposing commands, and the clock that timestamps them. */
+/**
+ * Builds the components with which the leader proposes commands to the log, including the clock that timestamps the
+ * commands.
+ */
 function buildProposals(
   { clock, logger, roster }: ReplicationModules,
   { state, host, board }: Pick<Replication, 'state' | 'host' | 'board'>,
@@ -234,8 +239,8 @@ function buildReads(
 function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
-    // With a full disk, refuse every command. While this node is joining or has been removed, refuse only job
-    // submissions (`sheddable`), and let other commands wait.
+    // `code` is set if the disk is full, or if this node is still joining or was removed. With a full disk, refuse
+    // every command. In the other cases, refuse only job submissions (`sheddable`), and let other commands wait.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;
@@ -254,7 +259,8 @@ function buildHost(
 }
 
 /**
- * Builds the components that follow the applied state: checkpoints, log trimming, state comparison and feature levels.
+ * Builds the background components that run as log entries are applied. They write checkpoints, trim the log, compare
+ * the members' states and track the cluster's feature level.
  */
 function buildBackground(
   modules: ReplicationModules,
@@ -323,9 +329,9 @@ function buildBackground(
 }
 
 /**
- * Creates the throttle for one checkpoint write. The write normally gets an eighth of the time: it isn't urgent, and
- * other members on the same host may be writing their checkpoints too. If too many unwritten changes pile up, the write
- * runs at full speed.
+ * Creates the throttle for one checkpoint write. A checkpoint isn't urgent, and other members on the same host may be
+ * writing theirs too. So the write normally runs for only an eighth of the time, and pauses in between. If too many
+ * unwritten changes pile up, it runs without pauses.
  */
 function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
   let isBehind = false;
@@ -341,8 +347,8 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
  */
 async function persistChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
   const status = host.status();
-  // Nothing needs writing before the replica starts. Until then, all applied slots come from the log on disk, which
-  // already marks them as chosen.
+  // If the replica hasn't started yet, there is nothing to write. Every slot applied so far was replayed from the log
+  // on disk, which already marks those slots as chosen.
   if (status === undefined || status.stopped) return;
   await log.append([{ kind: 'chosenThrough', slot, isAwaited: true }]);
 }
@@ -384,8 +390,9 @@ function newReplica(
       featureLevel,
       members: inForce ?? first,
       contacts: roster.set,
-      // A ballot must never be used twice, but this node may have the same id as a removed member. So use the
-      // membership version at which this node joined as the priority, which is part of every ballot.
+      // `priority` is part of every Paxos ballot that this node creates. Set it to the membership version at which this
+      // node joined. If this node reuses the id of a removed member, their ballots then still differ, as Paxos
+      // requires.
       priority: joined?.version ?? 0,
       options: DEFAULT_REPLICA_OPTIONS,
     },
@@ -394,8 +401,8 @@ function newReplica(
 }
 
 /**
- * Tells the gateway where to send commands: to the local log if this node leads, or else to the leader. While there is
- * no leader, nothing is sent.
+ * Tells the command gateway where to send commands: into the local log if this node leads, or else to the leader. While
+ * there is no leader, the gateway sends nothing.
  */
 function route(
   leadership: Leadership,

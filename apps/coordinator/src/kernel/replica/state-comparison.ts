@@ -10,12 +10,14 @@ export interface StateAt {
 
 export interface StateComparisonModules {
   readonly nodeId: NodeId;
-  /** The ids of the voters. The state that a majority of them has counts as correct. */
+  /** The ids of the voting members. A state hash counts as correct if a majority of these members reports it. */
   readonly memberIds: () => readonly NodeId[];
   readonly timers: Timers;
   readonly logger: Logger;
   readonly leading: () => boolean;
-  /** Sends these hashes to the leader, and resolves with the hashes that a majority agrees on. */
+  /**
+   * Sends this member's state hashes to the leader. Resolves with the hashes on which a majority of the voters agrees.
+   */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
   /** Does part of the hashing in advance, so that computing the state hash later doesn't block the event loop. */
   readonly prepareHash: () => void;
@@ -23,9 +25,12 @@ export interface StateComparisonModules {
   readonly differs: (own: StateAt, agreed: StateAt) => void;
 }
 
-/** States are compared at slots that are multiples of this number. */
+/** The interval, in log slots, at which the members compare hashes of their replicated state. */
 export const COMPARED_EVERY_SLOTS = 1_000;
-/** How many slots before a state comparison the hashing begins. A part is hashed at each slot, to spread the work. */
+/**
+ * How many log slots before each state comparison a member starts to hash its state. It hashes one part after each of
+ * those slots, so that no single step blocks the event loop for long.
+ */
 const PREPARING_SLOTS = 40;
 /**
  * How many of its recent state hashes a member keeps. Eight hashes span 8,000 log slots, so a member that lags slightly
@@ -130,10 +135,10 @@ export class StateComparison {
       const asked = [...this.own].map(([slot, hash]) => ({ slot, hash }));
       const agreed = await this.modules.askLeader(asked);
       this.check(agreed);
-      // Mark the newest slot as done only if a majority agreed on its hash. Otherwise the next call asks again.
+      // Stop asking the leader about the newest slot only once a majority has agreed on that slot's state hash.
       if (agreed.some(({ slot }) => slot === newest)) this.newestAsked = newest;
     } catch {
-      // The leader is unreachable, or there is none. The next round retries.
+      // The leader is unreachable, or there is none. The hashes are sent again at the next periodic comparison.
     } finally {
       this.asking = false;
     }
@@ -152,7 +157,10 @@ function isDisagreement(hashes: readonly string[]): boolean {
   return hashes.some((hash, at) => hashes.slice(at + 1).some((other) => areDifferentStates(hash, other)));
 }
 
-/** Drops the lowest slots. A Map iterates in insertion order, and slots are inserted in ascending order. */
+/**
+ * Limits the map's size by removing the entries with the lowest slots. Those come first in the map, because slots are
+ * inserted in ascending order.
+ */
 function forgetOldest(map: Map<Slot, string>): void {
   for (const slot of map.keys()) {
     if (map.size <= MAX_REMEMBERED) return;

@@ -6,7 +6,7 @@ import { toRpcError } from '@synod/rpc';
 import type { WireExchangeResponse, WirePaxosMessage, WirePaxosMessageInput } from '@synod/wire';
 import { TurnFlusher } from '../turn-flusher.js';
 
-/** The part of an Exchange call that a sender needs. */
+/** The methods that `PeerSender` uses of the gRPC `Exchange` stream, which carries Paxos messages to a peer. */
 export interface ExchangeCall {
   write(request: { messages: WirePaxosMessageInput[] }): boolean;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -23,8 +23,8 @@ export interface PeerSenderModules {
   readonly timers: Timers;
   readonly logger: Logger;
   /**
-   * Called when an established stream to the peer breaks, or when the first attempt to connect fails. It is not called
-   * for failed reconnects, because every call starts a round of leader election.
+   * Called when an established stream to the peer breaks, or when the first attempt to connect fails. Each call of this
+   * callback starts a round of leader election, so failed reconnects don't call it again.
    */
   readonly disconnected: (peer: NodeId) => void;
   /**
@@ -32,7 +32,10 @@ export interface PeerSenderModules {
    * replaced it.
    */
   readonly superseded: (reason: string) => void;
-  /** Called with a message that the peer sent back on this stream, because it has no stream of its own to this node. */
+  /**
+   * Called with a message that the peer sent in the reply direction of this stream. A peer does that when it has no
+   * outgoing stream of its own to this node.
+   */
   readonly received: (message: Message) => void;
 }
 

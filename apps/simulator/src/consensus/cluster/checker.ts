@@ -15,11 +15,14 @@ import { Violation } from '../../common/violation.js';
 import type { DurableLog } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
 
-/** The value that one ballot proposed for one slot. A ballot never proposes two values for a slot (invariant I3). */
+/**
+ * The value that a leader proposed for one log slot under one Paxos ballot. There is at most one such value for each
+ * slot and ballot (invariant I3).
+ */
 interface Proposed {
   readonly ballot: Ballot;
   readonly entry: Entry;
-  /** Digest of the entry. */
+  /** A hash of the proposed log entry. */
   readonly value: string;
   readonly flushedBy: Set<NodeId>;
 }
@@ -62,7 +65,7 @@ export class Checker {
     this.highest = startsAfter;
   }
 
-  /** Every slot up to and including this one is chosen. */
+  /** The highest slot up to which Paxos has chosen a value for every log slot. */
   get chosenThroughSlot(): Slot {
     return this.chosenThrough;
   }
@@ -85,20 +88,26 @@ export class Checker {
     return this.slots.get(slot)?.chosen;
   }
 
-  /** Returns the first leader that proposed the value chosen for this slot. */
+  /** Returns the node that first proposed, as leader, the value that Paxos chose for this log slot. */
   firstLeaderAt(slot: Slot): NodeId | undefined {
     const { values, chosen } = this.history(slot);
     const ballots = [...values.values()].filter(({ value }) => value === chosen?.value).map(({ ballot }) => ballot);
     return ballots.sort(compareBallots)[0]?.nodeId;
   }
 
-  /** The leader that proposed the latest membership change, while that change is not yet chosen. */
+  /**
+   * The leader that is in the middle of a membership change: it has proposed the change, which is not chosen yet.
+   * Undefined if no change is in progress.
+   */
   get changingLeader(): NodeId | undefined {
     const { proposedMembers: proposed } = this;
     return proposed !== undefined && proposed.slot > this.chosenThrough ? proposed.leader : undefined;
   }
 
-  /** True if a leader with a higher ballot has been elected, whether or not this ballot's owner knows it. */
+  /**
+   * True if some leader has been elected with a ballot higher than `ballot`. The leader that holds `ballot` may not
+   * know that yet.
+   */
   isDeposed(ballot: Ballot): boolean {
     return compareBallots(this.highestLeader, ballot) > 0;
   }
@@ -119,8 +128,8 @@ export class Checker {
   }
 
   /**
-   * Called when a node requests a log write. Checks the Paxos rules on promises and accepted values (invariants I1 to
-   * I3) in the order of the requests, including writes that never reach the disk.
+   * Called when a node requests a log write. Checks that the write obeys the Paxos rules on promises and accepted
+   * values (invariants I1 to I3). The check happens at the request, so it also covers writes that never reach the disk.
    */
   onWrite(node: NodeId, write: LogWrite): void {
     const promised = this.promisedInOrder.get(node) ?? ZERO_BALLOT;
@@ -136,7 +145,10 @@ export class Checker {
     }
   }
 
-  /** Called when a write is durable. A flushed accept counts as a vote, and may make a value chosen. */
+  /**
+   * Called when a node's log write has reached its disk. If the write stores an accepted value, it now counts as the
+   * node's vote for that value, and may complete a quorum.
+   */
   onFlushed(node: NodeId, write: LogWrite): void {
     if (write.kind === 'chosenThrough') this.members.note(node, write.slot);
     if (write.kind !== 'accepted') return;
@@ -247,7 +259,10 @@ export class Checker {
     if (!condition) throw new Violation(invariant, detail);
   }
 
-  /** Marks the first unchosen slot as chosen if one of its values has a quorum. Returns whether it did. */
+  /**
+   * Checks whether a quorum has accepted a value for the first log slot that is not chosen yet. If so, marks the slot
+   * as chosen and returns true.
+   */
   private chooseNext(): boolean {
     const slot = this.chosenThrough + 1;
     const history = this.slots.get(slot);
@@ -265,11 +280,11 @@ export class Checker {
   }
 
   /**
-   * True if this proposal is chosen, which normally means that a majority of the slot's voters has flushed it.
+   * True if the proposal is chosen, which requires that a majority of the slot's voters has flushed it to disk.
    *
-   * The exception is a leader that missed the latest membership change, and so counts votes among outdated members.
-   * Such a leader is recognized by having proposed another value in the slot of that change. None of its proposals for
-   * later slots count as chosen.
+   * A majority is not enough if the proposing leader missed the latest membership change, because that leader works
+   * with an outdated set of voters. Such a leader gives itself away by proposing a different value in the slot that
+   * holds the membership change.
    */
   private hasQuorum(slot: Slot, { ballot, flushedBy }: Proposed): boolean {
     const set = this.members.at(slot);

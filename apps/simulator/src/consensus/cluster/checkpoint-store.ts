@@ -28,7 +28,10 @@ export class SimulatedCheckpointStore {
     private readonly base: Slot = 0,
   ) {}
 
-  /** The slot of the durable checkpoint, or the group's base slot if there is no checkpoint. */
+  /**
+   * The log slot of the checkpoint on disk. Without a checkpoint, it is `base`, the slot after which this consensus
+   * group's log begins.
+   */
   get slot(): Slot {
     return this.stored?.slot ?? this.base;
   }
@@ -43,7 +46,7 @@ export class SimulatedCheckpointStore {
     return this.queue.at(-1)?.checkpoint.slot ?? this.slot;
   }
 
-  /** Reads the checkpoint. Reading detects damage, as a hash check would, and a damaged checkpoint is dropped. */
+  /** Returns the checkpoint. If it is damaged, deletes it instead, which simulates a failed hash check. */
   read(): StoredCheckpoint | undefined {
     if (this.damagedNow) this.drop();
     return this.stored;

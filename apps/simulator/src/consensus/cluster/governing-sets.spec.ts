@@ -40,7 +40,8 @@ describe('sets of members', () => {
     const checker = new Checker(FIRST, 10);
     const durability = new DurabilityChecker(checker, () => ['a', 'b', 'c'].map(view));
     expect(durability.mayImpair('a')).toBe(true);
-    // Only a minority of the voters may have a damaged disk, so with two voters neither may.
+    // The simulator may damage the disks of only a minority of the voters. Once a change to two voters is pending, it
+    // may damage neither of those two.
     checker.members.await(memberSet(['a', 'b'], [], 1));
     expect([durability.mayImpair('a'), durability.mayImpair('c')]).toEqual([false, true]);
     sets.await(memberSet(['a', 'b'], [], 1));

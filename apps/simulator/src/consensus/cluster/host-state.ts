@@ -18,7 +18,7 @@ export interface StateOwner {
 /** A node's applied state: the state machine in memory, and its checkpoint on disk, which lags behind. */
 export class HostState {
   readonly checkpoint: SimulatedCheckpointStore;
-  /** True while a snapshot is being installed in place of the state. */
+  /** True while this node is replacing its state with a snapshot. */
   isInstalling = false;
   private machine: SimulatedStateMachine;
   private applied: Slot = 0;

@@ -17,11 +17,14 @@ export interface FaultModules {
   readonly events: Counts;
   /** A source of randomness. Each injected fault replaces it with a generator that has the fault's own seed. */
   readonly random: SeededRandom;
-  /** Sends a node many commands at once, so that many slots are undecided when it crashes. */
+  /**
+   * Sends many commands to a node at once. Use it before crashing the node, so that the crash leaves many log slots
+   * undecided.
+   */
   readonly surge: (host: SimulatedHost) => void;
   /**
-   * If true, a node rejoins after a power cut even though its disk lost writes that it had acknowledged, and nobody
-   * notices the loss. Paxos is not safe under this fault.
+   * If true, simulates disks that lie about flushing: a power cut loses acknowledged writes, and the node rejoins
+   * without anyone noticing the loss. Paxos is not safe under this fault.
    */
   readonly liarsReturn: boolean;
 }
@@ -32,8 +35,8 @@ export interface FaultModules {
  */
 export interface FaultContext extends FaultModules, Disaster {
   /**
-   * The hosts of the current consensus group. After a disaster recovery, this and the fields below refer to the new
-   * group.
+   * The hosts of the current consensus group. A simulated disaster recovery replaces the group, and this field then
+   * holds the new group's hosts. The same goes for the fields below.
    */
   readonly hosts: readonly SimulatedHost[];
   readonly checker: Checker;

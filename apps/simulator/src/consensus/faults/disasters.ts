@@ -7,10 +7,11 @@ const WATCH_EVERY_MS = 1;
 
 export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], InjectFault>> = {
   /**
-   * Destroys the group and recovers it from a few surviving members. The aim is to test survivors that disagree. So
-   * first the leader loses messages and crashes, which can make members accept different values for one slot. As soon
-   * as two members disagree, the group is destroyed, and usually those two survive. If no members disagree, the group
-   * is destroyed when the fault ends.
+   * Simulates a disaster that destroys the consensus group, which is then recovered from a few surviving members.
+   *
+   * The aim is to test survivors whose logs disagree. So the leader first loses messages and crashes, which can make
+   * members accept different values for one slot. The disaster strikes as soon as two members disagree, and usually
+   * those two survive. If no disagreement arises, it strikes at the end of the fault's duration.
    */
   recover: (context) => {
     const { clock, lineage, random } = context;

@@ -18,8 +18,8 @@ export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
     return cut(context, pairs([host], context.random.chance(0.5) ? rest : rest.slice(0, 1)));
   },
   /**
-   * Cuts every network link except the links to and from one node. This produces two of the partial partitions in the
-   * OmniPaxos paper: "quorum loss" and "constrained election".
+   * Cuts every network link except those of one node, the hub, so that the other nodes can reach only the hub. The
+   * OmniPaxos paper describes two such scenarios, "quorum loss" and "constrained election".
    */
   hub: (context) => {
     const rest = others(context, [anyone(context)]);

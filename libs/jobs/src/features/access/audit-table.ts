@@ -4,17 +4,18 @@ import { writeOne } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
-// The limits apply separately to each category of audit record, so that a flood of submissions or cancellations can't
-// push out records about tokens.
+// The two limits below apply separately to each category of audit record. That way, a flood of records about job
+// submissions can't push out the records about access tokens.
 export const MAX_AUDIT_RECORDS = 5_000;
 const MAX_CHARACTERS = 4 * 1024 * 1024;
-/** Identical submissions and requests within this time are counted in a single audit record. */
+/** Repeats of the same submission or request within this time share one audit record, which counts them. */
 const FOLD_MS = 60_000;
 
 export class AuditEntry extends Row {
   /**
-   * The record's encoded length, which counts towards the audit log's size limit. It is computed as if `count` were 0.
-   * `count` grows later, and a replica that restores the record from a checkpoint must get the same length.
+   * The length of the encoded audit record, which counts towards the audit log's size limit. The record's repeat
+   * `count` is taken as 0, because it can grow later. Otherwise a replica that restores the record from a checkpoint
+   * would compute a different length than the other replicas.
    */
   readonly characters: number;
 
@@ -32,7 +33,7 @@ export const AUDIT_ROWS: RowKind<AuditEntry, AuditRecord> = {
 };
 
 interface Section {
-  /** Oldest first. */
+  /** The audit records of one category, oldest first. */
   readonly entries: AuditEntry[];
   characters: number;
 }
@@ -41,8 +42,8 @@ interface Section {
 export class AuditTable {
   private readonly sections = new Map<AuditSubject, Section>();
   /**
-   * The newest record for each {@link foldKey}. A repeat of the same action increases that record's count instead of
-   * adding a record.
+   * The newest audit record for each {@link foldKey}, a key that is equal for repeats of the same action. A repeat
+   * increases that record's `count` instead of adding a new record.
    */
   private readonly foldable = new Map<string, AuditEntry>();
   private restored: AuditEntry[] = [];
@@ -117,7 +118,7 @@ function foldKey({ principal, address, action, target, detail }: Omit<AuditRecor
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';
 }
 
-/** Whether the checkpoint record with this key is a page of the audit log. */
+/** True if the checkpoint record with this key holds audit log entries. */
 export function isAuditPage(key: string): boolean {
   return key.startsWith(`${AUDIT_ROWS.letter}/`);
 }

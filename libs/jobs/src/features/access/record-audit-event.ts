@@ -17,8 +17,8 @@ export function recordAuditEvent(
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
-  // Use the command's timestamp if it is later than the state machine's time. That happens while a cluster is paused
-  // after a restore from backup, because the state machine's time stands still then.
+  // Use the later of the state machine's time and the command's timestamp. The state machine's time stands still while
+  // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
   state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
   return reply;

@@ -1,7 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { JobId, JobSpec, Task } from './job.js';
 
-/** The label, environment variable and header that give an `onFailure` job the id of the job that failed. */
+/** The label that tells an `onFailure` job the id of the job that failed. */
 export const FAILED_JOB_LABEL = 'synod.failed-job';
 export const FAILED_JOB_ENV = 'SYNOD_FAILED_JOB_ID';
 export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';

@@ -7,8 +7,8 @@ import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
 /**
- * The most notifications that a cluster may define. There is a limit because each finished job is matched against all
- * of them. All replicas must use the same limit, so changing it needs a new feature level.
+ * The most notification rules that a cluster may have. The number is limited because every finished job is matched
+ * against all rules. All replicas must enforce the same limit, so changing it requires a new feature level.
  */
 const MAX_NOTIFICATIONS = 200;
 

@@ -2,7 +2,8 @@
 export const COMPARISON_SIGNS = '==|!=|>=|<=|=|>|<';
 
 /**
- * Whether the operator holds for two values. `order` is negative if the left value is less, 0 if equal, else positive.
+ * True if the comparison operator `sign`, such as `<=`, holds for two values. `order` is the result of comparing them:
+ * negative if the left value is smaller, 0 if they are equal, and positive if it is larger.
  */
 export function signHolds(sign: string, order: number): boolean {
   if (sign === '!=') return order !== 0;
@@ -14,7 +15,7 @@ export function isOrdering(sign: string): boolean {
   return sign.startsWith('<') || sign.startsWith('>');
 }
 
-/** Parses a bare word or a quoted string. Returns undefined for anything else, such as a second comparison. */
+/** Parses the value in a comparison, which is a bare word or a quoted string. Returns undefined for any other text. */
 export function literalOf(text: string): string | undefined {
   const [, double, single, bare] = /^(?:"([^"]*)"|'([^']*)'|([^\s"'=<>&|]+))$/.exec(text.trim()) ?? [];
   return double ?? single ?? bare;

@@ -13,14 +13,14 @@ export interface ReadyJobs {
 
 /** The ready and running jobs of a queue that have the same `limitKey`, and so share a concurrency limit. */
 class KeyGroup {
-  /** The number of active attempts with this key. */
+  /** The number of active attempts of the jobs that have this group's `limitKey`. */
   active = 0;
   /**
-   * This key's ready jobs that the planner may assign, in order. Together with the active attempts, they never exceed
-   * the per-key limit.
+   * The group's ready jobs that the planner may assign, in queue order. There are only as many as the concurrency limit
+   * for the group's `limitKey` leaves room for.
    */
   readonly open: JobEntry[] = [];
-  /** The ready jobs that are held back until another job with this key finishes. */
+  /** The ready jobs that can't start yet, because this group's `limitKey` has reached its concurrency limit. */
   parked: OrderedSequence<JobEntry, ReadyOrder> | undefined = undefined;
 
   get isEmpty(): boolean {
@@ -48,14 +48,16 @@ export class KeyGroups {
     private readonly ready: ReadyJobs,
   ) {}
 
-  /** The number of ready jobs that the per-key limit holds back, across all keys. */
+  /**
+   * The number of ready jobs in the queue that can't start because their `limitKey` has reached its concurrency limit.
+   */
   get waiting(): number {
     return this.parkedCount;
   }
 
   /**
-   * Explains how the per-key limit holds back a ready or waiting job. Returns undefined if the limit has room for the
-   * job.
+   * Describes why a job can't start under the concurrency limit for its `limitKey`. Returns undefined if that limit
+   * doesn't block the job.
    */
   placeOf(limitKey: string, job: JobEntry): KeyPlace | undefined {
     const { active = 0, open = [], parked } = this.find(limitKey) ?? {};
@@ -66,8 +68,9 @@ export class KeyGroups {
   }
 
   /**
-   * Counts the other limit keys that have a blocked job which is ahead of `job` in the queue. This scans up to
-   * `MAX_SCANNED_KEYS` keys, so use it only to answer a user's query, not while scheduling.
+   * Counts the other `limitKey` values that have a job which is blocked by its concurrency limit and is ahead of `job`
+   * in the queue. This scans up to `MAX_SCANNED_KEYS` keys, so use it only to answer a user's query, not while
+   * scheduling.
    */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
@@ -84,8 +87,8 @@ export class KeyGroups {
   }
 
   /**
-   * Adds a job that became ready. The job is held back at first; the caller must call `settle` to release it if the
-   * limit has room.
+   * Adds a job that has become ready; `key` is its `limitKey`. The job is not offered to the planner yet. Call `settle`
+   * next, which offers it if the key's concurrency limit allows.
    */
   enter(key: string, job: JobEntry): void {
     const group = this.ensure(key);
@@ -118,8 +121,8 @@ export class KeyGroups {
   }
 
   /**
-   * Applies the per-key limit to one key: releases its first ready jobs to the planner, as many as may still start, and
-   * holds back the rest. Call it after any change to the jobs with this key.
+   * Enforces the concurrency limit for one `limitKey`. Offers the planner as many of that key's ready jobs as may still
+   * start, in queue order, and holds back the rest. Call it after any change to the jobs with that key.
    */
   settle(key: string): void {
     const group = this.find(key);
@@ -140,7 +143,7 @@ export class KeyGroups {
     if (group.isEmpty) this.shards[shardOf(key)]?.delete(key);
   }
 
-  /** Yields the groups of all keys. */
+  /** Yields each `limitKey` with the jobs that have it. */
   *groups(): IterableIterator<readonly [key: string, group: KeyGroup]> {
     for (const shard of this.shards) if (shard !== undefined) yield* shard;
   }

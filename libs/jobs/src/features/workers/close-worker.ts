@@ -21,8 +21,8 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   if (worker === undefined) return { type: 'refused', refusal: { code: 'workerUnknown', workerId } };
   if (worker.incarnation > incarnation || worker.state !== 'online') return { type: 'workerClosed' };
 
-  // True if the worker was being drained and has shut down cleanly. Its unstarted attempts are then handed back to the
-  // queue.
+  // True if the worker was being drained and has now shut down cleanly. In that case, the jobs that were assigned to it
+  // but never started go back to their queues.
   const drained = cause === 'left' && worker.scheduled.scheduling === 'draining';
   // A worker that shuts down cleanly has reported every start, so an attempt without a start time never ran.
   const neverBegun = (attempt: AttemptEntry): boolean => cause === 'left' && attempt.startedAtMs === undefined;

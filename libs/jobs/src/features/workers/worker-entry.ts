@@ -15,8 +15,9 @@ const schedulingEntry = record({
   scheduling: workerScheduling,
   evictAtMs: orUndefined(count),
   /**
-   * Set if the worker itself asked for this setting: the restart number of the process that asked. The setting then
-   * ends when the worker restarts. Undefined if the setting survives restarts.
+   * Set if the worker asked for its own scheduling state, such as draining. The value is the incarnation (restart
+   * number) of the worker process that asked, and the state ends when the worker restarts. If undefined, the state
+   * survives restarts.
    */
   incarnation: orUndefined(count),
   reason: text,
@@ -51,14 +52,14 @@ export class WorkerEntry extends Row {
   coordinatorId = '';
   registeredAtMs = 0;
   /**
-   * Orders offline workers by when they went offline; 0 while online. When there are too many, the worker with the
-   * lowest number is forgotten first.
+   * A sequence number that the worker gets when it goes offline; 0 while it is online. When the cluster has too many
+   * offline workers on record, it forgets the one with the lowest number first.
    */
   offlineOrder = 0;
   scheduled = ACTIVE_SCHEDULING;
   /**
-   * Describes the jobs that this worker lost by becoming unreachable. Set when it loses the first one, and cleared when
-   * it comes online again.
+   * Describes the jobs whose attempts were declared lost because this worker became unreachable. It is set when the
+   * first such attempt is declared lost, and cleared when the worker comes online again.
    */
   loss: WorkerLoss | undefined = undefined;
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
@@ -98,8 +99,9 @@ export class WorkerEntry extends Row {
   }
 
   /**
-   * Restores an active job from a checkpoint. Call it in fencing token order. The jobs may exceed the worker's
-   * capacity, because the worker may have restarted with a lower capacity.
+   * Adds a job with an active attempt while the state is loaded from a checkpoint. Add the jobs in the order of their
+   * fencing tokens. The number of jobs may exceed the worker's capacity, because the worker may have restarted with a
+   * lower capacity.
    */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);

@@ -33,7 +33,8 @@ export class Parents {
   }
 
   /**
-   * Updates the parent when a child job is assigned or becomes ready again. Does nothing for a job without a parent.
+   * Records a child job's new state in its parent (a workflow or array), when the child is assigned to a worker or
+   * becomes ready again. Does nothing for a job without a parent.
    */
   childMoved({ part }: JobEntry, state: PartState): void {
     if (part === undefined) return;
@@ -43,9 +44,9 @@ export class Parents {
   }
 
   /**
-   * Records in the parent job that one of its child jobs is finishing. Returns the state in which the child must
-   * finish. That is normally `wanted`, but it is `failed` if later workflow steps need the child's result and the
-   * result can't be stored.
+   * Records in the parent job that one of its child jobs is finishing. Returns the child's final state, which is
+   * normally `wanted`. It is `failed` instead when later workflow steps need a result that can't be stored, for example
+   * because the result is too large.
    */
   childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
@@ -65,7 +66,10 @@ export class Parents {
   }
 }
 
-/** Stores a child's result for later steps. Returns an error message, or an empty string on success. */
+/**
+ * Stores a finished child job's result in its parent, so that later workflow steps can use it. Returns an error
+ * message, or an empty string on success.
+ */
 function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
   const result = job.parts === undefined ? resultText(job.attempts.at(-1)?.end?.result ?? '') : joined(job.parts);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';

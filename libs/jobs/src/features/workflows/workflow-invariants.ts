@@ -5,11 +5,11 @@ import { hasChildren } from './parents.js';
 import type { ParentEntry } from './parents.js';
 
 /**
- * Checks the invariants of workflows and arrays:
+ * Checks the invariants of parent jobs (workflows and arrays) and their child jobs:
  *
- * - W1: A parent outlives its children, and tracks every child that has not finished.
+ * - W1: A parent finishes only after its children, and tracks every child that has not finished.
  * - W2: A running parent is waiting for a child or for a timer.
- * - W3: An array never exceeds its `maxRunning`.
+ * - W3: An array never runs more than `maxRunning` children at once.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
