@@ -56,8 +56,8 @@ export interface WatchOptions {
   readonly parent?: string | undefined;
   /**
    * If set, events are delivered in batches, one every `everyMs` milliseconds. A batch keeps only the latest event for
-   * each job, worker, queue and schedule, and at most 50 events. A full batch is followed by a `changesOmitted` event,
-   * which says that events may have been left out.
+   * each job, worker, queue and schedule, and at most 50 events. A batch that may be incomplete ends with an extra
+   * `changesOmitted` event.
    */
   readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;

@@ -443,8 +443,8 @@ export const unstampedEnvelope = record({
   origin: commandOrigin,
   body: command,
   /**
-   * The caller's network address and access token, used for access checks and the audit log. Available since feature
-   * level 7.
+   * The caller's network address and the id of its access token, used for access checks and the audit log. Available
+   * since feature level 7.
    */
   caller: optional(commandCaller),
 });
