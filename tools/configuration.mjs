@@ -106,8 +106,8 @@ function table(options) {
 
 function defaultOf(text, valueName, unit) {
   if (text === 'required') return '**required**';
-  // A default with spaces is a description, so it isn't formatted as code. Durations and sizes already include their
-  // unit.
+  // A default value that contains spaces is prose, so it isn't formatted as code. For other values, append the option's
+  // unit. Durations and sizes don't need that, because their values already include a unit.
   if (text.includes(' ')) return text;
   return [text === '' ? '' : `\`${text}\``, ['duration', 'size'].includes(valueName) ? '' : unit]
     .filter((it) => it !== '')

@@ -16,7 +16,10 @@ await nxDevkit.createProjectGraphAsync({ exitOnError: true });
 
 const eslint = new ESLint({ cwd: ROOT });
 
-/** Lints a case with oxlint, which needs a real file. oxlint names its rules `plugin(rule)`. */
+/**
+ * Lints one test case with oxlint. The code is written to a temporary file, because oxlint can only read files. oxlint
+ * reports rule names in the form `plugin(rule)`.
+ */
 async function reportedByOxlint({ code }) {
   const folder = mkdtempSync(join(tmpdir(), 'synod-lint-'));
   try {

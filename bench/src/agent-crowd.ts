@@ -57,7 +57,7 @@ function beatInTurns(agents: readonly ThinAgent[]): void {
   let sent = 0;
   setInterval(() => {
     const due = Math.floor(((performance.now() - startedAtMs) * agents.length) / HEARTBEAT_INTERVAL_MS);
-    // After a stall, send at most one heartbeat per agent.
+    // If this process stalled and many heartbeats are overdue, skip all but one per agent.
     sent = Math.max(sent, due - agents.length);
     for (; sent < due; sent += 1) agents[sent % agents.length]?.tick();
   }, TURN_MS);

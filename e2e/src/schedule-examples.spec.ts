@@ -35,7 +35,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     await cluster.stop();
   });
 
-  /** Submits an example, with $OUT as a directory of this test. */
+  /** Submits the example file `name`. The example's jobs write to `$OUT`, which is set to a directory of this test. */
   async function submit(name: string, alter = (text: string): string => text): Promise<void> {
     const path = join(cluster.directory, name);
     writeFileSync(path, alter(readFileSync(join(EXAMPLES, name), 'utf8')).replaceAll('$OUT', out));
@@ -167,10 +167,10 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 
   /**
-   * Submits catch-up.yaml, which has one schedule for each policy on missed runs. The schedule with the policy `latest`
-   * is changed to fire every second and to end `leadMs` from now. Resolves when that schedule has fired twice and still
-   * has several runs ahead. If the machine was too slow for that, starts over with new schedules and twice the
-   * `leadMs`.
+   * Submits catch-up.yaml, which has one schedule for each way of handling missed runs. The schedule with the policy
+   * `latest` is changed to fire every second and to end `leadMs` from now. Resolves when that schedule has fired twice
+   * and still has several runs ahead. On a slow machine the schedule may end too soon. The function then starts over
+   * with new schedules and doubles `leadMs`.
    */
   async function startCatchUp(prefix: string, leadMs: number): Promise<{ policies: string[]; untilMs: number }> {
     const untilMs = Date.now() + leadMs;
@@ -192,8 +192,9 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const ids = cluster.coordinatorIds();
     const killedAtMs = Date.now();
     await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
-    // Keep the coordinators down until the schedule with the catch-up policy `latest` has ended, and even its last run
-    // is overdue. The outage then also lasts longer than the catch-up window of the schedule with the policy `window`.
+    // Keep the coordinators down long enough for two schedules. The one with the catch-up policy `latest` must reach
+    // its end time, and its last run must be overdue. The one with the policy `window` must miss runs that are too old
+    // to be caught up.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();

@@ -52,7 +52,8 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     const times = decidedTimes(ledger);
     const first = times[0] as number;
     expect(times).toEqual(times.map((_, at) => first + at * SECOND));
-    // `counts` covers every second since the schedule was created, whereas `ledger` lists only the last fifty runs.
+    // Expect one run for every second since the schedule was created. Check that against `counts`, because the
+    // schedule's list of past runs (`ledger`) holds only the last fifty.
     const seconds = Math.floor(decidedThroughMs / SECOND) - Math.floor(made / SECOND);
     expect(counts.fired + counts.caughtUp).toBe(seconds);
     expect(counts).toMatchObject({ skipped: 0, missed: 0 });

@@ -58,8 +58,8 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
   }
 
   /**
-   * Applies a fault that makes the worker unhealthy, then removes it. Returns the reason that the worker reported, once
-   * it accepts work again.
+   * Makes the worker unhealthy by calling `begin`, and later repairs it by calling `end`. Waits until the worker
+   * accepts jobs again. Returns the reason that the worker gave for being unhealthy.
    */
   async function withFault(begin: () => void, end: () => void): Promise<string> {
     begin();
@@ -115,8 +115,8 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     const firstEnd = async () => (await cluster.client.get(jobId)).attempts[0]?.finishedAtMs;
     await until('its end', firstEnd).finally(() => limitFiles(1_000));
     const { attempts } = await cluster.client.wait(jobId);
-    // Compare only the distinct attempt states. While the worker is unhealthy it may hand the job back without starting
-    // it, which adds attempts with a repeated state.
+    // Ignore duplicate attempt states. An unhealthy worker may return the job to the cluster unstarted any number of
+    // times, and each time adds another attempt with the same state.
     expect([...new Set(attempts.map(({ state }) => state))]).toEqual(states);
     await until('the worker to take work again', () => scheduling('active'));
   });

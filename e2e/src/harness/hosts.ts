@@ -65,7 +65,10 @@ export class Hosts {
     return join(this.directory, `disk-${name}`);
   }
 
-  /** Makes `name` resolve to the host `to` on all hosts. */
+  /**
+   * Changes name resolution on all simulated hosts, so that the host name `name` points to the IP address of the host
+   * `to`.
+   */
   rename(name: string, to: string): void {
     this.addresses.set(name, this.network.ipOf(this.placeOf(to)));
     this.writeNames();
@@ -137,7 +140,7 @@ export class Hosts {
     writeFileSync(join(this.directory, 'names'), `127.0.0.1 localhost\n${lines.join('')}`);
   }
 
-  /** Translates a host's name to its id in the namespace network. */
+  /** Returns the id, such as `c1`, by which the simulated network knows the host with this name. */
   private placeOf(name: string): string {
     return coordinatorIdsOf(this.names.length)[this.names.indexOf(name)] ?? '';
   }

@@ -18,7 +18,7 @@ export const FOLLOWED = {
     'docs/using/queues.md',
     'docs/using/placement.md',
     'apps/cli/README.md',
-    // This page comes last, because it kills the leader.
+    // Keep README.md last in this list, because its commands kill the cluster's leader.
     'README.md',
   ],
   'workflow-files.spec.ts': ['docs/using/workflows.md'],

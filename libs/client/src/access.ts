@@ -116,8 +116,8 @@ export class AccessClient {
   }
 
   /**
-   * Sets whether the cluster requires tokens. If this call makes tokens required and no admin token exists,
-   * `adminToken` is the secret of a new admin token. Otherwise `adminToken` is empty.
+   * Sets whether the cluster requires access tokens. Requiring tokens without any admin token would lock everyone out,
+   * so in that case an admin token is created. Its secret is returned as `adminToken`, which is otherwise empty.
    */
   async set(mode: AccessMode, options: CallOptions = {}): Promise<{ readonly adminToken: string }> {
     const request = writeSetAccessRequest(checked('SetAccessRequest', { access: mode }));

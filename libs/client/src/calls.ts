@@ -106,8 +106,9 @@ export class Calls {
   }
 
   /**
-   * Runs the call `once` a single time, with the full deadline as its timeout. A cheap read first finds a coordinator
-   * that responds. Use it for calls that are slow, or that must not be repeated automatically.
+   * Runs the function `once` without retrying it. Use this for calls that are slow, or that must not be repeated
+   * automatically. A cheap read request is sent first, to find a coordinator that responds. `once` then runs against
+   * that coordinator, with the full deadline as its timeout.
    * @throws SynodClientError
    */
   async withoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -176,18 +177,21 @@ export function unlessAborted<Answer>(answer: Promise<Answer>, signal: AbortSign
 }
 
 /**
- * The retry state of one operation. It fails over to the next coordinator, backs off after all coordinators were tried,
- * and decides when to give up.
+ * Tracks the failed tries of one operation. After each failure it moves on to the next coordinator. It pauses once all
+ * coordinators have been tried, and it decides when to give up.
  */
 export class Outage {
   private startedAtMs: number;
   private failedTries = 0;
   private timedOutTries = 0;
-  /** The last error from a reachable coordinator. Connection errors from other coordinators must not hide it. */
+  /**
+   * The last error that a coordinator answered with. It is stored separately, so that a later failure to connect to
+   * another coordinator doesn't hide this more informative error.
+   */
   private lastServerError: SynodClientError | undefined;
   /**
-   * The addresses of coordinators that were reached but didn't answer in time. They count as busy, not as unreachable,
-   * until a try at that address fails with an error other than a timeout.
+   * The addresses of coordinators that were reached but didn't answer in time. Such a coordinator is considered busy
+   * rather than unreachable. An address is removed when a try there fails with an error other than a timeout.
    */
   private readonly busy = new Set<string>();
   private readonly backoff: Backoff;
@@ -208,8 +212,9 @@ export class Outage {
   }
 
   /**
-   * Returns the timeout for the next try. It doubles with each timeout so far, and is at least `recentMs`, the time
-   * that recent calls needed. Both are capped at `LONGEST_TRY_MS`. `neededMs` is a minimum that is not capped.
+   * Returns the timeout for the next try. The timeout starts at `FIRST_TRY_MS` and doubles after each try that timed
+   * out. It is raised to `recentMs`, the time that recent calls took, and then capped at `LONGEST_TRY_MS`. The caller
+   * can demand a longer timeout with `neededMs`. The timeout never extends past the call's deadline.
    */
   tryMs(recentMs: number, neededMs = 0): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, recentMs), LONGEST_TRY_MS);
@@ -257,7 +262,7 @@ export class Outage {
     if (this.leftMs() < SHORTEST_TRY_MS) throw this.unavailableError(this.lastServerError ?? fault);
   }
 
-  /** Backs off without counting a failed try. */
+  /** Waits for the next retry delay. Unlike `handleFailure`, it doesn't record a failed try. */
   pause(signal: AbortSignal | undefined): Promise<void> {
     return this.backoff.pause({ signal });
   }

@@ -10,15 +10,18 @@ export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster';
 export interface NotificationSpec {
   /** From 1 to 16 receivers, such as `mailto:ops@example.org`, `slack:https://…` or a webhook URL. */
   readonly to: readonly string[];
-  /** The alerts to send. Defaults to all, or to `failed` and `late` if `queue`, `schedule` or `labels` is set. */
+  /**
+   * The kinds of alert to send. The default is all kinds. If any of the filters `queue`, `schedule` and `labels` is
+   * set, the default is only `failed` and `late`.
+   */
   readonly on?: readonly Trouble[];
   /** `queue`, `schedule` and `labels` restrict the alerts to matching jobs and schedules. */
   readonly queue?: string;
   readonly schedule?: string;
   readonly labels?: Readonly<Record<string, string>>;
   /**
-   * The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. By default, the existing key is kept,
-   * or a new key is generated.
+   * The key that signs webhook requests: `whsec_` followed by 24 to 64 bytes in base64. If omitted, the notification
+   * keeps its current key. A notification that has no key yet gets a generated one.
    */
   readonly signingKey?: string;
 }
@@ -77,7 +80,10 @@ export class Notifications {
     return receivers;
   }
 
-  /** Resends the notification's dead letters and its messages that await a retry. Resolves with their number. */
+  /**
+   * Sends the notification's undelivered messages again now, including those that the cluster had given up on. Resolves
+   * with the number of messages.
+   */
   async redrive(name: string, options: CallOptions = {}): Promise<number> {
     const { redriven } = await this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'redriveNotification', { name }, once),

@@ -19,7 +19,7 @@ export interface SetScheduleOptions extends CallOptions {
    * doesn't exist.
    */
   readonly ifRevision?: number;
-  /** If the call creates the schedule, the schedule starts paused. */
+  /** If true, a newly created schedule starts paused. It has no effect on a schedule that already exists. */
   readonly paused?: boolean;
   /** The file that defines the schedule. Stored with the schedule and its jobs, for information only. */
   readonly file?: string;
@@ -98,8 +98,9 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<void> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    // Pausing may be urgent, so switch quickly to another coordinator if one doesn't respond. That is safe only without
-    // `ifRevision`: the first try may have changed the revision, which would make the retry fail.
+    // Pausing may be urgent, so use `withFailover`, which soon retries on another coordinator. With `ifRevision`, use
+    // the more patient `change` instead. A first try that timed out may still have changed the revision, and the retry
+    // would then fail.
     const how = ifRevision === undefined ? 'withFailover' : 'change';
     await this.calls[how](({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once), options);
   }
@@ -126,8 +127,9 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule once for each of its scheduled times from `fromMs` to `toMs`, inclusive. `overlap` defaults to
-   * `bufferAll`. Like `trigger`, the call is never retried automatically.
+   * Fires a schedule once for each of its scheduled times from `fromMs` to `toMs`, inclusive. `overlap` decides what
+   * happens when an earlier run is still going. It defaults to `bufferAll`, which runs the jobs one after another. The
+   * call is never retried automatically.
    */
   async backfill(
     scheduleId: string,
@@ -144,8 +146,8 @@ export class Schedules {
   }
 
   /**
-   * Returns the next times at which a schedule will fire. `of` is a schedule's id, or a timing such as a cron
-   * expression.
+   * Returns the next times at which a schedule will fire. The parameter `of` is either the id of an existing schedule,
+   * or a cron expression or interval to try out.
    */
   async preview(
     of: string | ScheduleTiming,
@@ -175,7 +177,10 @@ export class Schedules {
     } while (pageToken !== '');
   }
 
-  /** Finds a responsive coordinator by reading the schedule, then runs `call` against it without retries. */
+  /**
+   * Runs `call` exactly once, without retries. It first reads the schedule, only to find a coordinator that responds,
+   * and then sends the call to that coordinator.
+   */
   private async once<Answer>(
     scheduleId: string,
     options: CallOptions,
@@ -195,8 +200,9 @@ export class Schedules {
 }
 
 /**
- * Adds advice to an error after which it is unknown whether the schedule fired. Other errors mean that it didn't fire,
- * and are returned unchanged.
+ * Handles the error of a call that fires a schedule. After `unavailable` or `deadlineExceeded`, the schedule may have
+ * fired anyway, so advice for the user is added to the error. Any other error means that the schedule didn't fire, and
+ * is returned unchanged.
  */
 function unknownOutcome(scheduleId: string, fault: SynodClientError): SynodClientError {
   if (fault.code !== 'unavailable' && fault.code !== 'deadlineExceeded') return fault;

@@ -16,7 +16,10 @@ import { OWN_KEY_LIFETIME_MS } from './own-keys.js';
 import type { JobSpec } from './types.js';
 
 export interface SubmitterOptions {
-  /** The maximum number of jobs per batch, up to 10,000. Defaults to 500. Larger batches are cheaper but slower. */
+  /**
+   * The maximum number of jobs per batch, up to 10,000. Defaults to 500. A larger batch costs less per job, but takes
+   * longer to be acknowledged.
+   */
   readonly maxBatchJobs?: number;
   /** The maximum number of batches that are sent but not yet acknowledged. Defaults to 16. */
   readonly maxInFlightBatches?: number;
@@ -24,20 +27,25 @@ export interface SubmitterOptions {
    * The maximum number of unacknowledged jobs, above which `submit` rejects with `submitterFull`. Defaults to 100,000.
    */
   readonly maxPendingJobs?: number;
-  /** A name that is stored with each job. Defaults to the client's `submitter`. */
+  /**
+   * A name for whoever submits the jobs, which is stored with each job. Defaults to the client's `submitter` option.
+   */
   readonly submitter?: string;
 }
 
 /** The jobs of one `submit` or `submitMany` call. They always stay together in one batch. */
 interface Unit {
   readonly specs: readonly WireJobSpecInput[];
-  /** An estimate of the specs' encoded size. */
+  /** The estimated size of the job specs in `specs` once they are encoded, in bytes. */
   readonly bytes: number;
   resolve(jobIds: readonly string[]): void;
   reject(error: SynodClientError): void;
 }
 
-/** A FIFO queue with amortized constant-time operations, because a hundred thousand submissions may be waiting. */
+/**
+ * A first-in, first-out queue of submissions. Its operations take amortized constant time, which matters because a
+ * hundred thousand submissions may be waiting.
+ */
 class UnitQueue {
   private units: Unit[] = [];
   private head = 0;
@@ -128,8 +136,9 @@ export class Submitter {
         throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
       const wire = specsToWire(specs);
-      // If no jobs were pending, restart the clock that measures how long the cluster has not answered. Otherwise the
-      // idle time would count against the new jobs' deadline.
+      // `outage` measures how long the cluster has not answered, and fails the pending jobs after a deadline. If no
+      // jobs were pending, no answer was expected, so restart that measurement. Otherwise the idle time would count
+      // against the new jobs.
       if (this.pendingJobs === 0) this.outage.reset();
       this.pendingJobs += specs.length;
       this.waiting.push({ specs: wire, bytes: textBytes(specs), resolve, reject });

@@ -24,8 +24,8 @@ function started(size = 3): TestCluster {
 }
 
 /**
- * Proposes each value, and then runs the cluster long enough for every node to store how many disk flushes its peers
- * have done.
+ * Proposes each value, and then lets the cluster run for a while. In that time, every node learns and stores each
+ * peer's count of disk flushes. That count later reveals a disk that was replaced by an older copy.
  */
 function write(cluster: TestCluster, ...values: string[]): void {
   for (const value of values) {

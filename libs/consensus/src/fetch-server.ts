@@ -97,9 +97,9 @@ export class FetchServer {
   }
 
   /**
-   * Sends entries to a lagging peer. The reply also carries this node's promised ballot, which must be on disk first,
-   * so it is sent after the next flush. If a requested slot is unreadable here, pass it as `goneThroughSlot`. The reply
-   * then claims that the log is trimmed through that slot, so that the peer doesn't expect it from this node.
+   * Sends log entries to a lagging peer. The reply waits for the next disk flush, because it includes this node's
+   * promised ballot, which must be on disk first. `goneThroughSlot` is a requested slot that this node can't read, if
+   * any. The reply reports the log as trimmed through that slot, so that the peer stops asking this node for it.
    */
   private reply(to: NodeId, entries: readonly SlotEntry[], goneThroughSlot: Slot = 0): void {
     this.env.outbox.sendAfterFlush(to, {

@@ -7,7 +7,10 @@ export interface PeerStatus {
   readonly nodeId: NodeId;
   /** When the peer last reported its status, by this node's monotonic clock. Undefined before the first report. */
   readonly heardAtMs: number | undefined;
-  /** The peer's wall clock minus this node's at the last report, not corrected for network delay. */
+  /**
+   * How far the peer's wall clock was ahead of this node's when the peer last reported its status. Network delay is not
+   * corrected for.
+   */
   readonly wallOffsetMs: number | undefined;
   readonly chosenThroughSlot: Slot;
   readonly happy: boolean;
@@ -25,11 +28,11 @@ export interface PeerStatus {
 }
 
 /**
- * Whether a learner (a non-voting member) is up to date enough to become a voter. It may lack at most `maxLagSlots`
- * slots, and those slots must still be in the leader's log.
+ * Whether a learner (a non-voting member) is up to date enough to become a voter. Two conditions must hold. The
+ * learner is at most `maxLagSlots` log slots behind, and the slots that it lacks are still in the leader's log.
  *
- * The second condition matters after a restore from a backup. The whole restored state then counts as a single slot
- * that isn't in the log. A learner can thus be only one slot behind and yet have no state at all.
+ * The second condition matters after a restore from a backup. The restored state takes up one slot number, but that
+ * slot has no entry in the log. So a new learner with no state at all would appear to be just one slot behind.
  */
 export function hasCaughtUp(
   learner: NodeId,
@@ -67,13 +70,13 @@ export interface ReplicaStatus {
   readonly imageSlot: Slot;
   readonly needsSnapshot: boolean;
   readonly installingSnapshot: boolean;
-  /** The number of damaged records that await repair. */
+  /** The number of log slots whose entries are damaged on this node's disk and not yet repaired. */
   readonly damagedSlots: number;
   /** The latest set of members that this node knows. */
   readonly set: MemberSet;
   /**
-   * True once this node knows that a quorum of `set` has the log on disk, up to and including the entry that introduced
-   * `set`. From then on, the group no longer needs the members that were removed.
+   * True if the latest membership change is safely stored. That means that a quorum of the members in `set` has the log
+   * on disk up to and including the entry that made the change. From then on, the removed members are no longer needed.
    */
   readonly setIsSettled: boolean;
   readonly openSlots: number;

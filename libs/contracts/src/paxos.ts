@@ -28,8 +28,9 @@ import type {
 import { ContractError } from './errors.js';
 import { integerFromWire, unsignedFromWire } from './integers.js';
 
-// Converts Paxos messages to and from their protobuf form. The commands in log entries are not copied, but remain views
-// into the received buffer. So that whole buffer stays in memory while any of its commands is referenced.
+// Converts Paxos messages to and from their protobuf form. Decoding doesn't copy the commands in log entries: each
+// command is a view into the received buffer. So the whole buffer stays in memory while any of those commands is in
+// use.
 
 export function ballotToWire(ballot: Ballot): WireBallotInput {
   return { round: ballot.round, priority: ballot.priority, nodeId: ballot.nodeId };

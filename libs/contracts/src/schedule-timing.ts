@@ -4,7 +4,7 @@ import { enumCodec } from './enums.js';
 import { enumValue } from './reader.js';
 import type { Violations } from './violations.js';
 
-/** A schedule's timing as given in a request: a cron expression or a fixed interval. */
+/** Says when a schedule fires: by a cron expression, or at a fixed interval. The values are as the client sent them. */
 export type TimingFields =
   | {
       readonly kind: 'cron';
@@ -14,7 +14,10 @@ export type TimingFields =
     }
   | { readonly kind: 'every'; readonly everyMs: number; readonly offsetMs: number };
 
-/** The full path of each timing field in the request, for use in error messages. */
+/**
+ * The full paths of the request fields that say when a schedule fires, such as `timing.cron.expression`. Used in error
+ * messages.
+ */
 export type TimingNames = Readonly<Record<'expression' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs', string>>;
 
 export interface TimingQuery {
@@ -22,7 +25,10 @@ export interface TimingQuery {
   readonly names: TimingNames;
 }
 
-/** A message that gives its timing either in top-level fields or in a nested Timing message. */
+/**
+ * The fields of a request that say when a schedule fires. The cron expression or interval can be given in the nested
+ * `timing` message, or directly in fields such as `cron` and `everyMs`.
+ */
 type Given = Pick<WireScheduleSpec, 'timing' | 'cron' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs'>;
 
 const UNSPECIFIED = 'DST_RULE_UNSPECIFIED';
@@ -35,14 +41,20 @@ export function hasTiming({ timing, cron, everyMs, ...given }: Given): boolean {
   return timing !== null || cron !== undefined || everyMs !== undefined || detailOf(given) !== undefined;
 }
 
-/** Returns the name of a field that is set and only makes sense together with `cron` or `every_ms`, if there is one. */
+/**
+ * Returns the name of the first of `time_zone`, `offset_ms` and `dst` that is set, or undefined if none is. These
+ * fields only make sense together with `cron` or `every_ms`.
+ */
 function detailOf({ timeZone, dst, offsetMs }: Pick<Given, 'timeZone' | 'dst' | 'offsetMs'>): string | undefined {
   if (timeZone !== undefined) return 'time_zone';
   if (offsetMs !== undefined) return 'offset_ms';
   return (dst ?? UNSPECIFIED) === UNSPECIFIED ? undefined : 'dst';
 }
 
-/** Reads a timing in either of its two forms. `path` is the path of the enclosing message. */
+/**
+ * Reads a schedule's cron expression or interval, from the nested `timing` message or from fields such as `cron` and
+ * `everyMs`. `path` locates `given` within the request, for error messages.
+ */
 export function readWhen(given: Given, path: string, violations: Violations): TimingQuery {
   const { timing, cron, timeZone, dst, everyMs, offsetMs } = given;
   const at = (field: string) => (path === '' ? field : `${path}.${field}`);

@@ -45,10 +45,13 @@ const DAY_MS = 86_400_000;
 const PREVIEW_DEFAULT = 10;
 const PREVIEW_MAX = 1_000;
 
-/** A validated SetSchedule request whose timing still has to be checked and serialized by the caller. */
+/**
+ * A SetSchedule request that is validated except for `when`, its cron expression or interval. The caller must check
+ * `when`, serialize it, and pass the text to `command`.
+ */
 export interface SetScheduleQuery {
   readonly when: TimingQuery;
-  /** Builds the command, given the serialized timing. */
+  /** Builds the command that sets the schedule. `timingText` is the serialized cron expression or interval. */
   command(timingText: string): SetSchedule;
 }
 
@@ -164,12 +167,15 @@ export function triggerScheduleFromWire(request: WireTriggerScheduleRequest): Tr
 }
 
 export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap'> {
-  /** Both `fromMs` and `toMs` are inclusive. */
+  /** The start of the period to backfill. The period includes both `fromMs` and `toMs`. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** `nowMs` is the wall-clock time. A backfill can't cover times in the future. */
+/**
+ * Validates a request to run a schedule for a past period. `nowMs` is the current wall-clock time, which is needed to
+ * refuse a period that reaches into the future.
+ */
 export function backfillScheduleFromWire(request: WireBackfillScheduleRequest, nowMs: number): BackfillQuery {
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
@@ -208,7 +214,7 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
 
 export interface CalendarQuery {
   readonly fromMs: number;
-  /** The end of the period, exclusive. */
+  /** The end of the period that the calendar covers, exclusive. */
   readonly toMs: number;
   /**
    * The id of the one schedule to return. If it is empty, all schedules whose ids sort after `afterScheduleId` are

@@ -12,7 +12,10 @@ import {
 import { integer, messageReader } from './reader.js';
 import { pathOf, shown, Violations } from './violations.js';
 
-/** Reads a step's job spec. `isLoop` is true if the step iterates over items, which then determine its array size. */
+/**
+ * Reads the job spec of a workflow step. `isLoop` is true for a `forEach` step, which runs as an array job with one
+ * task for each item of a list.
+ */
 export type StepJobReader = (wire: WireJobSpec, prefix: string, violations: Violations, isLoop: boolean) => JobSpec;
 
 const NAME_RULE = {
@@ -169,7 +172,10 @@ function listed(names: readonly string[], between: string): string {
   return (names.length > MAX_SHOWN_STEPS ? [...names.slice(0, MAX_SHOWN_STEPS), '…'] : names).join(between);
 }
 
-/** Checks a job array's size. It must be set, except with `forEach` or `broadcast`, where it must not be set. */
+/**
+ * Checks the `size` of a job array. With `forEach` or `broadcast`, the size is derived automatically and must be left
+ * out. Any other array must give its size.
+ */
 export function checkArray(
   { array, broadcast }: JobSpec,
   isLoop: boolean,

@@ -71,7 +71,8 @@ export function registryGuard(security: RpcSecurity): (path: string) => CallGuar
 }
 
 /**
- * A caller may only register or deregister itself. Registries are exempt, because they relay requests for other nodes.
+ * Throws if the caller tries to register or deregister a node other than itself. A registry server may do that, because
+ * it forwards requests on behalf of other nodes.
  */
 function checkOwnNode(nodeId: string, call: CallContext): void {
   if (call.identity?.role !== 'registry') checkCallerName(nodeId, call);

@@ -68,21 +68,27 @@ export class Ring {
   private readonly names: (string | undefined)[] = [];
   private readonly freePlaces: number[] = [];
   /**
-   * The ring as a flat array sorted by point: a point, the index of its node, the next point, and so on. Storing each
-   * point next to its node lets a lookup read just one cache line.
+   * The ring's points, as a flat array of pairs sorted by hash: `[hash, nodeIndex, hash, nodeIndex, …]`. Storing each
+   * hash next to its node lets a lookup read just one cache line.
    */
   private entries: Uint32Array = new Uint32Array(0);
-  /** The previous `entries` buffer, which the next change reuses. */
+  /**
+   * The array that was `entries` before the last change to the ring. The next change reuses its memory, to avoid an
+   * allocation.
+   */
   private spare: Uint32Array = new Uint32Array(0);
   /**
    * An index that speeds up searches in `entries`. Hashes are grouped into buckets by their upper bits. For each
    * bucket, this array holds the offset in `entries` of the first point in that bucket or a later one.
    */
   private starts: Uint32Array = new Uint32Array(2);
-  /** Shifting a hash right by this many bits gives its index in `starts`. */
+  /** The number of low bits to drop from a hash to get its bucket. `hash >>> lowBits` is an index into `starts`. */
   private lowBits = 31;
   private table: OwnerTable = NO_TABLE;
-  /** A countdown of lookups. When it reaches zero, `table` is built to make later lookups faster. */
+  /**
+   * How many more key lookups must happen before `table` is built. That table makes lookups faster, but is expensive to
+   * build.
+   */
   private lookupsToTable = 0;
   /**
    * Lets a search around the ring skip nodes that it has already seen. Each search has a serial number (`walk`). For
@@ -124,8 +130,9 @@ export class Ring {
     let at = 0;
     let previous = -1;
     for (const point of node.points) {
-      // Find the entry that has both this point and this node, because other nodes may have an equal point. If this
-      // node has the same point twice, resume the search after the entry that was just removed.
+      // Find this node's entry for `point`. Another node may have a point with the same value, so check the entry's
+      // node too. This node may also have the same point twice. In that case, continue after the entry found in the
+      // previous iteration.
       at = point === previous ? at + 2 : this.indexOf(point, at);
       while (entries[at + 1] !== node.at) at += 2;
       copy.upTo(at);
@@ -141,7 +148,7 @@ export class Ring {
     return true;
   }
 
-  /** The node that the key belongs to; undefined without nodes. */
+  /** Returns the id of the node that owns the key, or undefined if the ring has no nodes. */
   owner(key: string): string | undefined {
     const hash = murmur3Signed(key, this.keySeed);
     const place = placeIn(this.table, hash);
@@ -218,7 +225,7 @@ export class Ring {
     return new Map([...this.nodes.keys()].sort(compareIds).map((nodeId) => [nodeId, shareOf(nodeId)]));
   }
 
-  /** Where the key lies on the circle, from 0 to below 1. */
+  /** Returns the key's position on the hash ring, as a fraction that is at least 0 and less than 1. */
   placeOf(key: string): number {
     return this.hashOf(key) / 2 ** 32;
   }
@@ -246,7 +253,10 @@ export class Ring {
     this.table = ownerTable(this.entries, this.names.length);
   }
 
-  /** Index of the first point at or after the hash, around the circle. */
+  /**
+   * Returns the offset in `entries` of the first ring point at or after `hash`. Past the last point, it wraps around to
+   * the first.
+   */
   private successor(hash: number): number {
     const { entries } = this;
     let at = this.starts[hash >>> this.lowBits] as number;
@@ -255,8 +265,8 @@ export class Ring {
   }
 
   /**
-   * Searches `entries` from index `from` for the first point that is at least `point`. Returns its index, or the
-   * array's length if there is none.
+   * Returns the offset in `entries` of the first ring point whose hash value is at least `point`. The search starts at
+   * the offset `from`. Returns the array's length if there is no such point.
    */
   private indexOf(point: number, from: number): number {
     const { entries } = this;
@@ -297,8 +307,8 @@ export class Ring {
   private pointsOf(nodeId: string, weight: number): Uint32Array {
     const { virtualNodes, seed } = this.options;
     const points = new Uint32Array(Math.max(1, Math.round(virtualNodes * weight)));
-    // Each point has its own hash seed. The multiplication puts these seeds far apart, which makes the hashes more
-    // independent.
+    // Compute each point by hashing the node's id with a different seed. Multiplying the point's number by a large
+    // constant puts the seeds far apart, which makes the hashes more independent.
     for (let at = 0; at < points.length; at += 1) points[at] = murmur3(nodeId, seed + Math.imul(at + 1, 0x9e3779b1));
     return points.sort();
   }
@@ -335,16 +345,18 @@ export class Ring {
   }
 
   /**
-   * Installs a new `entries` array, and updates `starts`, the index into that array. `changed` lists the points that
-   * were added or removed. `step` is how far each such point shifts the later entries: 2 if added, -2 if removed.
+   * Replaces the ring's `entries` array, and updates `starts`, the search index for that array. `changed` lists the
+   * ring points that were added or removed. Each point takes two array elements, so `step` is 2 for added points and -2
+   * for removed ones.
    */
   private take(entries: Uint32Array, changed?: Uint32Array, step = 0): void {
     this.spare = new Uint32Array(this.entries.buffer);
     this.entries = entries;
     this.table = NO_TABLE;
     const count = entries.length / 2;
-    // The fast lookup table is expensive to build, and pays off only after about one lookup per point. So build it only
-    // after that many lookups. A ring that changes constantly then never wastes time on it.
+    // Delay building the fast lookup table until there have been as many lookups as the ring has points. The table is
+    // expensive to build, and pays off only after about that many lookups. A ring that changes constantly thus never
+    // builds it.
     this.lookupsToTable = count;
     // Choose how many upper bits of a hash select its bucket in `starts`. Aim for one to two buckets per point.
     const bits = Math.min(24, 32 - Math.clz32(Math.max(2, count) - 1));

@@ -33,7 +33,7 @@ function clusterKeyOf(path: string): ClusterKey {
   return key;
 }
 
-/** The cluster key named in these settings, if any. */
+/** Loads the cluster's shared secret from the file `clusterKeyFile`. Returns undefined if no file is configured. */
 export function clusterKeyIn({ clusterKeyFile: path }: RpcSecurity): ClusterKey | undefined {
   return path === undefined || path === '' ? undefined : clusterKeyOf(path);
 }

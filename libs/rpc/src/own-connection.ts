@@ -10,10 +10,11 @@ interface AnyCall {
 
 /**
  * Makes one call on a dedicated connection, which is closed when the call ends. Use it for streams whose reader may be
- * slow: a stalled stream fills its connection's flow-control window and would block every other call on it.
+ * slow. On a shared connection, a stalled stream would fill the flow-control window and block every other call.
  *
- * The client must not be closed earlier. A message counts as written once grpc-js has buffered it, and closing a client
- * that is still connecting drops the call and all buffered messages. Throws as {@link connect} does.
+ * The connection must stay open until the call ends, even if all messages seem to be written. grpc-js reports a
+ * message as written as soon as it is buffered, and closing a connection that isn't established yet discards that
+ * buffer. Throws the same errors as {@link connect}.
  */
 export function callOnOwnConnection<C extends Client, Call extends AnyCall>(
   service: ServiceConstructor<C>,

@@ -63,7 +63,10 @@ export function failedPrecondition(reason: string, message: string, extras?: Rpc
   return rpcError('FAILED_PRECONDITION', reason, message, extras);
 }
 
-/** An error for an unknown outcome. The caller should retry the same call, on this server or another. */
+/**
+ * Creates an UNAVAILABLE error, which means that the call may or may not have taken effect. The client should retry the
+ * same call, on this server or another.
+ */
 export function unavailable(reason: string, message: string, extras?: RpcErrorExtras): RpcError {
   return rpcError('UNAVAILABLE', reason, message, extras);
 }
@@ -91,15 +94,19 @@ export type RpcSetupFacts =
   | { readonly code: 'addressUnavailable'; readonly address: string }
   | { readonly code: 'addressInvalid'; readonly address: string }
   /**
-   * A required TLS file is not configured. A certificate and its key must be given together, and a TLS server needs
-   * both. If the server's certificate states a Synod identity, a CA file is required too.
+   * A required TLS file is not configured, and `missing` names its option. A certificate and its key must be given
+   * together, and a TLS server needs both. A server also needs a CA file if its certificate identifies it as a Synod
+   * process, such as a coordinator.
    */
   | { readonly code: 'tlsIncomplete'; readonly missing: 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' }
   | { readonly code: 'tlsFileUnreadable'; readonly option: string; readonly path: string }
-  /** The files can be read, but TLS can't use them. */
+  /** The TLS certificate and key files can be read, but their contents are not usable. */
   | { readonly code: 'tlsInvalid' }
   | { readonly code: 'tlsExpired'; readonly path: string }
-  /** The certificate is for a different role or id than this process has. */
+  /**
+   * The TLS certificate was issued to a different Synod process. It states another kind of process (such as agent
+   * instead of coordinator) or another id.
+   */
   | { readonly code: 'tlsForAnother'; readonly path: string }
   /** The key file is missing or readable by other users, or the key is too short. */
   | { readonly code: 'clusterKeyUnusable'; readonly path: string }

@@ -42,9 +42,9 @@ export async function releaseBallastIfFull(directory: string, options: BallastOp
 }
 
 /**
- * Creates the file that reserves disk space, unless it exists or would leave the disk `low` on space. Call it after
- * formatting a directory and then periodically, never concurrently. Rejects with the file system's error, and then
- * leaves no partial file.
+ * Creates the ballast file, which reserves disk space for emergencies. Does nothing if the file exists, or if creating
+ * it would leave the disk low on space. Call it after formatting a directory and then periodically, never concurrently.
+ * On failure it removes the partial file and rejects with the file system's error.
  */
 export async function createBallastIfRoom(directory: string, options: BallastOptions = {}): Promise<BallastState> {
   const file = join(directory, BALLAST_FILE);
@@ -78,8 +78,8 @@ async function fill(path: string, bytes: number): Promise<void> {
  * doesn't delay the node's log writes as filling the file would.
  */
 async function reserve(path: string, bytes: number): Promise<boolean> {
-  // Check the result, not the exit status: `fallocate` may be missing, and some file systems succeed without
-  // allocating.
+  // Ignore the exit status of `fallocate`, and check afterwards how much space the file really occupies. The program
+  // may be missing, and on some file systems it reports success without allocating anything.
   const ended = new Promise((end) => execFile('fallocate', ['-l', String(bytes), path], { env: process.env }, end));
   await ended.catch(() => undefined);
   return (await allocatedBytes(path)) >= bytes;

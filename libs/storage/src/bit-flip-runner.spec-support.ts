@@ -6,7 +6,10 @@ export const FLIPS = Number(process.env['SYNOD_BIT_FLIPS'] ?? 150);
 const PAGE_BITS = 4096 * 8;
 const HEADER_BITS = 160 * 8;
 
-/** Picks bits to flip: a third anywhere, a third in page headers, and a third in the two meta pages. */
+/**
+ * Picks random bits to corrupt in an LMDB file. A third are anywhere in the file, a third in page headers, and a third
+ * in the file's first two pages, which hold LMDB's metadata.
+ */
 export function chooseBits(fileBytes: number, count: number): number[] {
   const random = generator(Number(process.env['SYNOD_BIT_FLIP_SEED'] ?? FLIP_SEED));
   const pages = fileBytes / 4096;

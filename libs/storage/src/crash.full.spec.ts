@@ -26,7 +26,8 @@ async function appendAndKill(directory: string, seed: number, from: number, batc
 }
 
 /**
- * Checks that the log holds a prefix of the batches that includes all acknowledged ones. Returns the prefix's length.
+ * Checks the log after the writing process was killed. The log must hold the first N batches that the process appended,
+ * with no gaps. That must include every batch that the process reported as written. Returns N.
  */
 async function checkAfterCrash(directory: string, seed: number, acknowledged: number): Promise<number> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('other'), onFatal: () => undefined });

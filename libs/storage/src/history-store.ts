@@ -14,8 +14,8 @@ export interface HistoryBlock extends BlockKey {
   /** When the last of the jobs finished, in Unix milliseconds. */
   readonly finishedAtMs: number;
   /**
-   * Identifies the block's jobs, with two consecutive numbers for each job: the log slot in which it was submitted, and
-   * its index within that slot.
+   * Identifies the block's jobs, as a flat list of pairs: `[slot, index, slot, index, …]`. `slot` is the log slot in
+   * which a job was submitted, and `index` is the job's position among the jobs of that slot.
    */
   readonly jobs: readonly number[];
   /**
@@ -24,11 +24,11 @@ export interface HistoryBlock extends BlockKey {
    * share a term.
    */
   readonly terms: ReadonlyMap<number, readonly number[]>;
-  /** The jobs' records, in the caller's encoding. */
+  /** The encoded records of the block's jobs. The store treats them as opaque bytes. */
   readonly records: Uint8Array;
 }
 
-/** A block as it is sent from one member to another. */
+/** A block of finished jobs in the form in which one coordinator sends it to another. */
 export type BlockRecords = Pick<HistoryBlock, 'slot' | 'part' | 'records'>;
 
 /** A search query as an AND of ORs: a job matches if it has at least one term from each inner list. */
@@ -40,26 +40,29 @@ export interface FoundJobs {
   readonly next: number | undefined;
 }
 
-/** A job and the newest block that contains it. */
+/**
+ * A finished job, and the newest storage block that holds a record of it. A job that was retried can have records in
+ * several blocks.
+ */
 export interface ListedJob extends JobPlace {
   readonly block: BlockKey;
 }
 
-/** A range of blocks that other members have and this member lacks. */
+/** A range of blocks of finished jobs that this coordinator lacks, and that it must fetch from other coordinators. */
 export interface MissingBlocks {
   readonly from: BlockKey;
   /** The last slot of the missing range, inclusive. */
   readonly throughSlot: number;
   /**
-   * The id of the member to ask first for the missing blocks. It is the member whose snapshot this node installed; the
-   * blocks are missing because that snapshot skipped their slots.
+   * The id of the coordinator to ask first for the missing blocks. This node installed a snapshot from that coordinator
+   * instead of applying the log entries, which is why the blocks are missing here.
    */
   readonly preferredId: string;
 }
 
 /**
- * Describes which blocks of finished jobs a history store holds: all blocks up to `throughSlot`, except those in the
- * `missing` range.
+ * Describes which finished jobs a history store holds. Jobs are stored in blocks, keyed by log slot. The store has all
+ * blocks up to the log slot `throughSlot`, except those in the `missing` range.
  */
 export interface HistoryExtent {
   readonly throughSlot: number;
@@ -67,13 +70,16 @@ export interface HistoryExtent {
 }
 
 export interface HistoryBounds {
-  /** When old jobs are deleted because there are too many, at least this many are kept. */
+  /**
+   * The number of finished jobs to keep. Above this number, the oldest jobs are deleted, but never so many that fewer
+   * remain.
+   */
   readonly maxJobs: number;
   /** Jobs that finished before this time (Unix milliseconds) are pruned. */
   readonly finishedBeforeMs: number;
   /**
-   * Blocks from this slot on are never pruned, whatever the limits on count and age. Slightly older blocks may be kept
-   * too, because blocks that were written together are deleted together.
+   * A log slot. Jobs that finished in this slot or later are never deleted, whatever the limits on count and age.
+   * Slightly older jobs may be kept too, because jobs that were written in one transaction are deleted together.
    */
   readonly keptFromSlot?: number;
 }
@@ -89,9 +95,9 @@ export interface HistoryStore {
   /** The number of jobs in all blocks. */
   readonly jobCount: number;
   /**
-   * Writes blocks in one durable transaction. The blocks must be new and sorted by key, and no stored block may sort
-   * between them. `change` updates the record of which blocks the store holds: it receives the old extent and returns
-   * the new one.
+   * Writes blocks of finished jobs in one durable transaction. The blocks must be new and sorted by key. No block
+   * already in the store may have a key between the first and the last of them. `change` receives the store's old
+   * `extent` (the range of blocks that it holds) and returns the new one.
    */
   write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void>;
   /** Returns the blocks that contain this job, newest first. */
@@ -99,21 +105,23 @@ export interface HistoryStore {
   /** Lists jobs older than `below`, newest first. Without `below`, starts at the newest job. */
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[];
   /**
-   * False until {@link index} has added search terms to a history written by an earlier version. Until then, searches
-   * would miss jobs.
+   * True if the search index covers all stored jobs. Older Synod versions stored jobs without indexing them. After an
+   * upgrade this is therefore false, and searches would miss jobs, until {@link index} has finished.
    */
   readonly isIndexed: boolean;
   /**
-   * Returns one page of the jobs that match `terms`, newest first.
+   * Returns one page of the finished jobs that match the search `terms`, newest first. Only jobs older than the job
+   * `below` are returned.
    *
-   * For the first page, pass undefined as `from`; the search then starts with the newest job that is older than
-   * `below`. For later pages, pass the previous page's `next`. A page may be empty even if more follow. A job that
-   * finished more than once (after a retry) also matches by the terms of its earlier records.
+   * `from` is the page cursor. Pass undefined for the first page, and the previous page's `next` for later pages. A
+   * page may be empty even if more pages follow.
+   *
+   * A job that was retried has one record for each time that it finished. The job is returned if any record matches.
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
   /**
-   * Adds the blocks that an earlier version wrote without search terms to the search index. This may take minutes. It
-   * yields to other work meanwhile, and stops when the store is closed.
+   * Completes the search index by adding the jobs that older Synod versions stored without indexing them. This may take
+   * minutes. It yields to other work meanwhile, and stops when the store is closed.
    */
   index(describe: (block: BlockRecords) => HistoryBlock): Promise<void>;
   /** Returns a block's records, or undefined if the block is missing or damaged. */

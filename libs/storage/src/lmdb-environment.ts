@@ -25,8 +25,8 @@ export function peekUint32(tree: Tree, key: Buffer): number | undefined {
 }
 
 /**
- * A consistent view of the trees at one moment. While it is open, LMDB can't reuse the pages that it may need, so the
- * file grows.
+ * A read transaction: a consistent view of all databases at one moment. Close it soon. While it is open, LMDB can't
+ * reuse the disk pages that this view refers to, so writes make the file grow.
  */
 export interface EnvironmentReading {
   get(tree: Tree, key: Buffer): Buffer | undefined;
@@ -55,14 +55,17 @@ export interface Environment<Name extends string> {
 /** Collects the writes of one transaction. */
 export interface WriteSink {
   put(tree: Tree, key: Buffer, value: Buffer): void;
-  /** Like `put`, for a key higher than all others in the tree. LMDB then fills pages instead of splitting them. */
+  /**
+   * Like `put`, but `key` must be higher than all existing keys in the database. This saves space, because LMDB can
+   * fill each page completely instead of splitting it in half.
+   */
   append(tree: Tree, key: Buffer, value: Buffer): void;
   remove(tree: Tree, key: Buffer): void;
   clear(tree: Tree): void;
 }
 
 export interface EnvironmentOptions<Name extends string> {
-  /** A directory used by this environment alone. */
+  /** The directory for the LMDB files. Nothing else may use it. */
   readonly path: string;
   readonly treeNames: readonly Name[];
   readonly mapSizeBytes: number;
@@ -131,7 +134,8 @@ async function commit(root: RootDatabase<Buffer, Buffer>, write: (sink: WriteSin
   const appended: Promise<boolean>[] = [];
   const sink: WriteSink = {
     put: (tree, key, value) => void quiet(tree.put(key, value)),
-    // The declared type of `put` lacks the options that lmdb's README documents. `append` maps to MDB_APPEND.
+    // The cast is needed because lmdb's type declaration for `put` lacks the options that its README documents. The
+    // `append` option sets LMDB's MDB_APPEND flag.
     append: (tree, key, value) =>
       void appended.push(quiet((tree.put as unknown as PutWithOptions)(key, value, { append: true }))),
     remove: (tree, key) => void quiet(tree.remove(key)),
@@ -150,7 +154,8 @@ async function commit(root: RootDatabase<Buffer, Buffer>, write: (sink: WriteSin
 type PutWithOptions = (this: void, key: Buffer, value: Buffer, options: { append: true }) => Promise<boolean>;
 
 /**
- * Keeps a single write's promise from becoming an unhandled rejection. The transaction's promise reports the failure.
+ * Ignores the rejection of one write's promise, which would otherwise be an unhandled rejection. No error is lost,
+ * because the promise of the enclosing transaction rejects too.
  */
 function quiet(promise: Promise<boolean>): Promise<boolean> {
   promise.catch((error: unknown) => causeOf(error));

@@ -165,7 +165,8 @@ class LmdbHistoryStore implements HistoryStore {
       await this.#step(() => {
         const end = some.next === undefined ? { indexedThroughSlot: wholeThroughSlot(this.head) } : {};
         const change = (sink: WriteSink): void => {
-          // Skip batches of records that were deleted for their age while their search terms were being computed.
+          // Skip any batch of job records that no longer exists. Old batches may have been deleted while this function
+          // was computing their search terms.
           for (const { key, written, terms } of some.writes.filter((it) => trees.writes.doesExist(it.key))) {
             this.#putTerms(sink, terms, key);
             sink.put(trees.writes, key, toJson({ ...written, terms: namesOf(terms) }));
@@ -243,8 +244,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /**
-   * Returns the key of the earliest stored batch of records that may contain jobs that finished at or after log slot
-   * `slot`.
+   * Finished jobs are stored in batches, one per write transaction. Returns the key of the first batch that may contain
+   * a job that finished in log slot `slot` or later.
    */
   #writeAt(slot: number): Buffer {
     const start = blockKey({ slot, part: 0 });
@@ -264,9 +265,9 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /**
-   * Yields the entries of the index by job id, from row number `highest` down to `lowest`. A row number stands for a
-   * range of log slots in which jobs were submitted. Each stored batch of records has its own entry for a row, and the
-   * newest batch's entry comes first.
+   * Reads the index that maps job ids to stored records. The index is divided into numbered rows, each covering the
+   * jobs submitted in one range of log slots. Yields the rows from `highest` down to `lowest`. A row is yielded once
+   * for each write transaction that added jobs to it, newest transaction first.
    */
   *#rows(highest: number, lowest: number): Generator<{ row: number; entries: Buffer }> {
     this.#assertOpen();

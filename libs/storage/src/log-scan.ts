@@ -17,13 +17,16 @@ import {
 
 export interface LogScan {
   /**
-   * The digests that must be rewritten to record the damage that the scan found, by block number. A digest lists the
-   * checksums of one block of log slots.
+   * The corrected digests that the caller must write to disk, by block number. A digest lists the entry checksums of
+   * one block of log slots. The corrected ones mark the damaged slots that the scan found.
    */
   readonly repaired: ReadonlyMap<number, SlotDigest>;
-  /** Whether any untrimmed slot is damaged, so that its content is unknown. */
+  /** True if any slot that is still in the log is damaged, so that its content is unknown. */
   readonly hasUnknown: boolean;
-  /** The sum of the checksums of all digest records, as it will be once the digests in `repaired` are on disk. */
+  /**
+   * A checksum over the whole log. Each block of log slots has a digest record, and this is the sum of those records'
+   * checksums. It already includes the corrected digests in `repaired`, which are not on disk yet.
+   */
   readonly digestSum: number;
 }
 
@@ -93,8 +96,9 @@ function allUnknown(block: number, manifest: Manifest): SlotDigest {
 }
 
 /**
- * Marks every slot in the digest's block as having unknown content. Always returns true, meaning "changed". Even slots
- * that the digest lists as empty are marked: the digest may be outdated, so they may have been filled since.
+ * Marks the content of every log slot in one block as unknown. `digest` is the block's list of entry checksums, and
+ * can't be trusted. Even a slot that the digest lists as empty is marked, because an entry may have been written there
+ * since. Always returns true, which tells the caller that the digest changed.
  */
 function forgetAll(digest: SlotDigest, manifest: Manifest): boolean {
   for (const slot of slotsOf(digest.block, manifest)) digest.markUnknown(slot);

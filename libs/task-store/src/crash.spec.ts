@@ -18,7 +18,10 @@ beforeAll(() => {
 
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Runs the child until record `last` is acknowledged, and kills it. Returns the last acknowledged record. */
+/**
+ * Starts a child process that writes numbered records, beginning with `from`. Kills the process once it has confirmed
+ * writing record `last`. Returns the number of the last confirmed record.
+ */
 async function putAndKill(data: string, from: number, last: number): Promise<number> {
   const child = spawn(process.execPath, [program, data, String(from)], {
     env: { ...process.env, NODE_PATH: modules },
@@ -46,7 +49,7 @@ test('kill -9 in the midst of puts and prunes: what was acknowledged is there, a
       const blob = await store.getBlob(`${jobId}/log`);
       if (finishedAtMs <= acknowledged || blob !== undefined) {
         const expected = Buffer.alloc((finishedAtMs % 5) * 50_000, finishedAtMs);
-        // Avoid toEqual, which takes a second for each blob.
+        // Compare with `Buffer.equals`, because Jest's `toEqual` takes a second for each of these large buffers.
         expect(blob !== undefined && expected.equals(blob)).toBe(true);
       }
     }

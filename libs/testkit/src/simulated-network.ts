@@ -35,9 +35,12 @@ export interface NetworkCounts {
   duplicated: number;
   reordered: number;
   replayed: number;
-  /** Messages lost because their link was cut. */
+  /** The number of messages that were lost because their link was cut. */
   cut: number;
-  /** Messages held back because their link was clogged. */
+  /**
+   * The number of messages that were delayed because their link was clogged. A clogged link holds all messages until it
+   * is restored.
+   */
   clogged: number;
 }
 
@@ -48,9 +51,15 @@ interface Link {
   cut: boolean;
   clogged: boolean;
   readonly held: (Uint8Array | string)[];
-  /** A sample of the messages sent on this link, from which replays are picked. */
+  /**
+   * Some of the messages that were sent on this link. The network picks from them when it delivers an old message
+   * again.
+   */
   readonly sample: (Uint8Array | string)[];
-  /** The arrival time of the latest message that was not reordered. */
+  /**
+   * The arrival time of the latest message that was sent in order on this link. Later messages arrive no earlier,
+   * unless they are picked for reordering.
+   */
   lastArrivalMs: number;
 }
 

@@ -1,4 +1,5 @@
-// Deliberate bugs in which a node acts as if data were on disk when it is not (pitfalls P1, P2, P3, P12, P13 and P16).
+// Deliberate bugs (mutants) in which a node acts as if data were on disk when it is not. They belong to the bug
+// categories P1, P2, P3, P12, P13 and P16 in docs/internals/mutants.md.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 

@@ -23,9 +23,12 @@ const withQueue = { queue: 'mail', revision: 3 };
 
 interface Row {
   readonly before?: () => Promise<unknown>;
-  /** Expected in the table output, on stdout or stderr. */
+  /** Text that the command should print, on stdout or stderr, when it uses the default table format. */
   readonly text: string | RegExp;
-  /** Expected in the output with `--output json`. Undefined if the command prints the same text as for tables. */
+  /**
+   * The value that the command should print with `--output json`. Undefined if `--output json` doesn't change what the
+   * command prints.
+   */
   readonly json?: unknown;
   /** The expected exit status. Default: 0. */
   readonly status?: number;

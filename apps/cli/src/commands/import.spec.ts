@@ -137,7 +137,7 @@ describe('import crontab', () => {
   it('keeps and reports later changes to a schedule; flags take precedence', async () => {
     await imported('web', 'MAILTO=a@example.org\n@daily backup');
     const set = cluster.known.get('web.backup');
-    // The defaults that the cluster fills in for every job.
+    // `filledIn` holds the default values that the cluster adds to every job spec.
     const filledIn = {
       queue: 'default',
       lostAfterMs: 10_000,

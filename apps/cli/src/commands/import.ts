@@ -19,14 +19,16 @@ import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
 interface ImportFlags {
-  /** False when `--no-system` is given. */
+  /** True with `--system`, which says that the crontab has a user column. False with `--no-system`. */
   readonly system?: boolean;
   readonly pin?: 'host' | 'any';
   readonly host?: string;
   readonly prefix?: string;
   readonly timeZone?: string;
   readonly queue?: string;
-  /** False when `--no-user` is given. */
+  /**
+   * The user that the jobs run as, from `--user`. False with `--no-user`, which runs them as the worker agent's user.
+   */
   readonly user?: string | false;
   readonly overlap?: OverlapPolicy;
   readonly timeout?: number;
@@ -39,7 +41,11 @@ interface ImportFlags {
 interface ImportedLine {
   readonly line: number | null;
   readonly scheduleId: string | null;
-  /** One of: created, updated, unchanged, planned, kept, refused, left, deleted. */
+  /**
+   * What the import did with the schedule: `created`, `updated`, `unchanged`, `refused` or `deleted`. `planned` is a
+   * change that a dry run would make. `kept` means that a user recreated the schedule, so it wasn't overwritten. `left`
+   * means that the schedule still runs although its crontab line was removed.
+   */
   readonly change: string;
   readonly detail: string;
   readonly spec?: ScheduleSpec;
@@ -143,8 +149,8 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
 }
 
 /**
- * Parses the crontab. If the file seems to have a user column and neither `--system` nor `--no-system` is given, throws
- * a usage error that asks for one.
+ * Parses the crontab. A system crontab has a column with user names, and `--system` or `--no-system` says whether this
+ * file is one. Throws a usage error if the file looks like a system crontab and both flags are missing.
  */
 function crontabOf(file: string, text: string, { system }: ImportFlags): Crontab {
   const { isUser, isProgram } = hostNames();

@@ -52,7 +52,8 @@ export function addLines(job: UsageCommand, session: CliSession): void {
 }
 
 /**
- * Fetches pages until it has the requested number of lines or the output ends. A single response may hold fewer lines.
+ * Fetches the requested number of lines of a job's output, or fewer if the output ends first. This may take several
+ * requests, because the size of one response is limited.
  */
 async function gather({ client }: CliSession, jobId: string, query: LinesQuery): Promise<JobLines> {
   const wanted = query.tail ?? query.limit ?? DEFAULT_LINES;
@@ -61,7 +62,7 @@ async function gather({ client }: CliSession, jobId: string, query: LinesQuery):
   while (found.more && found.lines.length < wanted) {
     const edge = backwards ? 'from' : 'to';
     const place = { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] };
-    // Drop a last line that the page cuts off. The next page returns that line again.
+    // A page of output may end in the middle of a line. Drop that partial line, because the next page returns it again.
     const settled = backwards ? found.lines : found.lines.filter((line) => line.position < found[line.stream].to);
     const next = await client.lines(jobId, {
       ...query,

@@ -47,8 +47,8 @@ async function nonCoordinator(security: RpcSecurity): Promise<string> {
 }
 
 /**
- * Starts a proxy to a coordinator that closes the connection on the client's second message, in the middle of the first
- * call.
+ * Starts a proxy in front of the server at `address`. The proxy closes each connection when the client sends data for
+ * the second time, which is in the middle of the client's first call.
  */
 function breaksOff(address: string): Promise<string> {
   const port = Number(address.split(':')[1]);
@@ -91,7 +91,7 @@ interface Fault {
   /** Starts the faulty server and returns its address. */
   readonly at: () => Promise<string> | string;
   readonly says: (address: string) => string;
-  /** Environment variables to set in addition to the address. */
+  /** Returns the environment variables to set for the CLI, in addition to the one with the coordinator's address. */
   readonly env?: () => Record<string, string>;
   readonly needsTls?: boolean;
 }
@@ -179,9 +179,9 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
     Object.entries(faults).filter(([, { needsTls }]) => needsTls !== true || hasOpenssl);
 
   /**
-   * Runs the commands against a faulty server, and returns those that printed an unexpected error message. They run
-   * concurrently, because each retries for a few seconds. Every eight commands get their own server, because a single
-   * server would be too slow to accept all the connections.
+   * Runs CLI commands against a faulty server, and returns the commands that printed an unexpected error message. The
+   * commands run concurrently, because each one retries for a few seconds. One server is started for every eight
+   * commands, because a single server would be too slow to accept all the connections.
    */
   const unexpectedMessages = async ({ at, says, env }: Fault, commands: readonly string[]) => {
     const servers: (Promise<string> | string)[] = [];

@@ -80,8 +80,9 @@ function limitsOf(job: JobSpec): object {
 }
 
 /**
- * Carries the job's secret settings over to the freshly imported job. If the crontab sets a variable that is marked as
- * secret, the crontab's value is used. A variable that is read from a secret file keeps coming from that file.
+ * When a crontab is imported again, copies the existing job's secret settings to the newly imported job, `fresh`. A
+ * variable that is marked as secret stays marked, but a value from the crontab replaces its old value. A variable that
+ * is read from a secret file ignores the crontab's value.
  */
 function secretsOf({ exec }: JobSpec, fresh: JobSpec): object {
   const { env = {}, secrets, secretEnv, secretStdin } = exec ?? {};

@@ -30,8 +30,8 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  // A test that failed halfway must leave no processes behind. The first Ctrl-C stops them, and the second kills
-  // them.
+  // Stop any processes that a failed test left running. Press Ctrl-C twice: the first press asks the processes to stop,
+  // and the second kills them.
   for (const running of ios) for (let press = 0; press < 2; press += 1) running.pressCtrlC();
   await Promise.all(runs.splice(0));
   ios.clear();
@@ -133,8 +133,9 @@ describe('synod dev', () => {
     const ended = dev('--coordinators', '1', '--agents', '0');
     await io.stdout.until('ready\n');
     const first = io;
-    // Both `dev` commands run inside this test process, and a lock only counts if another live process holds it. So
-    // write the pid of a running child process into the lock file.
+    // Make the data directory look locked by another process. This test runs both `dev` commands in its own process,
+    // and `dev` ignores a lock that its own process holds. So write the pid of a running child process into the lock
+    // file.
     writeFileSync(join(data, 'dev.lock'), `${listed()[0]?.pid}\n`);
     io = new FakeIo();
     await expect(dev('--coordinators', '1', '--agents', '0')).resolves.toBe(1);

@@ -15,8 +15,8 @@ export interface SecretFlags {
 }
 
 /**
- * Adds the {@link SecretFlags}. `--secret-stdin`, `--secret-body` and `--secret-payload` are added only if the command
- * has the matching flag. `env` is the CLI's own environment.
+ * Adds the {@link SecretFlags} to a CLI command. `--secret-stdin`, `--secret-body` and `--secret-payload` are each
+ * added only if the command has the flag that supplies that value. `env` is the CLI's own environment.
  */
 export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
   const add = (flags: string, description: string, parse?: (text: string, previous?: Texts) => Texts) => {
@@ -67,8 +67,8 @@ export function secretFiles({ secret }: SecretFlags): { readonly secrets?: Texts
 }
 
 /**
- * Converts the secret flags for a handler task. @throws UsageError for `--secret` and `--secret-env`, which a handler
- * would never receive
+ * Converts the secret flags to fields of a handler task (a job that calls a function in a worker).
+ * @throws UsageError for `--secret` and `--secret-env`, because a handler would never receive those secrets
  */
 export function handlerSecrets({ secret, secretEnv, secretPayload }: SecretFlags): {
   readonly secretPayload?: boolean;
@@ -82,7 +82,8 @@ export function handlerSecrets({ secret, secretEnv, secretPayload }: SecretFlags
 }
 
 /**
- * Refuses `--secret-payload` on a command or HTTP job, where the user would wrongly believe that something is hidden.
+ * Throws if `--secret-payload` is given for a command or HTTP job. Those jobs have no payload, so the flag would hide
+ * nothing, and the user might believe that it did.
  */
 export function refuseSecretPayload({ secretPayload }: SecretFlags): void {
   const option = '--secret-payload';

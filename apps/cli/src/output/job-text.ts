@@ -29,8 +29,8 @@ function importedCommand({ labels, exec }: JobSpec): string | undefined {
 }
 
 /**
- * Returns the most useful short description of a job's origin: its schedule, file, principal or submitter. Empty if
- * none is known.
+ * Returns a short text that says where a job came from. It is the first of these that is known: the schedule's id, the
+ * job file's name, the authenticated caller (`principal`), and the submitter's name. Empty if none is known.
  */
 export function originText({ scheduleId, file, submitter, principal }: Job): string {
   return scheduleId || basename(file) || principal || submitter;

@@ -12,8 +12,8 @@ export interface Column<Row> {
   /** A shorter form of the value, used when the table doesn't fit the terminal. */
   readonly narrow?: (row: Row) => string;
   /**
-   * Allows the column to be dropped on a narrow terminal; lower numbers are dropped first. A line below the table names
-   * the dropped columns.
+   * If set, the column may be omitted when the terminal is too narrow. Columns with lower values are omitted first. A
+   * line below the table names the omitted columns.
    */
   readonly dispensable?: number;
 }
@@ -84,7 +84,10 @@ function fittingLayout<Row>(
   return fit(layout(last, rows), terminal, NARROWEST);
 }
 
-/** Narrows the widest shrinkable column until the table fits. Returns undefined if it can't be made to fit. */
+/**
+ * Makes the table fit the terminal by repeatedly taking one character from the widest column that may shrink. No column
+ * shrinks below `least` characters. Returns undefined if the table still doesn't fit.
+ */
 function fit<Row>(natural: Layout<Row>, terminal: number, least: number): Layout<Row> | undefined {
   const { columns } = natural;
   const widths = [...natural.widths];

@@ -49,8 +49,8 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
 }
 
 /**
- * Returns the schedule with the edits applied and everything else unchanged. @throws UsageError if a flag conflicts
- * with the unchanged settings
+ * Returns the schedule with the edits applied and everything else unchanged.
+ * @throws UsageError if a flag conflicts with a setting that isn't being edited
  */
 export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
   const timing = timingOf(timingFlags(before.timing, edits.flags));
@@ -62,7 +62,8 @@ export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
 }
 
 /**
- * Merges the existing timing with the flags. Switching between cron and interval discards the old timing's settings.
+ * Combines the schedule's existing cron expression or interval (`before`) with the flags that edit it. Switching from
+ * cron to an interval, or back, discards the settings of the old kind, such as the cron time zone.
  */
 function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offset }: TimingFlags): TimingFlags {
   const given = Object.fromEntries(

@@ -7,10 +7,11 @@ const LOOPBACK = /^(127(\.\d+){3}|\[::1\]|(.+\.)?localhost)$/;
 /** The origin of the coordinator that the page currently sends its requests to. */
 export const current = signal(location.origin);
 /**
- * Each coordinator's origin, by member id. An unreachable member reports no address, so its last known origin is kept.
+ * The HTTP origin (scheme, host and port) of each coordinator, by coordinator id. The cluster status has no address for
+ * an unreachable coordinator, so its last known origin is kept.
  */
 export const origins = signal<ReadonlyMap<string, string>>(new Map());
-/** True if no coordinator responded during the last search. */
+/** True if no coordinator responded the last time that the console looked for one. */
 export const isCutOff = signal(false);
 
 let search: Promise<void> | undefined;
@@ -50,7 +51,8 @@ export function findCoordinator(): Promise<void> {
 async function choose(): Promise<void> {
   const own = await probe(current.peek());
   const others = own.answer === 'ready' ? [] : await Promise.all(otherOrigins().map(probe));
-  // An unready coordinator is still useful, because it can report what is wrong with the cluster.
+  // Prefer a ready coordinator. Next best is one that is running but not ready, because it can report what is wrong
+  // with the cluster.
   const [best] = ['ready', 'unready', 'foreign'].flatMap((wanted) =>
     [own, ...others].filter(({ answer }) => answer === wanted),
   );

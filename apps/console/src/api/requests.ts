@@ -20,7 +20,10 @@ const limited = limitConcurrency(3);
 
 /** True if the cluster requires a token and the browser has no valid session. */
 export const needsToken = signal(false);
-/** Counts the changes that this tab has requested. Pages refresh when it increases. */
+/**
+ * The number of requests that this browser tab has sent to change something in the cluster. Pages reload their data
+ * when it increases.
+ */
 export const changesSent = signal(0);
 
 /**
@@ -43,8 +46,9 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   } catch (error) {
     if (stop?.aborted || !isTransient(error)) throw error;
     const search = findCoordinator();
-    // Status 0 means that the coordinator didn't respond, so wait for the search to find another one. If it responded
-    // with an error, don't wait: the search can be slow, and the user should see the error at once.
+    // `search` is looking for a healthy coordinator. Wait for it only if the current coordinator didn't respond at all
+    // (status 0). If the coordinator answered with an error, the user should see that error without waiting for a slow
+    // search.
     if ((error as Problem).status === 0) await search;
     if (current.peek() === origin) throw error;
     return await ask(current.peek(), stops);

@@ -23,8 +23,8 @@ export function useWork(work: Work) {
 }
 
 /**
- * A button that runs an action without confirmation. While busy it uses `aria-disabled`, because `disabled` would lose
- * the focus.
+ * A button that runs an action without asking for confirmation. While the action runs, the button has `aria-disabled`
+ * set. The `disabled` attribute isn't used, because a disabled button loses the keyboard focus.
  */
 export function Action({ run, ...others }: { run: Work; class?: string | undefined; children: Children }) {
   const { start, isBusy } = useWork(() => run().catch((error: unknown) => showToast(messageOf(error), 'bad')));

@@ -17,7 +17,9 @@ const NAMES: Readonly<Record<string, string>> = {
   catchUpWindowMs: 'window',
   loadFactorPercent: 'loadFactor',
 };
-/** Fields for which 0 means something different from being omitted. */
+/**
+ * The fields that are written to the job file even when they are 0, because omitting them would mean something else.
+ */
 const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
 /** The start of the year 10000. Job files can't express later times as dates, so those are written as numbers. */
 const LAST_TIME_MS = Date.UTC(10_000, 0);

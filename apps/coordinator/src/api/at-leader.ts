@@ -26,8 +26,8 @@ const RETRY_AFTER_MS = 500;
 const REPLY_MARGIN_MS = 100;
 
 /**
- * Runs a request on the leader, and retries on the next leader if the leader changes or dies. A call that another
- * coordinator relayed is not relayed again.
+ * Runs a request on the leader. If the leader changes or dies, the request is retried on the next leader. A request
+ * that another coordinator forwarded to this one is never forwarded a second time.
  */
 export async function atLeader<Answer>(
   modules: AtLeaderModules,

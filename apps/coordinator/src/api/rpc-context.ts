@@ -6,7 +6,7 @@ import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
 import type { FindJob } from '../kernel/state/job-lookup.js';
 
-/** Proposes a command on behalf of the caller. */
+/** Proposes a command to the replicated log on behalf of the user or process that made the RPC `call`. */
 export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
 
 /** The dependencies that most RPC handlers need. Each group of handlers picks the fields that it uses. */
@@ -42,7 +42,8 @@ export function expectReply<Type extends CommandReply['type']>(
 }
 
 /**
- * Removes the command's `source` field if the cluster may still have members on an older version that can't decode it.
+ * Makes a command decodable by all coordinators. Older versions don't know the `source` field (who submitted the job,
+ * and from which file). So that field is removed while the cluster's feature level still allows such versions.
  */
 export function readableBy<Given extends SubmitJobs | SetSchedule>(
   { featureLevel }: Pick<JobsView, 'featureLevel'>,

@@ -13,10 +13,10 @@ export interface ShrinkOptions {
 }
 
 /**
- * Searches for a smaller plan that breaks the same invariant. It tries a shorter run, fewer injected faults, fewer
- * clients, and the plans from `world.simpler`, and repeats until nothing helps. Faults are removed by halves and then
- * one by one, as in delta debugging. The result is not necessarily the smallest such plan. Returns undefined if the
- * plan doesn't fail.
+ * Reduces a failing simulation plan to a smaller plan that breaks the same invariant. It tries a shorter run, fewer
+ * injected faults, fewer clients, and the plans from `world.simpler`. It repeats these steps until none of them makes
+ * the plan smaller. Faults are removed by halves and then one by one, as in delta debugging. The result is not
+ * necessarily the smallest possible plan. Returns undefined if the original plan doesn't fail.
  */
 export async function shrink<P extends BasePlan>(
   world: World<P>,
@@ -52,7 +52,10 @@ class Shrinker<P extends BasePlan> {
     return { plan: this.plan, report: this.report, attempts: this.attempts };
   }
 
-  /** Simulates the candidate plan, and keeps it if it breaks the same invariant. */
+  /**
+   * Simulates the `candidate` plan. If the run breaks the same invariant as the original failing plan, the candidate
+   * becomes the smallest plan found so far.
+   */
   private async tryPlan(what: string, candidate: P): Promise<boolean> {
     if (this.attempts >= this.options.maxAttempts) return false;
     this.attempts += 1;

@@ -10,7 +10,10 @@ export interface AssignedSpec extends JobSpec {
 
 /** The host's properties that decide how an attempt gets its resources. */
 export interface HostDevices {
-  /** CUDA's name for each of this agent's GPUs. A GPU without a name here is identified by its index. */
+  /**
+   * The name by which CUDA knows each of this agent's GPUs, by GPU index. For a GPU that isn't listed, the index serves
+   * as the name.
+   */
   readonly gpuNames: readonly string[];
   /** Whether the agent has a control group, which it needs to enforce CPU and memory limits. */
   readonly canLimit: boolean;
@@ -21,8 +24,8 @@ const MAX_HEADER_CHARACTERS = 4_096;
 const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0, pidsMax: 0, policy: 'prefer' };
 
 /**
- * Returns the job spec to run for one assignment. Adds the array index, the item and the reserved GPUs to the task, as
- * environment variables or HTTP headers. Turns reserved CPU and memory into process limits.
+ * Returns the job spec as this worker will run it. An array task's index, a `forEach` step's list item and the reserved
+ * GPUs are passed to the task as environment variables or HTTP headers. Reserved CPU and memory become process limits.
  */
 export function assignedSpec(
   spec: JobSpec,
@@ -93,7 +96,10 @@ function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
   };
 }
 
-/** Escapes text to a single line of ASCII. JSON text keeps its meaning. */
+/**
+ * Escapes text so that it fits in an HTTP header, as a single line of ASCII. If the text is JSON, the result parses to
+ * the same value.
+ */
 function headerText(text: string): string {
   return text
     .slice(0, MAX_HEADER_CHARACTERS + 1)

@@ -7,7 +7,7 @@ import { readTail } from '../output/segments.js';
 /** How many trailing bytes of each output stream go into an attempt's end report. */
 export const TAIL_BYTES = 4_096;
 
-/** Output tails as base64. */
+/** The last bytes of an attempt's stdout and stderr, in base64. */
 export interface Tails {
   readonly stdoutTail: string;
   readonly stderrTail: string;

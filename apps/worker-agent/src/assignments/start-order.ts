@@ -17,8 +17,9 @@ export function refFromProcess(it: { jobId: string; attempt: number; fencingToke
 }
 
 /**
- * What this host allows jobs to do. The agent sends these rules to the guard process with every job. The guard can
- * outlive the agent, so rules sent only once could become stale.
+ * What this host allows jobs to do. The agent sends these rules with every job to the guard, the process that runs
+ * jobs. Sending them once isn't enough, because the guard keeps running when the agent is restarted with different
+ * rules.
  */
 export interface WorkerRules {
   readonly http: HttpRules;
@@ -28,9 +29,12 @@ export interface WorkerRules {
   readonly secrets?: string | undefined;
   /** The user for jobs that name no user. If absent, they run as the agent's user. */
   readonly jobUser?: string | undefined;
-  /** The other users that jobs may name. If absent, any user is allowed. */
+  /** The Unix users, besides `jobUser`, that a job may ask to run as. If absent, any user is allowed. */
   readonly allowUsers?: readonly string[] | undefined;
-  /** The parent of the working directories of jobs that run as another user. See {@link StartOrder.workDirectory}. */
+  /**
+   * A job that runs as a different user than the agent gets its working directory inside this directory. See {@link
+   * StartOrder.workDirectory}.
+   */
   readonly workDirectory?: string | undefined;
 }
 

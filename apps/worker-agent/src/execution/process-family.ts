@@ -6,13 +6,14 @@ export type FamilyMember = Pick<ProcessFacts, 'pid' | 'group' | 'startTicks'>;
 
 /** The traits that identify the processes of an attempt. */
 export interface FamilyTraits {
-  /** The pid of the attempt's first process, which leads its session. 0 if unknown. */
+  /** The pid of the attempt's first process, which is the leader of the attempt's Unix session. 0 if unknown. */
   readonly leader: number;
   /** A `NAME=value` entry that every process of the attempt inherits, unless it clears its environment. */
   readonly mark: string;
   /**
-   * The attempt's processes that an earlier scan found. A process that cleared its environment can be recognized only
-   * through its parent. Remembering the process keeps it recognizable after the parent exits.
+   * The attempt's processes that an earlier scan found. They are remembered because a scan might not recognize them
+   * again. A process that cleared its environment is recognized only by its parent, and that parent may have exited
+   * since.
    */
   readonly seen?: readonly FamilyMember[];
 }
@@ -56,8 +57,8 @@ export class ProcessSnapshot {
         others.delete(it);
         family.push(it);
         parents.add(it.pid);
-        // Don't follow session 0. In a container, all sessions that started outside have that id, so it includes
-        // unrelated processes.
+        // Other processes in the same Unix session belong to the attempt too. Session 0 is an exception: inside a
+        // container, every session that started outside has id 0, so unrelated processes share that id.
         if (it.session !== 0) sessions.add(it.session);
       }
     }

@@ -45,8 +45,8 @@ function removeStale(directory: string, path: string): void {
     if (errnoOf(error) === 'ENOENT') return;
     throw error;
   }
-  // The file that was just moved away may be a fresh lock, which another guard created after the check above. If so,
-  // put it back.
+  // The lock file was moved away because its owner was dead. But another process may have taken the lock between that
+  // check and the move. If the moved file names a live process, put it back.
   const moved = readJsonFile(aside) as Holder | undefined;
   if (moved !== undefined && isSameProcess(moved.pid, moved.identity)) {
     renameSync(aside, path);

@@ -33,8 +33,8 @@ export class HostHealth {
   #problem: string | undefined;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * Whether the guard process was running at the previous check. The host counts as unhealthy only if the guard is
-   * missing twice in a row, because a dead guard is normally restarted between two checks.
+   * True if the guard (the process that runs jobs) was alive at the previous check. The host counts as unhealthy only
+   * if the guard is missing twice in a row, because a dead guard is normally restarted between two checks.
    */
   #hadGuard = true;
   #cancelChecks: CancelTimer | undefined;
@@ -99,7 +99,7 @@ export function shortageIn(directory: string): string | undefined {
     closeSync(openSync(directory, 'r'));
     const { bavail, bsize, files, ffree } = statfsSync(directory);
     if (bavail * bsize < MIN_FREE_BYTES) return `no space left in ${directory}`;
-    // File systems without a fixed number of inodes report 0.
+    // `files` is the total number of inodes. It is 0 on file systems that have no inode limit, so skip the check there.
     if (files > 0 && ffree < MIN_FREE_FILES) return `no inodes left in ${directory}`;
     return undefined;
   } catch (error) {
@@ -108,9 +108,9 @@ export function shortageIn(directory: string): string | undefined {
 }
 
 /**
- * The attempt key of the no-op command that tests whether this host can run jobs. No special cleanup is needed if the
- * agent dies during the test. The next agent reports the attempt, and the cluster, which doesn't know it, tells that
- * agent to drop it.
+ * The attempt id of the no-op command that the agent runs to test whether this host can run jobs. If the agent dies
+ * during the test, the attempt is cleaned up like any other. The restarted agent reports it to the cluster. The cluster
+ * doesn't know this id, and tells the agent to drop the attempt.
  */
 export const TRIAL_KEY = 'trial.1';
 

@@ -37,19 +37,21 @@ export interface AgentProcessModules {
 }
 
 /**
- * How long shutdown waits for the cluster to acknowledge the last reports. Any others stay on disk for the next agent.
+ * How long shutdown waits for the cluster to acknowledge the agent's reports about its attempts. Reports that remain
+ * unacknowledged stay on disk, and the agent sends them after its next start.
  */
 const ACKNOWLEDGE_TIMEOUT_MS = 5_000;
 
 /**
- * How long shutdown waits for the cluster to stop assigning jobs to this worker. Giving up is harmless if the cluster
- * has no leader, because then no jobs are assigned anyway.
+ * How long shutdown waits for the cluster to confirm that it assigns no more jobs to this worker. A cluster without a
+ * leader can't confirm that. Continuing is harmless then, because such a cluster assigns no jobs anyway.
  */
 const DECIDED_TIMEOUT_MS = 2_000;
 
 /**
- * How long shutdown waits for the remaining assignments to be passed to the guard process. An assignment may first have
- * to wait for a heartbeat to renew its lease.
+ * How long shutdown waits until the assigned jobs that haven't started yet are handed to the guard (the process that
+ * runs jobs). The handover can be delayed, because a job may start only with a valid lease, and leases are renewed by
+ * heartbeats.
  */
 const ORDERED_TIMEOUT_MS = 1_500;
 
@@ -68,7 +70,7 @@ export class AgentProcess {
     readonly modules: AgentProcessModules,
   ) {}
 
-  /** Resolves when the first session is open, or when `signal` aborts. */
+  /** Starts the agent. Resolves when its first session with a coordinator is open, or when `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     const { agent, guard, session, pruner, health, discovery } = this.modules;
     const usable = new Promise<void>((resolve) => {
@@ -114,7 +116,7 @@ export class AgentProcess {
     await this.modules.guard.stop('retire');
   }
 
-  /** Shuts the agent down as `onStop` says. Safe to call twice. */
+  /** Shuts the agent down. The `onStop` option decides what happens to running attempts. Safe to call twice. */
   stop(): Promise<void> {
     this.#stopping ??= this.#shutDown(() => (this.options.onStop === 'keep' ? this.#leave() : this.#end()));
     return this.#stopping;
@@ -147,8 +149,9 @@ export class AgentProcess {
   async #end(): Promise<void> {
     const { agent, guard, session, log } = this.modules;
     const drains = this.options.onStop === 'drain';
-    // First tell the cluster that this worker is draining. It then won't assign the stopped jobs to this worker again,
-    // and won't count the stops against the jobs' limit of lost attempts.
+    // Before stopping any job, tell the cluster that this worker is draining (taking no more work). The cluster then
+    // won't assign the stopped jobs to this worker again. It also won't count the stopped attempts toward a job's limit
+    // of lost attempts.
     const decided = session.drain('its agent stops');
     if (drains) await this.#drain(decided);
     agent.endAll(false);
@@ -163,8 +166,8 @@ export class AgentProcess {
       );
       await agent.untilEnded();
     }
-    // The goodbye message tells the cluster that every attempt without a report never started and can be run again. So
-    // send it only if the cluster has acknowledged all reports.
+    // Send the goodbye message only if the cluster has acknowledged all reports about attempts. After a goodbye, the
+    // cluster assumes that any attempt without a report never started, and runs that job again.
     if (await this.#within(ACKNOWLEDGE_TIMEOUT_MS, agent.untilAcknowledged())) await session.goodbye();
     else session.stop();
     await guard.stop('retire');

@@ -11,9 +11,9 @@ interface StoredIdentity {
 }
 
 /**
- * Chooses, stores and returns the number that identifies this start of the worker (its incarnation). It must be higher
- * at every start. It is the current Unix time, so that it rises even if the data directory is new. If the clock was set
- * back, it is the stored number plus one instead. The caller must hold the directory's lock.
+ * Chooses, stores and returns the worker's incarnation, a number that must be higher at every start. Normally it is the
+ * current Unix time, which rises even if the data directory was wiped. If the clock was set back, the previous
+ * incarnation plus one is used instead. The caller must hold the data directory's lock.
  */
 export function nextIncarnation(directory: DataDirectory, workerId: string, wallMs: number): number {
   const stored = readJsonFile(directory.incarnationFile) as StoredIdentity | undefined;

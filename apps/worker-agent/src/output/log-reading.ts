@@ -16,11 +16,15 @@ export interface LogReadingModules {
   isActive(key: string): boolean;
 }
 
-/** Polling interval, the fallback for file systems that send no change notifications. */
+/**
+ * How often the output files are checked for new data. Polling is needed on file systems that send no change
+ * notifications.
+ */
 const POLL_MS = 250;
 /**
- * How long a chunk of stdout is held back until earlier bytes of stderr reach their file, and vice versa. The earlier
- * bytes normally appear at once, but if their write failed they never will.
+ * The longest wait for missing output. stdout and stderr are returned in the order in which the job wrote them, so one
+ * stream may have to wait until earlier bytes of the other are on disk. The wait is limited because those bytes never
+ * appear if writing them failed.
  */
 const TURN_MS = 1_000;
 
@@ -80,8 +84,8 @@ export class FileLogReading implements LogReading {
     const [next, other] = isStdout ? [this.#stdout, this.#stderr] : [this.#stderr, this.#stdout];
     const mayGrow = this.#follow && isActive;
     if (other.isEmpty && mayGrow && !next.isNextAfter(other)) {
-      // The other stream has bytes that came before this chunk, but they haven't been read yet. Try to read them now,
-      // and otherwise wait briefly for them to reach the file.
+      // stdout and stderr are returned in the order in which the job wrote them. The next bytes belong to the other
+      // stream, and haven't been read yet. Try to read them now. If they aren't in the file yet, wait briefly for them.
       if (other.fill(false)) return this.next(maxBytes);
       if (!this.#isTurnOver()) return undefined;
     }
@@ -97,8 +101,8 @@ export class FileLogReading implements LogReading {
   #isStdoutFirst(): boolean {
     const stdout = this.#stdout.isNextAfter(this.#stderr);
     const stderr = this.#stderr.isNextAfter(this.#stdout);
-    // Normally exactly one of the two streams is known to come next. If the recorded order is too coarse to tell, take
-    // the stream with the earlier timestamp.
+    // Decide whether stdout or stderr has the next bytes. Normally the order recorded in the output files points to
+    // exactly one of them. If it points to both or neither, take the stream with the earlier timestamp.
     return stdout === stderr ? this.#stdout.timeMs <= this.#stderr.timeMs : stdout;
   }
 

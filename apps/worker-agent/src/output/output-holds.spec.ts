@@ -7,7 +7,7 @@ afterEach(cleanUp);
 
 describe('output is held for lossless readers', () => {
   let root: string;
-  /** Fires each reader's renewal timer, as if a second had passed. */
+  /** Simulates one second passing, by calling every periodic timer that was registered with `timers`. */
   let tick: () => void;
   const timers = {
     after: () => () => undefined,

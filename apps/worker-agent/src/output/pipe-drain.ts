@@ -4,8 +4,8 @@ import type { Timers } from '@synod/base';
 
 const CHECK_INTERVAL_MS = 200;
 /**
- * How many checks (one second in total) a pipe is still read after the attempt has ended, if a daemon keeps writing to
- * it. Later output is discarded.
+ * Limits how long an attempt's output pipe is read after the attempt has ended, in case a daemon keeps writing to it.
+ * The limit is a number of `CHECK_INTERVAL_MS` periods, one second in total. Later output is discarded.
  */
 const MAX_CHECKS = 5;
 /** The most bytes that an operating system pipe can buffer. */
@@ -54,7 +54,7 @@ function leaveToCat(source: Readable): void {
     cat.on('error', () => undefined);
     cat.unref();
   } catch {
-    // `spawn` throws some errors, such as ENOMEM, and emits the others as events. Both are ignored.
+    // `cat` could not be started, so just close the pipe. `spawn` throws for some errors, such as ENOMEM.
   }
   source.destroy();
 }

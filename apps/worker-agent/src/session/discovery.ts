@@ -50,7 +50,10 @@ export function openNodeStore(
 }
 
 export interface DiscoverySettings {
-  /** Undefined when no store is configured: coordinators come from the options, and the worker doesn't register. */
+  /**
+   * The discovery service, such as Consul. Undefined if none is configured. The coordinators' addresses then come only
+   * from the options, and the worker doesn't register itself.
+   */
   readonly store: NodeStore | undefined;
   readonly coordinators: CoordinatorAddresses;
   readonly log: Logger;
@@ -79,8 +82,8 @@ export class Discovery {
   }
 
   /**
-   * With `leave`, deregisters the worker. Otherwise its entry stays until a restarted agent takes it over, or it
-   * expires.
+   * Stops discovery. If `leave` is true, the worker's registration is removed. Otherwise the registration stays until
+   * it expires or a restarted agent replaces it.
    */
   async stop(worker: RegisteredWorker, leave: boolean): Promise<void> {
     const { store, log } = this.settings;

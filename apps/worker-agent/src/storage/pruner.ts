@@ -10,7 +10,7 @@ import type { AttemptFiles } from './attempt-files.js';
 export interface PrunerOptions {
   /** How many directories of finished attempts are kept. */
   readonly maxCount: number;
-  /** The maximum total size of the kept directories. */
+  /** The maximum total size, in bytes, of the directories of finished attempts that are kept on disk. */
   readonly maxBytes: number;
 }
 
@@ -31,7 +31,10 @@ const INTERVAL_MS = 60_000;
  */
 const ENDINGS = 500;
 
-/** Removes the directories of finished attempts, oldest first, to stay within the limits. */
+/**
+ * Deletes the directories of finished attempts, oldest first, when their number or total size exceeds the configured
+ * limit.
+ */
 export class Pruner {
   #running: Promise<void> | undefined;
   #ticks: CancelTimer | undefined;
@@ -56,7 +59,10 @@ export class Pruner {
     if (this.#endings >= ENDINGS) void this.prune();
   }
 
-  /** Runs a pruning pass, or joins the pass in progress. Never rejects. */
+  /**
+   * Deletes old attempt directories until the limits are met. If that is already in progress, waits for it instead.
+   * Never rejects.
+   */
   prune(): Promise<void> {
     this.#endings = 0;
     this.#running ??= this.#prune()
@@ -72,7 +78,8 @@ export class Pruner {
     for (const key of this.modules.files.keys()) {
       if (this.modules.isHeld(key)) continue;
       const files = attemptDirectory(this.modules.directory, key);
-      // An attempt that never started may have no end file. Use the age of its directory instead.
+      // An attempt's age comes from the file that records its end. An attempt that never started may lack that file, so
+      // fall back to the modification time of the attempt's directory.
       const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
       const outside = outsideDirectory(files);
       const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);

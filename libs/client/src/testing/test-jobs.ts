@@ -115,7 +115,8 @@ export class TestJobs {
         else if (mayGrow) await changed(reading);
         else break;
       }
-      // A retry starts synchronously when an attempt fails, so any next attempt is already in the list.
+      // Stop after the requested attempt, or after the job's latest attempt. There is no need to wait for a retry: a
+      // retry is added to `job.attempts` in the same tick in which the previous attempt fails.
       if (attempt !== undefined || number >= job.attempts.length) return;
     }
   }
@@ -192,7 +193,9 @@ async function changed(reading: LogReading): Promise<void> {
   leave();
 }
 
-/** Serializes and parses a chunk, so that it looks like a chunk from a coordinator. */
+/**
+ * Converts a chunk of log output to protobuf bytes and back, so that it looks exactly like one from a real coordinator.
+ */
 function chunkOf(attempt: number, chunk: WireGetJobLogsResponseInput): LogChunk {
   const { GetJobLogs } = methods();
   return readGetJobLogsResponse(GetJobLogs.responseDeserialize(GetJobLogs.responseSerialize({ ...chunk, attempt })));

@@ -11,7 +11,7 @@ export interface LogPiece {
   /** The offset of the first byte of `data`. Higher than the requested position if older bytes were dropped. */
   readonly position: number;
   readonly data: Uint8Array;
-  /** When each line was written, in order of position. */
+  /** For each line in `data`, in order: its byte offset in the log, and when it was written. */
   readonly times: readonly { readonly position: number; readonly timeMs: number }[];
 }
 
@@ -108,7 +108,7 @@ export class AttemptLog {
     };
   }
 
-  /** The end of the log, for the job's record. */
+  /** Returns the last bytes of the log, which are stored in the job's record. */
   tail(): Uint8Array {
     const kept = Buffer.concat(this.lines.slice(this.head).map((line) => line.data));
     return kept.subarray(Math.max(0, kept.length - TAIL_BYTES));

@@ -44,7 +44,7 @@ describe('a defined handler', () => {
     const at = defineHandler('at', { payload: z.object({ when: z.coerce.date(), to: z.string() }) });
     expect(at.job({ when: new Date(0), to: 'ada' }).handler.handler).toBe('at');
     expect(() => at.job({ when: 'never', to: 'ada' })).toThrow('payload is not what at takes: when: ');
-    // @ts-expect-error a payload without `to`
+    // @ts-expect-error the payload lacks the required field `to`
     expect(() => at.job({ when: 0 })).toThrow('to: ');
     // @ts-expect-error this handler requires a payload
     expect(() => at.job()).toThrow('payload');
@@ -59,7 +59,7 @@ describe('a defined handler', () => {
     });
     const handler = at.handler(({ payload }) => ({ year: payload.when.getUTCFullYear() }));
     expect(await run(handler, { when: '2026-01-01' })).toEqual({ year: 2026 });
-    // @ts-expect-error a year is a number
+    // @ts-expect-error the result's `year` must be a number
     const wrong = at.handler(() => ({ year: 'long ago' }));
     await expect(run(wrong, { when: 0 })).rejects.toMatchObject({ name: 'InvalidResult' });
   });

@@ -7,7 +7,7 @@ import type { Entry } from '../types.js';
 export interface Batch {
   readonly entry: Entry;
   readonly proposalIds: readonly number[];
-  /** Equal to `entrySizeBytes(entry)`. */
+  /** The size of the log entry in bytes, as computed by `entrySizeBytes`. */
   readonly sizeBytes: number;
 }
 
@@ -46,7 +46,10 @@ export class ProposalQueue {
     return payload + ENTRY_OVERHEAD_BYTES + this.nextBatchLimit() * COMMAND_OVERHEAD_BYTES;
   }
 
-  /** Removes as many proposals as fit into one entry, and at least one. */
+  /**
+   * Takes proposals from the front of the queue and combines them into one log entry. Takes as many as fit, but always
+   * at least one. Returns undefined if the queue is empty.
+   */
   takeBatch(): Batch | undefined {
     const commands: Uint8Array[] = [];
     const proposalIds: number[] = [];

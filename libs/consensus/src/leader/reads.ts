@@ -53,8 +53,8 @@ export class Reads {
   }
 
   /**
-   * Queues a read, or returns false if the queue is full. `isConfirmed` means that a phase-2 quorum has confirmed this
-   * leader since the read arrived.
+   * Queues a read request, or returns false if the queue is full. Pass true for `isConfirmed` if, since the read
+   * arrived, a quorum has already confirmed that this node is still the leader.
    */
   push(readId: number, isConfirmed = false): boolean {
     if (this.length >= this.env.options.maxQueuedReads) return false;
@@ -69,8 +69,9 @@ export class Reads {
   }
 
   /**
-   * Advances the waiting reads. Starts the next round of leadership confirmation if possible, and releases each
-   * confirmed read once the slot that it waits for has been applied.
+   * Moves the waiting read requests forward. If possible, asks a quorum to confirm that this node is still the leader.
+   * Then lets each confirmed read proceed, provided that the log has been applied up to the slot that the read must
+   * see.
    */
   settle(everythingRecoveredIsChosen: boolean, chosenThroughSlot: Slot, appliedSlot: Slot): void {
     if (everythingRecoveredIsChosen) {

@@ -40,8 +40,8 @@ describe('transfer, the leader', () => {
     expect(solo.status.queuedProposals).toBe(0);
     solo.flush();
     solo.receive('c2', { type: 'accepted', ballot: own, slots: [3] });
-    // The votes of c2 got all slots chosen. But c3, the target, hasn't flushed them yet, so leadership must not be
-    // handed over.
+    // All log slots are chosen, thanks to the votes of c2. But c3, which is to become the leader, hasn't written those
+    // slots to disk yet. So the leader must not hand over yet.
     expect(solo.status.openSlots).toBe(0);
     expect(solo.sent('handOver')).toEqual([]);
     solo.receive('c3', { type: 'accepted', ballot: own, slots: [2, 3] });

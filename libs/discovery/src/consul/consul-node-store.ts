@@ -18,8 +18,8 @@ export interface ConsulNodeStoreOptions extends ConsulOptions {
    */
   readonly waitMs?: number | undefined;
   /**
-   * Consul removes a service whose check has been critical for this long. Default 60,000 ms, which is also Consul's
-   * minimum.
+   * How long a node's health check must keep failing before Consul removes the node's registration. Default 60,000 ms,
+   * which is also Consul's minimum.
    */
   readonly deregisterAfterMs?: number | undefined;
   /**
@@ -120,9 +120,9 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Checks that the node isn't already registered with a higher incarnation (restart number), at this host's Consul
-   * agent or on another host. Throws `incarnationOutdated` if it is. Returns the service ids under which older
-   * incarnations of the node are still registered at this host's Consul agent.
+   * Checks that no newer instance of the node is registered anywhere in Consul. A newer instance has a higher
+   * incarnation (restart number). Throws `incarnationOutdated` if there is one. Returns the Consul service ids of the
+   * node's older instances that are still registered on this host.
    */
   private async verify(node: NodeRecord): Promise<readonly string[]> {
     const name = serviceName(this.prefix, node.kind);
@@ -140,8 +140,9 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Returns the node's highest incarnation (restart number) that is healthy in Consul, or 0 if there is none. If an
-   * up-to-date watch already covers this kind of node, the answer comes from its data without asking Consul.
+   * Returns the highest incarnation (restart number) among the node's healthy registrations in Consul, or 0 if there
+   * are none. If this store already watches nodes of this kind and its list is current, it answers from that list
+   * without asking Consul.
    */
   private async newestAnywhere({ kind, nodeId }: NodeRecord): Promise<number> {
     if (this.watches.get(kind)?.isCurrent === true) return this.context.membership.find(nodeId)?.incarnation ?? 0;

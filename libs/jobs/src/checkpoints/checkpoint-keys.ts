@@ -1,6 +1,7 @@
 const ORDER_RADIX = 32;
 /**
- * The width of the page number in a checkpoint key. Eleven base-32 digits are 55 bits, enough for every safe integer.
+ * The number of digits to which the page number in a checkpoint's storage key is padded. Eleven base-32 digits hold 55
+ * bits, which is enough for every safe integer.
  */
 const ORDER_DIGITS = 11;
 

@@ -42,31 +42,37 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
 export const FIRST_FEATURE_LEVEL = 3;
 
-/** The feature level from which a finished job normally moves from the replicated state to the history at once. */
+/**
+ * The feature level from which most finished jobs are removed from the replicated state as soon as they finish. They
+ * are then kept only in the on-disk job history.
+ */
 export const SETTLED_JOBS_LEAVE_LEVEL = 4;
 
 /** The feature level from which coordinators can join and leave a running cluster. */
 export const MEMBERS_CHANGE_LEVEL = 5;
 
 /**
- * The feature level that adds two rules for lost attempts. A job that keeps losing attempts waits before each retry. A
- * job whose lost attempt never started may always run again.
+ * The feature level that adds two rules for attempts that are lost, for example when their worker dies. First, a job
+ * that keeps losing attempts waits before each retry. Second, a job may always run again if its lost attempt had never
+ * started.
  */
 export const LOSS_BACK_OFF_LEVEL = 6;
 
 /**
- * The feature level from which a queue's revision number comes from a cluster-wide counter. A queue that is reset then
- * never reuses one of its earlier revision numbers.
+ * The feature level from which a queue's revision number comes from a cluster-wide counter. With that counter, a queue
+ * never reuses a revision number, even after its settings are reset.
  */
 export const REVISIONS_RISE_LEVEL = 7;
 
-/** The feature level from which a lost worker's record says when it was lost and how many jobs it lost. */
+/**
+ * The feature level from which the cluster records when it lost contact with a worker, and how many jobs that affected.
+ */
 export const WORKER_LOSS_LEVEL = 7;
 
 /** The feature level from which a submission may name its submitter and job file. */
 export const JOB_SOURCE_LEVEL = 7;
 
-/** The feature level from which access tokens exist and commands record their caller. */
+/** The feature level from which access tokens can be created, and log commands record which user or token sent them. */
 export const ACCESS_LEVEL = 7;
 
 const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([

@@ -42,7 +42,10 @@ import { WorkerTable } from '../features/workers/worker-table.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
-  /** The last applied log slot. It tells two checkpoints apart even if the entries between them changed nothing. */
+  /**
+   * The last applied log slot. Storing it makes checkpoints of different slots differ, even if the log entries between
+   * them changed nothing else.
+   */
   slot: count,
   groupId: count,
   generation: count,
@@ -50,10 +53,7 @@ export const stateCounters = record({
   tokenCounter: count,
   orderCounter: count,
   featureLevel: count,
-  /**
-   * How many succeeded jobs have been removed from the state. The next field counts cancelled jobs. Counting starts at
-   * feature level 4.
-   */
+  /** How many succeeded jobs have been removed from the replicated state since the cluster reached feature level 4. */
   leftSucceeded: count,
   leftCancelled: count,
 });
@@ -107,7 +107,10 @@ export class JobsState {
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
   readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 
-  /** The last applied log slot. It starts at `options.base`, the slot after which this cluster's log begins. */
+  /**
+   * The last applied log slot. Before any entry is applied, it is `options.base`, the slot just before this cluster's
+   * first log entry.
+   */
   appliedSlot: number;
   timeMs = 0;
   /** The feature level in force. A command can raise it, and it never falls. */
@@ -118,7 +121,7 @@ export class JobsState {
    * registering. It also supplies the revision numbers of queues and schedules.
    */
   private orderCounter = 0;
-  /** The slot at which the counters were last written to a checkpoint. */
+  /** The log slot at which the state's global counters were last written to a checkpoint. */
   private checkpointedSlot = 0;
 
   constructor(readonly options: JobsOptions) {
@@ -167,9 +170,9 @@ export class JobsState {
    * `base`.
    */
   beginNewGroup(base: number): void {
-    // The old cluster may have kept running after this state was saved, and issued more revision numbers from this
-    // counter. To avoid reusing them, advance the counter by one for each log entry that the old cluster may have
-    // written.
+    // `orderCounter` supplies revision numbers, which must not be reused. The old cluster may have kept running after
+    // this state was saved, and issued more of them. So advance the counter by one for each log entry that the old
+    // cluster may have written since.
     this.orderCounter += base - this.appliedSlot;
     this.appliedSlot = base;
     this.tokenCounter = Math.max(this.tokenCounter, base);
@@ -203,11 +206,12 @@ export class JobsState {
   }
 
   /**
-   * Raises `orderCounter` to the highest revision of any queue. Called when the cluster reaches feature level 7, where
-   * queues start taking their revisions from `orderCounter`. This keeps a queue's revision from going down.
+   * Raises `orderCounter` to the highest revision number of any queue. Called when the cluster reaches feature level
+   * 7. Below that level, each queue counts its own revisions. From that level on, all queues take their revisions from
+   * `orderCounter`. Without this step, a queue's next revision could be lower than its current one.
    *
-   * A queue that was reset may once have had a still higher revision, which is no longer known. That revision is
-   * unlikely to exceed `orderCounter`, because the counter also rises with every finished job.
+   * A queue whose settings were reset may have had a higher revision before the reset, and that number is forgotten.
+   * `orderCounter` has very likely passed that number anyway, because the counter also rises with every finished job.
    */
   passOwnRevisions(): void {
     for (const { revision } of this.queues.setupRecords()) this.orderCounter = Math.max(this.orderCounter, revision);
@@ -217,7 +221,10 @@ export class JobsState {
     return this.orderCounter;
   }
 
-  /** Restores the counters from a checkpoint of the state right after `counters.slot`. */
+  /**
+   * Restores the state's global counters from a checkpoint. `counters.slot` is the last log slot that the checkpoint
+   * includes.
+   */
   restoreCounters(counters: StateCounters): void {
     this.appliedSlot = counters.slot;
     this.checkpointedSlot = counters.slot;
@@ -278,14 +285,20 @@ export class JobsState {
     return this.hash.digest(Object.values(this.counters()));
   }
 
-  /** Computes the same hash as `digest` from scratch, by hashing every record of the state again. */
+  /**
+   * Computes the hash of the whole state from scratch, by hashing every record again. The result should equal `digest`,
+   * which is updated incrementally.
+   */
   recomputeDigest(): string {
     const hash = new HashSum();
     for (const rows of this.allRows) rows.addAllTo(hash);
     return hash.digest(Object.values(this.counters()));
   }
 
-  /** The counters that are hashed. The slot is left out, so that equal states at different slots have equal hashes. */
+  /**
+   * Returns the global counters that are part of the state hash. The applied log slot is left out, so that equal states
+   * have equal hashes even at different slots.
+   */
   private counters(): Omit<StateCounters, 'slot'> {
     const { groupId, generation } = this.options;
     const { timeMs, tokenCounter, orderCounter, featureLevel } = this;

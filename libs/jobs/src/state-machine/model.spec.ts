@@ -10,7 +10,10 @@ import { compareText } from '../collections/compare.js';
 
 const OPTIONS = { maxFinishedJobs: 6, maxOfflineWorkers: 1_000 };
 
-/** One step of a random run. Its numbers pick among the jobs and workers that exist when the step runs. */
+/**
+ * One action in a randomly generated test. Numeric fields such as `job` and `worker` are not ids. They select one of
+ * the jobs or workers that exist when the action runs.
+ */
 type Step =
   | { readonly kind: 'submit'; readonly count: number; readonly shape: number }
   | { readonly kind: 'cancel'; readonly job: number }
@@ -92,7 +95,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 const OUTCOMES: readonly AttemptOutcome[] = ['succeeded', 'failed', 'timedOut', 'cancelled', 'lost'];
 
-/** Drives the state machine and the model by the same steps. */
+/**
+ * Applies the same test steps to the real state machine and to a simple reference model, so that they can be compared.
+ */
 class Comparison {
   readonly driver = new Driver(OPTIONS);
   readonly model = new Model(OPTIONS.maxFinishedJobs, START_MS);
@@ -287,8 +292,8 @@ class Comparison {
 }
 
 /**
- * Returns the number that makes `jobId()` pick this job. `jobId()` picks only among the newest jobs, so the job must be
- * one of those.
+ * Returns the number to put in a test step so that the step refers to this job. Steps can refer only to the 12 most
+ * recently submitted jobs, so the job must be one of those.
  */
 function pickOf(submitted: readonly string[], jobId: string): number {
   return submitted.length - 1 - submitted.indexOf(jobId);
@@ -336,8 +341,8 @@ const losses: Step[] = [
   ]),
 ];
 /**
- * Builds a fixed test case in which a worker reports this outcome for its attempt. Random runs rarely produce that
- * sequence.
+ * Builds a hand-written test case in which a job is assigned to a worker, which then reports `outcome`. Randomly
+ * generated cases rarely contain that sequence.
  */
 const endsAs = (outcome: AttemptOutcome): Step[] => [
   { kind: 'submit', count: 1, shape: 0 },
@@ -362,7 +367,8 @@ describe('state machine against the plain model', () => {
       }),
       {
         numRuns: 42,
-        // The seed is fixed because the assertion below depends on which cases are drawn.
+        // Use a fixed seed. The assertion below checks which outcomes the random cases covered, and other seeds might
+        // miss some.
         seed: 1,
         examples: [
           [0, eviction],

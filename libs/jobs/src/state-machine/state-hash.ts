@@ -16,7 +16,10 @@ export function areDifferentStates(left: string, right: string): boolean {
   return left !== right && versionOf(left) === versionOf(right);
 }
 
-/** Returns the version prefix. A hash without one is returned whole, so that it is comparable to no other hash. */
+/**
+ * Returns the version prefix of a state hash, such as `2:`. If there is no prefix, returns the whole hash. Such a hash
+ * thus never has the same version as a different hash, and the two aren't compared.
+ */
 function versionOf(hash: string): string {
   return hash.slice(0, hash.indexOf(':') + 1) || hash;
 }

@@ -4,7 +4,10 @@ import { FollowedCluster } from './followed-cluster.js';
 import { ReportOutbox } from './reports.js';
 import { WorkerSession, type SessionStream } from './session.js';
 
-/** A session with three coordinators, which connects to `one` first. */
+/**
+ * A test fixture with a worker's session and three coordinators. The worker first connects to the coordinator named
+ * `one`.
+ */
 class Scene {
   readonly clock = new VirtualClock();
   readonly opened: string[] = [];

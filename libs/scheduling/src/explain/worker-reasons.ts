@@ -7,12 +7,12 @@ import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 /** The fields of a worker that determine which jobs it can run. */
 export type Taker = Parameters<typeof workerFits>[0];
 
-/** The availability of workers for one job. */
+/** Describes which workers could run one job, and why the job is waiting if none can take it now. */
 export interface WorkerAvailability {
   readonly reason: PendingReason | undefined;
   /** The workers that can run the job, or that could if the user followed the advice in `reason.remedy`. */
   readonly takers: readonly Taker[];
-  /** How many such jobs the workers in `takers` have room for. 0 means that a new worker has to be started. */
+  /** How many jobs like this one the workers in `takers` have room for. 0 means that a new worker has to be started. */
   readonly room: number;
 }
 
@@ -75,7 +75,10 @@ function whyClosed({ workerId, scheduling, schedulingReason }: WorkerRecord): st
   return `${workerId} is ${scheduling}${schedulingReason === '' ? '' : ` (${schedulingReason})`}`;
 }
 
-/** Whether an operator can undrain the worker. That is not possible if the worker took itself out of service. */
+/**
+ * Whether an operator can put this draining or cordoned worker back into service. That is not possible if the worker
+ * took itself out of service.
+ */
 function canUndrain({ closedByItself }: WorkerRecord): boolean {
   return !closedByItself;
 }

@@ -12,7 +12,8 @@ import type { PlacementStrategy } from './strategy.js';
  */
 export class WeightedRoundRobin implements PlacementStrategy {
   /**
-   * Each worker's round-robin credit, by worker id. It is kept between planning rounds so that the rotation continues.
+   * Each worker's credit, by worker id. The worker with the most credit gets the next job. Credits are kept from one
+   * planning round to the next, so that the rotation continues where it stopped.
    */
   private earned = new Map<string, number>();
   private round: PlanRound | undefined;

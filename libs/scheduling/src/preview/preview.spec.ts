@@ -101,7 +101,7 @@ describe('simulatePlacement', () => {
     expect(simulated.movedShare).toBeLessThan(0.3);
     const gone = simulated.workers.find(({ worker }) => worker.workerId === 'w2');
     expect(gone).toMatchObject({ change: 'leaves', shareAfter: 0, jobsAfter: 0 });
-    // The real placement after the change matches the simulation.
+    // The simulation removed w2 only hypothetically. In the real cluster, w2 still owns every key that would move.
     const actual = simulated.moves.map(({ key }) => showPlacement(cluster.machine, question({ key })).owner);
     expect(new Set(actual)).toEqual(new Set(['w2']));
     cluster.close('w2');

@@ -6,7 +6,7 @@ import { DEFAULT_PORT, KetamaRing } from './ketama.js';
 import { MemcachedConnection } from './memcached-connection.js';
 
 export interface RecordCacheOptions {
-  /** `memcached://host[:port][,host[:port]…]` */
+  /** The memcached servers, in the form `memcached://host[:port][,host[:port]…]`. */
   readonly url: string;
   /** The namespace in the cache keys, which have the form `synod:<name>:job:<jobId>`. */
   readonly name: string;

@@ -18,11 +18,11 @@ import type { RedisArgument } from './redis-connection.js';
 import { FEED, LIST_RECORDS, PRUNE, PUT_BLOB, PUT_RECORDS } from './scripts.js';
 
 export interface RedisTaskStoreOptions {
-  /** See `REDIS_URL_FORM`. */
+  /** The URL of the Redis server. `REDIS_URL_FORM` describes the accepted forms. */
   readonly url: string;
   /** The store's name, which lets several stores share one Redis. Keys start with `synod:{name}:`. */
   readonly name: string;
-  /** How long after a job finishes Redis expires its record. */
+  /** How long Redis keeps a job's record after the job has finished. */
   readonly keptForMs: number;
   /** The size limit for one stored blob, such as a job's output. Default 64 MiB. */
   readonly maxBlobBytes?: number;

@@ -4,7 +4,7 @@ import { Gate } from './gate.js';
 import { Refusals } from './refusals.js';
 
 export interface AccessCheckOptions {
-  /** The data directory, where refusals are logged. */
+  /** The coordinator's data directory. Calls that are denied access are logged to a file in it. */
   readonly directory: string;
   readonly security: RpcSecurity;
 }

@@ -8,13 +8,16 @@ export interface Credentials {
   readonly identity: Identity | undefined;
   readonly hasClusterKey: boolean;
   readonly presentsToken: boolean;
-  /** Undefined if the caller presented no token, or a token that the cluster doesn't know. */
+  /**
+   * The stored record of the caller's access token. Undefined if the caller presented no token, or one that the cluster
+   * doesn't know.
+   */
   readonly token: TokenRecord | undefined;
 }
 
 /**
- * Why a call is denied. This is a plain object rather than an Error, which is costly to create. Denials are computed
- * for most calls even when tokens aren't required, and are then never thrown.
+ * Why a call is denied. This is a plain object, because creating an Error is slow and many denials are never thrown. A
+ * cluster that doesn't require tokens still computes denials, only to report which calls it would refuse.
  */
 export interface Denial {
   readonly status: 'UNAUTHENTICATED' | 'PERMISSION_DENIED';

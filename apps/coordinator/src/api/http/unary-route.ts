@@ -26,11 +26,17 @@ export interface UnaryRoute {
    */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];
-  /** A nested message in the request whose fields are also query parameters, in addition to `inQuery`. */
+  /**
+   * Names a request field that holds a nested message. The nested fields listed in `names` are read from the URL's
+   * query string, like the fields in `inQuery`.
+   */
   readonly restOfQuery?: { readonly field: string; readonly message: string; readonly names: readonly string[] };
   /** The names in `inQuery` that are required. */
   readonly required?: readonly string[];
-  /** If set, the body is the value of this one field, instead of an object with all remaining fields. */
+  /**
+   * The name of a request field. If set, the whole HTTP body is the value of that field. By default, the body is an
+   * object with all request fields that aren't in the URL.
+   */
   readonly bodyField?: string;
   readonly bodyRequired?: boolean;
   /** An example body for the OpenAPI document. Default: an empty object. */
@@ -43,7 +49,10 @@ export interface UnaryRoute {
   readonly responseField?: string;
   readonly problems?: readonly number[];
   readonly fieldNames?: FieldNames;
-  /** Query parameters that are times or durations: `since` fills the field `sinceMs`. */
+  /**
+   * The query parameters that hold a time or a duration. Each fills a request field in milliseconds. For example, the
+   * parameter `since` fills the field `sinceMs`.
+   */
   readonly times?: Readonly<Record<string, TimeParameter>>;
 }
 
@@ -129,7 +138,10 @@ export class UnaryRoutes {
   }
 }
 
-/** The query parameter for a map field. It is repeated, with one `name=value` for each entry. */
+/**
+ * Describes the URL query parameter for a protobuf map field. The parameter appears once for each map entry, with a
+ * value of the form `name=value`.
+ */
 const MAP_PARAMETER: Parameter = {
   schema: { type: 'array', items: { type: 'string', pattern: NAME_VALUE, examples: ['team=red'] } },
   description: 'One name=value for each entry. If several are given, all must match.',

@@ -139,6 +139,6 @@ function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // The process group has already exited.
+    // Ignore the error: it means that the process group has already exited.
   }
 }

@@ -13,7 +13,8 @@ import { isChildName } from '../workflows/index.js';
 
 /** Returns a function that looks up a queue's default job settings in this replica's state. */
 export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
-  // Cache the last queue: the thousands of jobs in one request usually share a queue.
+  // Cache the defaults of the queue that was looked up last, because the thousands of jobs in one request usually share
+  // a queue.
   let last: { readonly queue: string; readonly defaults: Pick<JobSpec, 'lostAfterMs'> } | undefined;
   return (queue) => {
     if (last?.queue === queue) return last.defaults;

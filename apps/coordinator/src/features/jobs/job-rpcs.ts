@@ -59,16 +59,19 @@ export interface JobRpcModules extends RpcContext {
   readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
-  /** Called when a submission fails while its stream stays open. */
+  /** Called when one submission on a SubmitStream call fails. The stream itself stays open for further submissions. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;
   /**
-   * Returns clients for the other coordinators if requests must be forwarded to them, because this coordinator's job
-   * history is incomplete. Otherwise returns undefined.
+   * While this coordinator's history of finished jobs is incomplete, requests that need the history are forwarded to
+   * other coordinators. This function then returns clients for those coordinators. At other times it returns undefined.
    */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
 
-/** The most submissions in flight on one SubmitStream. At the limit, the stream is not read. */
+/**
+ * The most unanswered submissions on one SubmitStream call. At this limit, the coordinator stops reading from the
+ * stream until it has answered some.
+ */
 const MAX_STREAM_IN_FLIGHT = 256;
 /** The most job ids in one response message. An id takes 24 bytes, and a message is limited to 8 MiB. */
 const MAX_BUNDLED_JOB_IDS = 50_000;

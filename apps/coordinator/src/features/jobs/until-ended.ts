@@ -11,9 +11,9 @@ interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
 const CHILD_POLL_MS = 250;
 
 /**
- * Waits up to `waitMs` for a job to finish, normally by listening for its events. Two kinds of child job emit no
- * events: children that their parent hasn't created yet, and the tasks of very large arrays (marked `quiet`). Those are
- * polled instead, and are also checked when their parent finishes.
+ * Waits up to `waitMs` for a job to finish, normally by listening for the job's events. Two kinds of child job emit no
+ * events: a child that its parent hasn't created yet, and a task of a very large array (marked `quiet`). Such a child
+ * is polled instead, and is also checked when its parent finishes.
  */
 export async function untilEnded(
   { jobChanges, view, findJob }: WaitModules,

@@ -4,9 +4,10 @@ import type { CallGuard, RpcSecurity } from '@synod/rpc';
 import { MEMBERS, WORK } from '../../api/access/permissions.js';
 
 /**
- * Returns the access checks for the RPCs between coordinators, for use while a new cluster is still being formed. A
- * running coordinator takes these checks from its features, but the features aren't created until the cluster exists.
- * So this function picks the check by service name. A test verifies that both ways give the same checks.
+ * Returns the access checks for RPCs between coordinators while a new cluster is still being formed. Normally each of
+ * the coordinator's feature modules supplies the checks for its own RPCs. Those modules don't exist until the cluster
+ * does, so this function chooses the check by the gRPC service name. A test verifies that the checks are the same
+ * either way.
  */
 export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guardRegistry = registryGuard(security);

@@ -33,8 +33,8 @@ const FATAL_STATUSES = new Set([
 ]);
 
 /**
- * Asks an existing group to admit this coordinator, retrying until a member answers. The group's state is replicated
- * afterwards.
+ * Asks an existing cluster to admit this coordinator as a member, and retries until a member answers. This doesn't copy
+ * the cluster's state, which arrives later through normal replication.
  */
 export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
   const { join, timers, logger, signal } = modules;

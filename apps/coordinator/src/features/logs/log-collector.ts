@@ -46,7 +46,7 @@ export class LogCollector {
 
   constructor(private readonly modules: LogCollectorModules) {}
 
-  /** The number of copies that are running or queued. */
+  /** The number of job logs that are being copied to the archive or are waiting to be copied. */
   get count(): number {
     return this.inProgress.size + this.waiting.size;
   }
@@ -55,7 +55,10 @@ export class LogCollector {
     for (const event of events) this.onEvent(event);
   }
 
-  /** Aborts the running copies without waiting for them, and drops the queued copies. */
+  /**
+   * Stops copying job logs to the archive. Aborts the copies in progress without waiting for them, and drops the queued
+   * ones.
+   */
   stop(): void {
     this.stopped.abort();
     this.waiting.clear();

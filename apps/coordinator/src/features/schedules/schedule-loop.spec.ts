@@ -8,8 +8,8 @@ import { ScheduleLoop } from './schedule-loop.js';
 const EVERY_SECOND = formatTiming({ kind: 'every', everyMs: 1_000, offsetMs: 0 });
 
 /**
- * Sets up one real state machine for several leaders. Proposals are applied at the clock's time, or fail if `log.loses`
- * is set.
+ * Sets up one real state machine that several simulated leaders share. A command that a leader proposes is applied at
+ * the virtual clock's current time. While `log.loses` is set, proposals fail instead.
  */
 function setUp() {
   const clock = new VirtualClock();

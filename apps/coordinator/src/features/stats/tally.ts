@@ -2,7 +2,10 @@ import type { JobRecord } from '@synod/jobs';
 import type { WireDurationsInput, WireStatsPointInput } from '@synod/wire';
 import { durationMs, waitMs } from './job-times.js';
 
-/** The ratio between adjacent buckets. With 1.2, every value is within 10 % of the middle of its bucket. */
+/**
+ * Each histogram bucket's upper bound is this factor times the previous bucket's. With 1.2, every value is within 10 %
+ * of the middle of its bucket.
+ */
 const GROWTH = 1.2;
 const LOG_GROWTH = Math.log(GROWTH);
 

@@ -20,7 +20,7 @@ export interface AgentRpcModules {
   readonly heartbeats: HeartbeatHub;
   readonly pace: HeartbeatPace;
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
-  /** Proposes on behalf of a worker that authenticates with a token. */
+  /** Proposes a command to the replicated log on behalf of a worker that authenticated with an access token. */
   readonly proposeFor: ProposeFor;
 }
 
@@ -42,7 +42,8 @@ export function agentRpcs(modules: AgentRpcModules) {
     heartbeat: {
       permission: WORK,
       handler: bidi((stream, call) => {
-        // If a worker doesn't read its acknowledgements, they are dropped and its leases expire.
+        // Answers a worker's heartbeat. If the worker has stopped reading the stream, the answer is dropped instead of
+        // buffered. Without answers, the worker's leases on its jobs expire.
         const acknowledge: Acknowledge = ({ sequence }, ballot) => {
           const wantedIntervalMs = modules.pace.intervalMs;
           tryWrite(stream, { sequence: String(sequence), leader: ballotToWire(ballot), wantedIntervalMs });

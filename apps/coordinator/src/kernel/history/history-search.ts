@@ -64,8 +64,8 @@ export async function searchHistory(
 /** Yields all finished jobs that match the filter, newest first, in batches that may be empty. */
 export async function* scanHistory(history: SearchedHistory, filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
   const { store, idOf, recordOf } = history;
-  // Find the first matches through the index, which is fastest when few jobs match. If there are more, switch to a
-  // sequential scan, which is fastest when many jobs match.
+  // Fetch the first `FOUND_BY_INDEX` matching jobs through the search index, which is the fastest way when few jobs
+  // match. If more jobs match than that, scan the rest of the history sequentially, which is faster for many matches.
   const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
@@ -115,8 +115,9 @@ async function* placesWith(
 }
 
 /**
- * Returns a position in the history such that all jobs submitted before `timeMs` are below it. A few later jobs may be
- * below it too. A binary search works because job ids grow with submission time.
+ * Converts a time to an upper bound for searching the history by job id. Every job submitted before `timeMs` sorts
+ * below the returned bound. A few jobs submitted later may sort below it too. The bound is found by binary search,
+ * which works because job ids grow with submission time.
  */
 async function belowTime(
   { store, idOf, recordOf }: SearchedHistory,
@@ -125,8 +126,9 @@ async function belowTime(
 ): Promise<JobPlace | undefined> {
   const [newest] = store.jobsBelow(before, 1);
   if (newest === undefined) return before;
-  // Binary search over log slots. All jobs in slots below `low` were submitted before `timeMs`. Once `high` has moved,
-  // slot `high` contains a job that was submitted at or after `timeMs`.
+  // Binary search for the first log slot with a job that was submitted at or after `timeMs`. All jobs in slots below
+  // `low` were submitted before `timeMs`. `high` is either past the newest slot, or a slot with a job submitted at or
+  // after `timeMs`.
   let low = 0;
   let high = newest.slot + 1;
   while (low < high) {

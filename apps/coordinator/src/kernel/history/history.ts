@@ -25,7 +25,10 @@ export interface HistoryModules {
 
 /** An external store that copies finished jobs from the history. */
 export interface HistoryReader {
-  /** Returns the lowest log slot whose finished jobs the external store has yet to copy. Never rejects. */
+  /**
+   * Returns the log slot at which the external store continues copying. The jobs that finished in this slot or later
+   * still have to be copied. Never rejects.
+   */
   neededFromSlot(): Promise<number>;
   /** Called when the history has deleted `jobs` finished jobs that the external store may not have copied yet. */
   missed(jobs: number): void;
@@ -37,7 +40,7 @@ export interface HistoryReader {
  */
 const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
-/** How many bytes are decoded before yielding to the event loop: a few milliseconds of work. */
+/** How many bytes of job records are decoded before yielding to the event loop. That is a few milliseconds of work. */
 const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /**
@@ -54,12 +57,15 @@ const MAX_GATHERED_BYTES = 2 ** 20;
 const MAX_WAITING_BYTES = 64 * 2 ** 20;
 
 /**
- * Stores finished jobs on this coordinator's disk after the state machine has dropped them. Their records are grouped
- * into blocks by log slot. Records that a crash kept from being written are restored when the replicated log is
- * replayed. A failure of this store does not stop the coordinator.
+ * Stores finished jobs on this coordinator's disk after the state machine has removed them from memory. Their records
+ * are grouped into blocks by log slot. If a crash loses records before they are written, replaying the replicated log
+ * restores them. A failure of this store does not stop the coordinator.
  */
 export class History {
-  /** An external store that copies finished jobs. Pruning spares up to `MAX_HELD_JOBS` that it has not copied yet. */
+  /**
+   * An external store that copies finished jobs from this history. Up to `MAX_HELD_JOBS` extra jobs are kept from
+   * deletion while they wait to be copied.
+   */
   reader: HistoryReader | undefined;
   private cancelPrune: CancelTimer | undefined;
   private cancelGathering: CancelTimer | undefined;
@@ -121,8 +127,8 @@ export class History {
   }
 
   /**
-   * Returns a page of matching jobs with ids below `beforeJobId`, newest first. The work per page is bounded, so a
-   * short page need not be the last.
+   * Returns a page of matching jobs with ids below `beforeJobId`, newest first. Only a limited number of jobs is
+   * examined for each page. So a page may have fewer than `limit` jobs even though more pages follow.
    */
   async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     await this.written();
@@ -158,7 +164,10 @@ export class History {
     return { store, idOf, recordOf };
   }
 
-  /** Returns encoded blocks in order, up to about `maxBytes`. Returns at least one block if the range has any. */
+  /**
+   * Returns the stored blocks of finished jobs from the key `from` up to log slot `throughSlot`, in key order. Stops at
+   * about `maxBytes`, but returns at least one block if the range has any.
+   */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[] {
     const written = this.store.blocksFrom(from, throughSlot, maxBytes);
     if (written.length > 0) return written;
@@ -171,8 +180,9 @@ export class History {
   }
 
   /**
-   * Records that the history lacks the finished jobs from the last stored log slot up to `slot`. Call this before
-   * installing a snapshot of `slot`, because the snapshot skips those log entries. Resolves when the record is on disk.
+   * Marks the history as missing the jobs that finished after the last stored log slot, up to `slot`. Call this before
+   * installing a snapshot of `slot`. This coordinator will never apply the log entries that the snapshot covers, so it
+   * won't see those jobs finish. Resolves when the mark is on disk.
    */
   async skipTo(slot: number, preferredId: string): Promise<void> {
     await this.written();
@@ -202,7 +212,10 @@ export class History {
     });
   }
 
-  /** Starts periodic pruning, and indexes in the background any blocks that an earlier version wrote. */
+  /**
+   * Starts deleting old jobs periodically. Also starts a background task that adds the jobs stored by older Synod
+   * versions to the search index.
+   */
   start(): void {
     this.index().catch((error: unknown) => {
       this.modules.logger.warn(

@@ -10,7 +10,10 @@ export interface LogTrimmerModules {
   readonly status: () => ReplicaStatus | undefined;
   readonly nowMs: () => number;
   readonly diskLevel: () => DiskLevel;
-  /** The slots of the snapshots that other members are fetching from this one, or installed recently. */
+  /**
+   * Returns the log slots of the snapshots that other members are fetching from this one, or have recently installed.
+   * Those members will need the log entries after these slots.
+   */
   readonly servedSlots: () => readonly Slot[];
   readonly options: TrimOptions;
   readonly trim: (throughSlot: Slot) => void;
@@ -22,7 +25,7 @@ export interface LogTrimmerModules {
  */
 const WEIGHT = 1 / 4_096;
 
-/** Trims the log as the checkpoint advances. */
+/** Deletes old entries from the replicated log once a checkpoint on disk covers them. */
 export class LogTrimmer {
   private averageBytes = 0;
   private entries = 0;
@@ -39,7 +42,10 @@ export class LogTrimmer {
     this.averageBytes += (entrySizeBytes(entry) - this.averageBytes) * weight;
   }
 
-  /** Called when the checkpoint of this slot is durable. Trims the log if the trim policy allows it. */
+  /**
+   * Called when a checkpoint of the state at log slot `imageSlot` is safely on disk. Deletes old log entries if the
+   * trim policy allows it.
+   */
   checkpointFlushed(imageSlot: Slot): void {
     const { status, nowMs, diskLevel, servedSlots, options, trim } = this.modules;
     const replica = status();

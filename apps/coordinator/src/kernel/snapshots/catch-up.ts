@@ -140,7 +140,8 @@ interface Installation {
 }
 
 /**
- * Replaces the checkpoint and the state with a snapshot. Meanwhile the old state serves reads, and no entry is applied.
+ * Installs a snapshot from another coordinator, replacing both the checkpoint on disk and the state in memory. During
+ * the installation, reads are answered from the old state, and no log entry is applied.
  */
 async function install(modules: CatchUpModules, gap: HistoryGap, given: Installation): Promise<void> {
   const { state, checkpointWriter } = modules.replication;

@@ -2,18 +2,21 @@ import type { Timers } from '@synod/base';
 import type { AppliedEntry, JobId, JobsView } from '@synod/jobs';
 import { isFinal } from './job-lookup.js';
 
-/** Lets callers wait for a change of one job. An applied entry wakes only the callers whose jobs it changed. */
+/**
+ * Lets callers wait until a particular job changes. When a log entry is applied, only the callers that wait for the
+ * jobs changed by that entry are woken.
+ */
 export class JobChanges {
   private readonly waiting = new Map<JobId, Set<() => void>>();
 
   constructor(private readonly timers: Timers) {}
 
-  /** How many jobs have a waiting caller. */
+  /** The number of jobs for which at least one caller is waiting for a change. */
   get count(): number {
     return this.waiting.size;
   }
 
-  /** Called with every applied entry. */
+  /** Called after each log entry is applied. Wakes the callers that are waiting for a job that the entry changed. */
   applied({ events }: AppliedEntry): void {
     if (this.waiting.size === 0) return;
     for (const event of events) {
@@ -22,12 +25,18 @@ export class JobChanges {
     }
   }
 
-  /** Called when the state was replaced. Wakes every caller, because any job may have changed. */
+  /**
+   * Called when a snapshot has replaced the replicated state. Wakes all waiting callers, because any job may have
+   * changed.
+   */
   replaced(): void {
     for (const waiting of [...this.waiting.values()]) for (const wake of [...waiting]) wake();
   }
 
-  /** Resolves when the job has ended or left the state, after `timeoutMs`, or when `signal` aborts. */
+  /**
+   * Waits for a job to finish. Resolves when the job has finished or is no longer in the replicated state. Also
+   * resolves after `timeoutMs`, or when `signal` aborts.
+   */
   async ended(jobId: JobId, view: Pick<JobsView, 'job'>, signal: AbortSignal, timeoutMs: number): Promise<void> {
     const over = new AbortController();
     const end = (): void => {

@@ -17,7 +17,10 @@ import type { ForwardCall } from '../leadership/leader-link.js';
 import type { Roster } from '../members/roster.js';
 import { PeerSender } from './peer-exchange.js';
 
-/** Sends a message to a node that is not a known member. The message goes back on the stream that the node opened. */
+/**
+ * Sends a message back over the stream that another node opened. This is how a node that isn't a known cluster member
+ * gets its replies.
+ */
 export type SendReply = (message: Message) => void;
 
 export interface Transport {
@@ -66,8 +69,8 @@ export interface TransportListener {
 export const ADDRESS_HEADER = 'synod-address';
 
 /**
- * Maintains connections to the other members as the roster changes. Paxos has its own connection, so that large
- * transfers don't delay it.
+ * Keeps connections open to the other coordinators, and updates them as members join and leave. Paxos messages use a
+ * separate connection, so that large transfers such as snapshots don't delay them.
  */
 export function buildTransport(
   roster: Roster,

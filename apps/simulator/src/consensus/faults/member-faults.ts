@@ -16,8 +16,8 @@ type MemberKind =
 const MAX_VOTERS = 5;
 const SIZES = [1, 3, 5];
 /**
- * How often a fault polls for the right moment to strike. The interval is short, because a membership change takes only
- * a few milliseconds.
+ * How often the simulator checks whether the moment has come to inject a fault during a membership change. The interval
+ * is short, because such a change takes only a few milliseconds.
  */
 const WATCH_EVERY_MS = 0.3;
 
@@ -87,7 +87,10 @@ function splitChanging(context: FaultContext): (() => void) | undefined {
   });
 }
 
-/** Polls `begin` until it injects its fault. Returns a function that stops polling and repairs the fault, if any. */
+/**
+ * Calls `begin` repeatedly until it succeeds in injecting a fault. On success, `begin` returns a function that undoes
+ * the fault. The function returned here stops the polling, and undoes the fault if one was injected.
+ */
 function injectWhenPossible({ clock }: FaultContext, begin: () => (() => void) | undefined): () => void {
   let end: (() => void) | undefined;
   let isOver = false;
@@ -103,7 +106,10 @@ function injectWhenPossible({ clock }: FaultContext, begin: () => (() => void) |
   };
 }
 
-/** Replaces a voter whose disk is lost. If there is none, it first wipes a voter. */
+/**
+ * Replaces a voting member that has lost its disk with a new member. If no voting member has lost its disk, wipes one
+ * member's disk first.
+ */
 function replaceMember(context: FaultContext): (() => void) | undefined {
   const { durability, hosts, operator } = context;
   const isVoter = ({ nodeId }: { readonly nodeId: string }): boolean => operator.voters.includes(nodeId);

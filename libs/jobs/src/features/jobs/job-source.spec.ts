@@ -72,7 +72,7 @@ describe('where a job comes from', () => {
     driver.command(set);
     const other = { submitter: 'ben@web2', file: '' };
     const sources = [fired()];
-    // Setting the same definition again changes nothing, not even the source.
+    // Setting an identical schedule definition is a no-op, so the recorded submitter and file (`source`) stay the same.
     driver.command({ ...set, source: other });
     sources.push(fired());
     driver.command({ ...set, spec: aScheduleSpec({ jitterMs: 1 }), source: other });

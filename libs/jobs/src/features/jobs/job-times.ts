@@ -38,7 +38,10 @@ export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: num
   return waitMs - ((a >>> 0) % (spreadMs + 1));
 }
 
-/** The wait after a job's second lost attempt. It doubles with each further loss. */
+/**
+ * How long a job waits before it runs again after losing its worker for the second time. There is no wait after the
+ * first loss. The wait doubles with each loss after the second.
+ */
 const FIRST_LOSS_BACK_OFF_MS = 500;
 const MAX_LOSS_BACK_OFF_MS = 30_000;
 
@@ -60,7 +63,8 @@ function plainBackOffMs({ backoff, initialMs, maxMs }: RetryPolicy, failures: nu
       return initialMs * failures;
     case 'exponential': {
       let waitMs = initialMs;
-      // The loop is short: the wait doubles until it reaches `maxMs`, and a wait of 0 stops the loop immediately.
+      // This loop ends quickly even if `failures` is huge. It stops once the doubled wait reaches `maxMs`, and it
+      // doesn't run for a wait of 0.
       for (let at = 1; at < failures && waitMs > 0 && waitMs < maxMs; at += 1) waitMs *= 2;
       return waitMs;
     }

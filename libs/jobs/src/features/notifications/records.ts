@@ -26,8 +26,9 @@ export const notificationSpec = record({
   schedule: text,
   labels,
   /**
-   * The key that signs webhook requests. It is absent if no receiver is a URL, and empty if all URL receivers are Slack
-   * webhooks. The empty value still marks the whole record as secret, which keeps the URLs out of unencrypted backups.
+   * The key that signs webhook requests. It is absent if no receiver is a URL. It is an empty string if all URL
+   * receivers are Slack webhooks. Any value here, even an empty one, marks the notification as secret. That keeps the
+   * receivers' URLs out of unencrypted backups.
    */
   signingKey: optional(secretMark(text)),
 });
@@ -52,7 +53,7 @@ const failedJob = record({
   message: text,
   workerId: text,
   host: text,
-  /** The end of the job's output, in base64. */
+  /** The last bytes that the failed job wrote to stdout, in base64. */
   stdoutTail: text,
   stderrTail: text,
 });
@@ -64,22 +65,31 @@ export type FailedJob = ValueOf<typeof failedJob>;
 
 const subject = record({
   trouble: alert,
-  /** The kind of thing that the alert is about. `others` is a catch-all, used once too many incidents are open. */
+  /**
+   * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
+   * kind `others`.
+   */
   kind: word('schedule', 'queue', 'workers', 'member', 'others'),
-  /** The id of the schedule, queue or member. */
+  /** The id of the schedule, queue or cluster member that the alert is about. */
   id: text,
 });
-/** What an incident is about. */
+/**
+ * Identifies the problem that an incident tracks: the type of alert, and the affected thing, such as a schedule or a
+ * queue.
+ */
 export type Subject = ValueOf<typeof subject>;
 
 const facts = record({
   /** The job that failed most recently. */
   job: optional(failedJob),
-  /** For an alert about a late schedule: the earliest scheduled run time that is still waiting for a successful job. */
+  /**
+   * For an alert about a late schedule: the earliest time at which the schedule was due and for which no job has
+   * succeeded yet.
+   */
   nominalMs: optional(integer),
-  /** The lost workers that have not come back. */
+  /** For an alert about lost workers: the workers that the cluster lost contact with and that have not come back. */
   workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
-  /** The number of further lost workers that did not fit into `workers`. */
+  /** The number of lost workers that are left out of the `workers` list, because that list has a maximum length. */
   unnamedWorkers: optional(count),
 });
 export type Facts = ValueOf<typeof facts>;
@@ -92,7 +102,7 @@ const ending = word('recovered', 'quiet', 'changed');
 export type Ending = ValueOf<typeof ending>;
 
 export const incidentRecord = record({
-  /** A unique number from which the incident's key is derived. */
+  /** The incident's sequence number, which is unique. The key that identifies the incident is derived from it. */
   order: count,
   notification: text,
   subject,
@@ -100,15 +110,19 @@ export const incidentRecord = record({
   sinceMs: count,
   lastAtMs: count,
   count,
-  /** `toldAtMs` is when the last message about this incident was created. `toldCount` is `count` at that moment. */
+  /**
+   * When the last message about this incident was created. The next field, `toldCount`, is the number of times that the
+   * problem had occurred by then.
+   */
   toldAtMs: count,
   toldCount: count,
-  /** How long after the alert's last occurrence the incident stays open, even if the problem has gone away. */
+  /** How long the incident stays open after the problem last occurred, even if the problem has gone away since. */
   calmMs: count,
   /** When and why the incident will end, unless the alert occurs again first. */
   ends: orUndefined(record({ atMs: count, ending })),
   /**
-   * True once the incident has ended. The record is kept for a while, to notice if the same problem keeps returning.
+   * True if the incident has ended. An ended incident is still stored for a while, so that a problem that keeps
+   * returning can be recognized.
    */
   isOver: flag,
 });
@@ -119,7 +133,7 @@ export const incidentRecord = record({
 export type IncidentRecord = ValueOf<typeof incidentRecord>;
 
 export const outboxMessage = record({
-  /** A unique number from which the message's id is derived. */
+  /** The message's sequence number, which is unique. The message's id is derived from it. */
   order: count,
   to: text,
   phase: word('began', 'continues', 'over'),
@@ -127,7 +141,7 @@ export const outboxMessage = record({
   incident: incidentRecord,
   failedTries: count,
   error: text,
-  /** When delivery is next attempted. Undefined for a dead letter, which is no longer retried. */
+  /** The time of the next delivery attempt. Undefined if the cluster has given up delivering the message. */
   nextTryMs: orUndefined(count),
 });
 /** A message to one receiver. It stays in the outbox until a leader reports that it was delivered. */
@@ -142,8 +156,9 @@ export interface NotificationsView {
 }
 
 /**
- * Returns the key of an incident. A notification has at most one incident for each subject, such as a schedule or a
- * queue.
+ * Returns the lookup key of an incident (an ongoing problem that a notification reports). The key combines the
+ * notification, the type of alert and the affected thing, such as a queue. There is at most one incident for each
+ * combination.
  */
 export function placeOfIncident({ notification, subject }: Pick<IncidentRecord, 'notification' | 'subject'>): string {
   return `${notification} ${subject.trouble} ${subject.kind} ${subject.id}`;

@@ -20,15 +20,19 @@ export const placementPolicy = word(...PLACEMENT_POLICIES);
 export type PlacementPolicy = ValueOf<typeof placementPolicy>;
 
 export const placementOptions = record({
-  /** For `powerOfChoices`: how many workers are sampled. 2 to 16, default 2. */
+  /**
+   * For the `powerOfChoices` policy: how many workers are picked at random and compared for each job. From 2 to 16,
+   * default 2.
+   */
   choices: optional(count),
   /**
-   * For `boundedHash`: a worker's maximum load, in percent of the capacity-weighted mean. 101 to 1,000, default 125.
+   * For the `boundedHash` policy: the most load that one worker may get, in percent of its fair share. A worker's fair
+   * share of the total load is proportional to its capacity. From 101 to 1,000, default 125.
    */
   loadFactorPercent: optional(count),
   /**
-   * For `spread`: jobs are first spread over the values of this worker label. By default they are spread over workers
-   * only.
+   * For the `spread` policy: the name of a worker label, such as `zone`. Jobs are spread evenly over the label's values
+   * first, and then over the workers. Without it, jobs are simply spread over the workers.
    */
   spreadLabel: optional(text),
 });
@@ -45,7 +49,10 @@ export interface PlacementRequest {
   readonly ownPlacement?: true;
 }
 
-/** Returns the effective placement: the job's own, else its queue's default, else `leastLoaded`. */
+/**
+ * Returns the placement policy and options that choose a worker for the job. The job's own setting comes first, then
+ * its queue's default, then the `leastLoaded` policy.
+ */
 export function placementOf(job: PlacementRequest, queueDefault?: Placement): Placement {
   const { placement: policy, placementOptions: options } = job;
   if (queueDefault !== undefined && policy === 'leastLoaded' && job.ownPlacement !== true) return queueDefault;

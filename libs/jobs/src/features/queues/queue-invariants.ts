@@ -10,16 +10,17 @@ interface Counted {
   readonly queue: string;
   readonly counts: Partial<Record<JobEntry['state'], number>>;
   /**
-   * The queue's jobs, grouped by the key that the per-key concurrency limit applies to. `active` counts the jobs that
-   * have a worker. `open` lists the ready jobs that may be assigned. `parked` lists the ready jobs that the limit holds
-   * back.
+   * The queue's jobs, grouped by `limitKey`. The queue limits how many jobs of each group run at once. `active` counts
+   * the jobs that have a worker. `open` lists the ready jobs that may be assigned. `parked` lists the ready jobs that
+   * must wait because of the limit.
    */
   readonly keys: Map<string, { active: number; open: JobEntry[]; parked: JobEntry[] }>;
 }
 
 /**
- * Checks invariant J11: each queue's stored counts match its jobs. It also checks the per-key concurrency limit. Among
- * the ready jobs with the same key, only those first in line may be assignable, and only as many as the limit allows.
+ * Checks that each queue's stored job counts match its actual jobs (invariant J11). Also checks `maxRunningPerKey`, the
+ * limit on running jobs with the same `limitKey`. If that limit leaves room for N more jobs, only the first N ready
+ * jobs with that `limitKey` may be assignable.
  */
 export function checkQueues(state: JobsState): void {
   const counted = countAll(state);

@@ -47,8 +47,8 @@ export class QueueSetup extends Row implements Timed {
   }
 
   /**
-   * Replaces the queue's settings. If this adds a rate limit, its token bucket starts full. If it changes the rate
-   * limit, the bucket keeps its tokens, rounded down to a whole number.
+   * Replaces the queue's settings. A rate limit is enforced with a token bucket. A newly added rate limit starts with a
+   * full bucket. A changed rate limit keeps the bucket's tokens, rounded down to a whole number.
    */
   set(settings: QueueSettings, timeMs: number): void {
     const before = this.settings.rate;
@@ -59,13 +59,19 @@ export class QueueSetup extends Row implements Timed {
     this.settings = settings;
   }
 
-  /** Returns the number of whole tokens at `timeMs`, or undefined if the queue has no rate limit. */
+  /**
+   * Returns how many jobs the queue's rate limit allows to start at `timeMs`: the whole tokens in its bucket. Undefined
+   * if the queue has no rate limit.
+   */
   tokensAt(timeMs: number): number | undefined {
     const { rate } = this.settings;
     return rate === undefined ? undefined : tokensOf(rate, refilled(rate, this.bucket, timeMs));
   }
 
-  /** Refills the bucket up to `timeMs`, then removes `taken` tokens. */
+  /**
+   * Updates the token bucket of the queue's rate limit. Adds the tokens that have accrued until `timeMs`, then removes
+   * `taken` tokens.
+   */
   settle(timeMs: number, taken: number): void {
     const { rate } = this.settings;
     if (rate === undefined) return;
@@ -73,7 +79,10 @@ export class QueueSetup extends Row implements Timed {
     this.bucket = { units: units - taken * rate.perMs, atMs };
   }
 
-  /** When the empty bucket gets its next token. Undefined if a token is available or there is no rate limit. */
+  /**
+   * The time at which the queue's rate limit lets the next job start. Undefined if a job may start now, or if the queue
+   * has no rate limit.
+   */
   get nextDueMs(): number | undefined {
     const { rate } = this.settings;
     return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
@@ -84,7 +93,7 @@ export class QueueSetup extends Row implements Timed {
     return { queue, paused, pauseReason, revision, settings, bucket };
   }
 
-  /** The inverse of `toRow`. */
+  /** Rebuilds a queue's settings from their stored checkpoint row, as produced by `toRow`. */
   static of({ queue, ...row }: QueueRow): QueueSetup {
     return Object.assign(new QueueSetup(queue), row);
   }

@@ -77,7 +77,10 @@ export class QueueTable {
     this.dropIfEmpty(entry);
   }
 
-  /** Takes one token from the queue's rate limit for a job that is assigned at `timeMs`. */
+  /**
+   * Counts a job that is assigned at `timeMs` against the queue's rate limit, by taking one token from the limit's
+   * bucket.
+   */
   takeToken(entry: QueueEntry, timeMs: number): void {
     const { setup } = entry;
     if (setup?.settings.rate === undefined) return;
@@ -103,8 +106,8 @@ export class QueueTable {
   }
 
   /**
-   * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The limit
-   * `maxRunningPerKey` isn't applied to the queue's jobs until `QueueEntry.regroup` is called.
+   * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The caller
+   * must later call `QueueEntry.regroup`, which applies the `maxRunningPerKey` setting to the queue's jobs.
    */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);

@@ -74,8 +74,8 @@ export class ReadyIndex {
   /** The non-empty groups of jobs, by a key that encodes their queue and worker requirements. */
   private readonly byKey = new Map<string, ReadyClassEntry>();
   /**
-   * The groups of ready jobs, sorted by when each group's first job is due to be assigned. This lets the planner find
-   * the next jobs to assign without scanning all groups.
+   * The groups of ready jobs, sorted so that the group with the next job to assign comes first. This lets the planner
+   * find the next jobs without scanning all groups.
    */
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
@@ -125,8 +125,8 @@ export class ReadyIndex {
   }
 
   /**
-   * Counts the jobs that would be assigned before `job`, grouped by queue and worker requirements. `job` need not be in
-   * the index.
+   * Counts the ready jobs that are ahead of `job` in the assignment order. Returns one count for each combination of
+   * queue and worker requirements. `job` itself need not be in the index.
    */
   before(job: JobEntry): ReadyBefore[] {
     const found: ReadyBefore[] = [];
@@ -146,12 +146,18 @@ export class ReadyIndex {
     return found;
   }
 
-  /** Returns the groups of jobs with the same queue and worker requirements, sorted by their first jobs. */
+  /**
+   * Returns the groups of ready jobs. The jobs in a group have the same queue and worker requirements. The group with
+   * the next job to assign comes first.
+   */
   classes(): IterableIterator<ReadyClass> {
     return this.inOrder.ascending();
   }
 
-  /** Throws unless the groups of jobs are sorted by their first jobs. */
+  /**
+   * Checks the index's invariants, and throws if one is broken. The groups of ready jobs must be sorted in the order in
+   * which their first jobs would be assigned.
+   */
   check(): void {
     assert(this.inOrder.size === this.byKey.size, 'J6 each class has its turn');
     for (const { ready, priority, slot, index, classKey } of this.inOrder.ascending()) {
@@ -161,7 +167,10 @@ export class ReadyIndex {
     }
   }
 
-  /** Yields every indexed job with its class key, for invariant checks. */
+  /**
+   * Yields every ready job in the index, for invariant checks. Each comes with its `classKey`, which encodes the job's
+   * queue and worker requirements.
+   */
   *entries(): IterableIterator<readonly [classKey: string, job: JobEntry]> {
     for (const [classKey, readyClass] of this.byKey) {
       for (const job of readyClass.ready.ascending()) yield [classKey, job];

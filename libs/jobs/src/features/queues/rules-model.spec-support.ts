@@ -33,7 +33,10 @@ export class RulesModel {
   nowMs: number;
   paused = false;
   limits: ModelLimits = { maxRunning: 0, maxRunningPerKey: 0, rate: undefined };
-  /** The content of the rate limit's token bucket. One token is `perMs` of these units. */
+  /**
+   * How full the token bucket of the queue's rate limit is, in fractions of a token. One token is `perMs` units, where
+   * `perMs` is the rate limit's period in milliseconds.
+   */
   private units = 0;
   private finishes = 0;
 
@@ -169,8 +172,8 @@ export class RulesModel {
   }
 
   /**
-   * Whether the queue's `maxRunningPerKey` lets the job start. If the job's key has room for N more running jobs, only
-   * the first N ready jobs with that key may start.
+   * Whether the queue's `maxRunningPerKey` lets the job start. That setting limits how many jobs with the same
+   * `limitKey` run at once. If N more such jobs may run, only the first N ready jobs with that `limitKey` may start.
    */
   isOpen(task: ModelTask): boolean {
     const { maxRunningPerKey } = this.limits;
@@ -181,7 +184,10 @@ export class RulesModel {
     return ready.indexOf(task) < maxRunningPerKey - active;
   }
 
-  /** Returns the jobs that may be assigned, in assignment order. */
+  /**
+   * Returns the ready jobs that the queue's per-key concurrency limit allows to start, in the order in which they would
+   * be assigned to workers.
+   */
   open(): readonly ModelTask[] {
     return this.tasks.filter((task) => task.state === 'ready' && this.isOpen(task)).sort(byReadyOrder);
   }

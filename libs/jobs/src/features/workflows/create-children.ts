@@ -23,8 +23,8 @@ import { MAX_ITEMS } from './records.js';
 const MIN_READY_TASKS = 256;
 const MAX_READY_TASKS = 2_048;
 /**
- * How many of an array's tasks are created before any of them is assigned to a worker. A low number keeps submissions
- * fast, and saves memory while arrays wait.
+ * How many tasks of an array job are created up front, before any task is assigned to a worker. The other tasks are
+ * created later. A low number keeps submissions fast, and saves memory while array jobs wait for workers.
  */
 const INITIAL_TASKS = 32;
 /**
@@ -33,14 +33,14 @@ const INITIAL_TASKS = 32;
  */
 const MAX_JOBS_BEFORE_DEFERRING = 10_000;
 /**
- * The limit on how many characters of workflow step results are read while one log entry is applied. Once the limit is
- * reached, the creation of further child jobs is postponed.
+ * Limits the work of applying one log entry. Creating a workflow step's job may require reading the results of earlier
+ * steps. After one entry has read this many characters of results, the creation of further child jobs is postponed.
  */
 const MAX_READ_UNITS = 2 ** 19;
 /**
- * A limit, in characters, on the step results that a workflow's running `forEach` steps have read. Each `forEach` step
- * copies its items from an earlier step's result, which takes memory. Above the limit, the next `forEach` step waits
- * until a running one finishes.
+ * Limits the memory that a workflow's running `forEach` steps use. Each such step copies its list of items from the
+ * result of an earlier step. This is the maximum total length of those results, in characters. Above the limit, the
+ * next `forEach` step waits until a running one finishes.
  */
 const MAX_LOOP_UNITS = 2 ** 22;
 /**
@@ -92,7 +92,7 @@ function forThisRun({ retriedAtMs }: ParentEntry, spec: JobSpec): JobSpec {
   return lasting;
 }
 
-/** Creates the next tasks of an array or a broadcast. */
+/** Creates the next child jobs (tasks) of an array job, or of a broadcast job, which runs one task on each worker. */
 export function createArrayTasks(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec, jobId } = parent;
   if (spec.broadcast && parts.items.length === 0) findWorkers(state, entry, parent);

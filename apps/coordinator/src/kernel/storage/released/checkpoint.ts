@@ -5,7 +5,10 @@ import type { CheckpointRecord, CheckpointStore } from '@synod/storage';
 import { restoreState } from '../../state/restore-state.js';
 import type { RestoreModules } from '../../state/restore-state.js';
 
-/** Whether version 0.1 wrote this checkpoint. All records have the same format, so the first chunk decides. */
+/**
+ * Whether Synod 0.1 wrote this checkpoint. Only the first chunk of records is examined, because a checkpoint never
+ * mixes formats.
+ */
 export async function isReleasedCheckpoint(checkpoint: Pick<CheckpointStore, 'records'>): Promise<boolean> {
   for await (const chunk of checkpoint.records()) return chunk.some(isReleasedCheckpointRecord);
   return false;

@@ -9,8 +9,8 @@ import type { StoredReply } from '../../../state-machine/replies.js';
 import { cancelUnfinished, finishJob, requestCancel } from '../transitions.js';
 
 /**
- * Cancels a waiting or ready job immediately. An active attempt is asked to stop, and its outcome decides the job's
- * state.
+ * Cancels a job. A job that has no worker yet is cancelled immediately. For a job that has a worker, the running
+ * attempt is only asked to stop. The job's final state then depends on how that attempt ends.
  */
 export function cancelJob(state: JobsState, entry: EntryContext, command: CancelJob): StoredReply {
   const { jobId } = command;

@@ -28,9 +28,9 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
 }
 
 /**
- * Retries a finished job that has moved to the history, by adding it back to the replicated state. `ended` is the job's
- * record from the history. That record is certainly current: if the job had been retried before, it would have stayed
- * in the replicated state, and this function wouldn't be called.
+ * Retries a finished job that has moved to the on-disk history, by adding the job back to the replicated state. `ended`
+ * is the job's record from the history. That record can't be made outdated by an earlier retry: a retried job stays in
+ * the replicated state, and this function is called only for jobs that aren't there.
  */
 function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ended: JobRecord): StoredReply {
   const { jobId, ifRevision } = command;
@@ -93,8 +93,8 @@ function revisionMismatch(revision: number): StoredReply {
 }
 
 /**
- * Whether this job may be retried. A finished child of a workflow or array can't be retried directly. The retry must be
- * addressed to its parent and name the child in `command.part`, and the parent must have finished.
+ * Whether the retry command is allowed for this job. A finished child of a workflow or array can't be retried directly.
+ * To retry a child, the command must name the finished parent job, and give the child's index in `command.part`.
  */
 function mayRunAgain({ part, parts, state }: JobRecord, command: RetryJob): boolean {
   if (!FINAL_JOB_STATES.has(state)) return command.part === undefined;

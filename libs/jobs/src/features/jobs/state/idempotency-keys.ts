@@ -9,8 +9,9 @@ import type { Timed } from '../../../collections/timer-index.js';
 const keyRow = record({
   key: text,
   /**
-   * The first half of the hash of the submitted job specs; `specsHashB` is the second half. Both are 0 for keys stored
-   * before feature level 4. Such a key matches any submission with the same number of jobs.
+   * The first half of the hash of the submitted job specs; `specsHashB` is the second half. The hash detects an
+   * idempotency key that is reused for different jobs. Keys stored before feature level 4 have 0 in both fields, and
+   * for them only the number of jobs is compared.
    */
   specsHashA: integer,
   specsHashB: integer,
@@ -19,8 +20,8 @@ const keyRow = record({
   count,
   atMs: count,
   /**
-   * A sequence number that increases with each new key. Job ids can't be used to order the keys, because a submission
-   * may have no jobs.
+   * The idempotency key's position in the order in which keys were added. The submission's first job id can't serve
+   * that purpose, because a submission may have no jobs.
    */
   order: count,
   /** How long the key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
@@ -54,8 +55,8 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
 };
 
 /**
- * A key counts as short-lived if its lifetime is at most this long. The numbers of short-lived and long-lived keys are
- * limited separately.
+ * An idempotency key counts as short-lived if its lifetime is at most this long. The cluster has one limit on the
+ * number of short-lived keys, and a separate limit for all other keys.
  */
 export const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
@@ -95,7 +96,10 @@ export class IdempotencyKeys {
     return (this.byKey.get(key)?.dueMs ?? 0) > nowMs;
   }
 
-  /** Adds a key. The key must be new, and its `order` must be above all earlier ones. */
+  /**
+   * Stores a submission's idempotency key. The key must be new, and `submission.order` must be higher than that of
+   * every key added before.
+   */
   add(submission: KeyedSubmission): void {
     const entry = new KeyEntry(submission);
     this.keep(entry);
@@ -104,7 +108,7 @@ export class IdempotencyKeys {
     while (expiry.size > this.maxKeys) this.forget(expiry.firstDue(Infinity) as KeyEntry);
   }
 
-  /** The numbers of long-lived and short-lived keys, for invariant checks. */
+  /** How many idempotency keys are stored, as `[longLived, shortLived]`. Used by invariant checks. */
   get sizes(): readonly number[] {
     return [this.expiry.size, this.shortExpiry.size];
   }

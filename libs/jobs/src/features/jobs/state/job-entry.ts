@@ -65,15 +65,16 @@ export class JobEntry extends Row implements Timed {
   dueMs = 0;
   timerPlace = -1;
   /**
-   * Fields that rarely change before the job runs. To save memory, jobs share the `NO_PAST` object until they set one.
+   * Holds the fields that usually keep their default values until the job runs. To save memory, all jobs with only
+   * default values share one object, `NO_PAST`. A job gets its own object when one of the fields is set.
    */
   private past: JobPast = NO_PAST;
   /** The job's most recent attempts, oldest first. Jobs without attempts share one empty array. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
 
   /**
-   * The spec's fields other than task and labels. Reading them is cheap, even when task and labels are serialized to
-   * save memory.
+   * The job's spec without its task and labels. These fields are always cheap to read. The task and labels, in
+   * contrast, may be serialized to save memory.
    */
   terms: JobTerms;
   /** Holds the spec's task and labels in serialized form, to save memory. Undefined if they are not serialized. */
@@ -96,7 +97,10 @@ export class JobEntry extends Row implements Timed {
     this.setFlag(PACKABLE, isPackable);
   }
 
-  /** The inverse of `toRow`. The caller must check that the row is consistent. */
+  /**
+   * Rebuilds a job from its stored checkpoint row, as produced by `toRow`. The caller must check that the row is
+   * consistent.
+   */
   static of(
     row: JobRow,
     groupId: number,
@@ -164,23 +168,26 @@ export class JobEntry extends Row implements Timed {
     this.placeInPack = place;
   }
 
-  /** Turns a serialized spec back into an object, permanently. */
+  /** If the job's spec was serialized to save memory, decodes it and keeps it as an object from now on. */
   unpack(): void {
     const { spec } = this;
     this.spec = spec;
   }
 
-  /** The id is computed on each read, because storing the ids of a million waiting jobs would take 40 MB. */
+  /** The job's id. It is computed on each read, because storing the ids of a million waiting jobs would take 40 MB. */
   get jobId(): JobId {
     return mintJobId(this.groupId, this.slot, this.index);
   }
 
-  /** The schedule and scheduled time, if a schedule submitted the job. */
+  /** For a job that a schedule submitted: that schedule, and the time for which the run was scheduled. */
   get firing(): Firing | undefined {
     return this.origin.firing;
   }
 
-  /** Who submitted this job, and from which file. Any job that this job creates gets the same values. */
+  /**
+   * Who submitted this job, and from which job file. Jobs that this job creates, such as its children, inherit these
+   * values.
+   */
   get submittedBy(): Pick<JobOrigin, 'principal' | 'source'> {
     return this.origin;
   }
@@ -189,7 +196,10 @@ export class JobEntry extends Row implements Timed {
     return this.origin.part;
   }
 
-  /** The state of the child jobs. Set for a workflow, an array or a broadcast. */
+  /**
+   * Tracks this job's child jobs. Only a workflow, an array job or a broadcast job has children; for others it is
+   * undefined.
+   */
   get parts(): ChildrenEntry | undefined {
     return this.past.parts;
   }
@@ -311,7 +321,7 @@ export class JobEntry extends Row implements Timed {
     return lanes.textUnits;
   }
 
-  /** The last attempt while it has not ended. */
+  /** The job's current attempt, or undefined if the job has no attempt in progress. */
   get activeAttempt(): AttemptEntry | undefined {
     const last = this.attempts.at(-1);
     return last !== undefined && last.isActive ? last : undefined;
@@ -334,8 +344,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * When the job expires unless a worker starts it. Undefined if it has no deadline, has started or was retried
-   * manually.
+   * The deadline by which a worker must start the job, or else the job expires. Undefined for a job that has no such
+   * deadline, has already started, or was retried manually.
    */
   get expiryMs(): number | undefined {
     const { terms } = this;
@@ -346,8 +356,9 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * The next time at which this job needs handling, or undefined if there is none. That is when its wait ends or when
-   * it expires. For a running workflow or array, it is the time at which its child jobs need handling.
+   * When this job's next timer is due, or undefined if it has none. For a job that hasn't started, that is the end of
+   * its wait or its expiry time. For a running workflow or array, it is the next time that its child jobs need
+   * attention.
    */
   get nextDueMs(): number | undefined {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
@@ -401,7 +412,7 @@ export const JOB_ROWS: RowKind<JobEntry, JobRow> = {
   letter: 'j',
   shape: jobRow,
   valueOf: (job) => job.toRow(),
-  // A checkpoint stores jobs in pages, and changing one job rewrites its whole page. Job changes are scattered over
-  // many pages, so small pages keep the amount written low.
+  // Keep pages small. A checkpoint stores jobs in pages, and a change to one job rewrites that job's whole page. The
+  // jobs that change are usually scattered over many pages, so larger pages would mean more bytes written.
   rowsPerPage: 32,
 };

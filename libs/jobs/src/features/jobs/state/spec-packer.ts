@@ -8,7 +8,7 @@ const { task, labels, ...termFields } = jobSpec.fields;
 const jobDetails = record({ task, labels });
 const jobTerms = record(termFields);
 
-/** The fields of a spec that usually differ between jobs. */
+/** The fields of a job spec that usually differ from job to job: the task and the labels. */
 type JobDetails = ValueOf<typeof jobDetails>;
 /** The fields of a spec other than task and labels: where, when and how often a job runs. */
 export type JobTerms = ValueOf<typeof jobTerms>;
@@ -18,7 +18,10 @@ export interface SpecPack {
   at(place: number): JobDetails;
 }
 
-/** The fewest jobs whose specs are packed into one string. Packing fewer would save no memory. */
+/**
+ * To save memory, the specs of several jobs are serialized together into one string. This is the fewest jobs for which
+ * that is done, because fewer would save nothing.
+ */
 const MIN_JOBS = 4;
 
 /**
@@ -27,12 +30,15 @@ const MIN_JOBS = 4;
  */
 export class SpecPacker {
   private lastTerms: JobTerms | undefined = undefined;
-  /** A cache of the most recently decoded string of specs. One is enough, because jobs are mostly read in order. */
+  /**
+   * Job specs are stored several at a time in one JSON string. This caches the decoded form of the string that was read
+   * last. Caching one string is enough, because jobs are mostly read in order.
+   */
   private readonly open: OpenPack = { pack: undefined, details: [] };
 
   /**
-   * Packs the tasks and labels of these jobs, which share one page of the checkpoint, into one JSON string. Each call
-   * builds a new string, so that the data of jobs that were removed from the page is freed.
+   * Serializes the tasks and labels of the jobs on one checkpoint page into a single JSON string, to save memory. The
+   * string is built anew on each call, so it holds no data of jobs that have left the page.
    */
   pack(page: readonly JobEntry[]): void {
     const jobs = page.filter((job) => job.isPackable);
@@ -45,7 +51,10 @@ export class SpecPacker {
     jobs.forEach((job, place) => job.pack(this.termsOf(job.terms), pack, place));
   }
 
-  /** Returns the spec's fields other than task and labels. Reuses the previous job's object if the two are equal. */
+  /**
+   * Returns the spec's fields other than task and labels. If they equal those of the previous call, returns the same
+   * object again, which saves memory.
+   */
   private termsOf(given: JobTerms & Partial<JobDetails>): JobTerms {
     if (this.lastTerms === undefined || !jobTerms.equal(this.lastTerms, given)) {
       const { task: _task, labels: _labels, ...terms } = given;
