@@ -12,7 +12,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod');
 const PACKAGES = ['grpcio', 'grpcio-tools'];
 const INSTALL_TIMEOUT_MS = 120_000;
 
-/** Returns `{ path }`, or `{ reason }` if no suitable Python is available. */
+/** Finds a Python interpreter that has the gRPC packages. Returns `{ path }`, or `{ reason }` if none is available. */
 export function findPython() {
   const given = process.env.SYNOD_TEST_PYTHON;
   if (given) return hasGrpc(given) ? { path: given } : { reason: `SYNOD_TEST_PYTHON=${given} has no grpcio-tools` };

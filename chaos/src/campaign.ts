@@ -22,14 +22,14 @@ export interface Campaign {
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** The number of faults that are injected into one test cluster (one episode). That takes about a minute. */
+/** The number of faults to inject into each test cluster. Injecting that many takes about a minute. */
 const FAULTS_OF_EPISODE = 8;
 const MINUTE_MS = 60_000;
 
 /**
- * Runs chaos episodes (each on a cluster that suffers a series of faults) until the time is up, and always runs at
- * least one. The seed determines the kind of network, the faults and their order. It doesn't determine the exact
- * timing, because the processes are real.
+ * Runs one chaos test after another until the time is up, and always at least one. Each test (an episode) injects a
+ * series of faults into a real cluster. The seed determines the kind of network, the faults and their order. It doesn't
+ * determine the exact timing, because the processes are real.
  */
 export async function runCampaign(options: CampaignOptions, log: (text: string) => void): Promise<Campaign> {
   const endsAtMs = performance.now() + options.minutes * MINUTE_MS;

@@ -6,7 +6,10 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, ROOT, SteadyLoad, until, untilPasses } from './index.js';
 import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
-/** The version to upgrade from: the last commit at feature level 4, where coordinators can't yet join or leave. */
+/**
+ * The old version of Synod that the test upgrades from. It is the last commit that supports only feature level 4, at
+ * which coordinators can't be added or removed.
+ */
 const EARLIER = { commit: '36e27f632163afde58e6d72c967911425d500a36', featureLevel: 4 };
 
 const built = spawnSync(process.execPath, [join(ROOT, 'tools/earlier.mjs'), EARLIER.commit], { encoding: 'utf8' });
@@ -75,8 +78,8 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await restartAgent('w2', earlier);
     expect(errorsInLogs()).toEqual([]);
 
-    // The feature level has been raised, so the old version must now refuse to start. The failed start must not damage
-    // the data.
+    // The cluster now runs at a feature level that the old version doesn't support. The old version must therefore
+    // refuse to start, and must not damage the data directory when it tries.
     await expect(restart(last, earlier)).rejects.toThrow(
       /feature level \d+, and this program supports 4: run a newer version/,
     );
@@ -150,14 +153,17 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
   }
 });
 
-/** Returns a job's state and the output of each attempt, so that an unexpected second attempt changes the result. */
+/**
+ * Summarizes a job as its state followed by the stdout of each attempt. Including every attempt lets a test notice a
+ * job that ran twice.
+ */
 function summary({ state, attempts }: Job): string {
   return [state, ...attempts.map(({ stdoutTail }) => Buffer.from(stdoutTail).toString().trim())].join(' ');
 }
 
 /**
- * Returns the state hashes that show that coordinators disagree. Each hash starts with the version of the hash format,
- * and only hashes with the same version can be compared.
+ * Compares the coordinators' state hashes, and returns those that conflict. Each hash starts with the version of the
+ * hash format. Two different hashes conflict only if they have the same version.
  */
 function differentStates(hashes: readonly string[]): string[] {
   const distinct = [...new Set(hashes)];

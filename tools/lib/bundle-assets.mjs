@@ -5,7 +5,10 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { readJson } from './workspace.mjs';
 
-/** Packages that stay out of the bundle, because they load a native library from their own folder. */
+/**
+ * The npm packages that must not be bundled. Each loads a native library from its directory in node_modules, so it has
+ * to stay a separate package.
+ */
 export const NATIVE_PACKAGES = ['lmdb'];
 
 /** Dependencies that are needed to build a native package, but not to run it. */
@@ -37,7 +40,8 @@ export function copyPackage(name, from, modules, seen = new Set()) {
     filter: (path) => isRuntimeFile(relative(folder, path)),
   });
   for (const dependency of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })) {
-    // msgpackr works without its native helper, so skip that. Every other installed dependency is copied.
+    // Don't copy dependencies that are needed only at build time. Also skip `msgpackr-extract`, an optional native
+    // add-on that the msgpackr package works without.
     if (BUILD_ONLY.has(dependency) || dependency === 'msgpackr-extract') continue;
     copyPackage(dependency, folder, modules, seen);
   }
@@ -68,8 +72,8 @@ function isRuntimeFile(path) {
 }
 
 /**
- * Returns an esbuild plugin that makes gRPC's packages load their .proto files from copies next to the bundle. The
- * packages normally look in their own folders, which don't exist after bundling.
+ * Returns an esbuild plugin that makes gRPC's npm packages load their .proto files from copies next to the bundle.
+ * Without the plugin, they would look in their directories in node_modules, which are not shipped with the bundle.
  */
 export function protoAssets(outdir) {
   return {
@@ -81,7 +85,8 @@ export function protoAssets(outdir) {
           const code = readFileSync(path, 'utf8');
           if (!code.includes('__dirname')) return undefined;
           const [root] = path.split(/[\\/]build[\\/]src[\\/]/);
-          // Find the package's .proto files the way the package does: in `../../proto`, relative to its source file.
+          // Locate the .proto files of the gRPC package. The package itself looks for them in `../../proto`, relative
+          // to the source file at `path`.
           const proto = join(dirname(path), '../../proto');
           if (!existsSync(proto)) throw new Error(`${path}: its .proto files are not where they were`);
           const place = join('proto-assets', basename(root));
@@ -108,7 +113,7 @@ export function copyAssets(assets, from, outdir, seen) {
   }
 }
 
-/** The native packages that a bundle really imports, from esbuild's metafile. */
+/** Returns the packages with native code that a bundle imports, according to esbuild's build report (`metafile`). */
 export function importedNativePackages(metafile) {
   const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
   return NATIVE_PACKAGES.filter((name) => imports.some((it) => it.external && it.path === name));

@@ -132,7 +132,10 @@ const INPUTS = {
   WorkflowTaskSpec: { from: 'WorkflowTask', required: ['steps'] },
 };
 
-/** Documentation that applies to the client only, by published name. It is appended to the comment from the protos. */
+/**
+ * Extra documentation for the client library's generated types, keyed by type name or `Type.field`. Each text is
+ * appended to the comment that comes from the .proto file.
+ */
 const NOTES = {
   'Attempt.result': 'Decode it with {@link readJsonResult} or {@link readHttpResult}.',
   HttpTaskSpec: 'Decode the result with {@link readHttpResult}.',
@@ -142,7 +145,10 @@ const NOTES = {
   WorkflowTaskSpec: 'Use {@link workflow} to build a workflow with typed results.',
 };
 
-/** Messages whose published type is written by hand, under the same name. */
+/**
+ * The protobuf messages for which no client type is generated, because the client library has a hand-written type with
+ * the same name.
+ */
 const HAND_WRITTEN = new Set(['JobSpec', 'ScheduleSpec']);
 
 const IMPORTS = `import type { ScheduleSpec } from '../schedule-types.js';
@@ -154,7 +160,10 @@ const PUBLISHED_NAMES = new Map(
   Object.entries({ ...ENUMS, ...RESULTS, ...INPUTS }).map(([name, { from = name }]) => [from, name]),
 );
 
-/** The unformatted source of the module. `root` must have been parsed with its comments. */
+/**
+ * Returns the unformatted source code of the client library's types module. `root` is the parsed protobuf schema, and
+ * must include the comments of the .proto files.
+ */
 export function clientTypesModule(root) {
   const declare = (table, declaration) =>
     Object.entries(table).map(([name, entry]) =>

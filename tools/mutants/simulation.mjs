@@ -39,7 +39,10 @@ export async function bundleSimulation(world, files, folder) {
   return outfile;
 }
 
-/** An esbuild plugin that loads the text in `files` instead of the files on disk. */
+/**
+ * Returns an esbuild plugin that substitutes source files. `files` maps a file's path to the text that is bundled
+ * instead of the file's content.
+ */
 function replaceFiles(files, loaded) {
   return {
     name: 'mutant',
@@ -100,8 +103,8 @@ export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs
 }
 
 /**
- * Extracts the name of the violated invariant. If an assertion in the core failed, the name is in the first line of the
- * stack trace.
+ * Returns a name for a simulation's failure, normally the name of the violated invariant. For a failed assertion in the
+ * product's code, the name is taken from the first line of `detail`, the stack trace.
  */
 function named({ invariant, detail }) {
   const [headline = ''] = detail.split('\n');

@@ -235,8 +235,8 @@ describe('a coordinator with a real data directory', () => {
       const moved = members.map(({ id }) => ({ id, address: `${id}.new:1` }));
       const { roster } = await open({ initialMembers: moved });
       expect(roster.others).toMatchObject([{ id: 'c2', address: 'c2.new:1' }]);
-      // `relocated` lists the address changes to write to the replicated log. An address from the options is not listed
-      // until the moved member has confirmed it.
+      // `relocated` holds the members' new addresses that are ready to be written to the replicated log. A new address
+      // from the command-line options is added only after the member has been reached at that address.
       expect(roster.relocated.size).toBe(0);
       roster.foundAt('c2', 'c2.new:1');
       expect([...roster.relocated]).toEqual([['c2', 'c2.new:1']]);

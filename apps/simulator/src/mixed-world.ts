@@ -3,13 +3,16 @@ import type { BasePlan, World } from './common/world.js';
 /** One kind of simulation in a mix, with its share of the seeds. */
 export interface WorldShare {
   readonly world: World;
-  /** An integer weight. With shares of 3 and 1, the first simulation runs three of every four consecutive seeds. */
+  /**
+   * This simulation's weight in the mix, an integer. If two simulations have the shares 3 and 1, the first runs for
+   * three of every four consecutive seeds.
+   */
   readonly share: number;
 }
 
 /**
- * Combines several kinds of simulation (`World`s) into one. Each seed selects one of the kinds to run. The combined
- * simulation must exercise every fault and event that any of the kinds requires.
+ * Combines several kinds of simulation (`World`s) into one. Each random seed selects one of the kinds to run. The
+ * combined coverage requirement is the union of theirs: every fault and rare event that one of the kinds must exercise.
  */
 export function mixedWorld(name: string, shares: readonly WorldShare[]): World {
   const worlds = shares.map(({ world }) => world);

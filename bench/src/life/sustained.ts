@@ -18,9 +18,9 @@ const PARTS = 10;
 const RATE = 'jobs';
 
 /**
- * Checks that throughput and memory stay stable under continuous load. After every 10 % of the jobs, it reports each
- * coordinator's memory, and the current throughput as a fraction of the throughput in a short benchmark. When two
- * builds are compared, they run one after the other.
+ * Measures whether throughput and memory stay stable under continuous load. It first runs a short burst of jobs as a
+ * baseline. After each tenth of the long run, it then reports every coordinator's memory, and the throughput relative
+ * to that baseline. If two builds of Synod are compared, they are measured one after the other.
  */
 export async function measureSustained({ jobs = 1_000_000, warmUp, beside }: SustainedOptions): Promise<Row[]> {
   const rows: Row[] = [];

@@ -7,8 +7,8 @@ import { SeededRandom } from '@synod/testkit';
 import { median } from '../report.js';
 
 /**
- * The ring's performance with a given number of workers. Times and rates are from the best round, because other load on
- * the machine can only worsen them.
+ * The hash ring's performance with a given number of workers. Each measurement is repeated and the best result is kept,
+ * because other load on the machine can only make a result worse.
  */
 export interface RingFigures {
   readonly workers: number;
@@ -59,9 +59,9 @@ export type KeyKind = 'ids' | 'numbered names';
 export const KEY_KINDS: readonly KeyKind[] = ['ids', 'numbered names'];
 
 /**
- * Returns keys that resemble those of real requests. They are shuffled, because a weak hash maps sequential keys to
- * nearby memory, which makes it look unrealistically fast. They are also flattened, because V8 stores a newly
- * concatenated string in pieces, which slows down every hash.
+ * Generates lookup keys that resemble those of real requests. The keys are shuffled: with a weak hash, keys in sequence
+ * would hit nearby memory and make lookups unrealistically fast. Each key is also converted to one contiguous string,
+ * because V8 stores a concatenated string in pieces, which are slower to hash.
  */
 export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[] {
   const random = new SeededRandom(7);
@@ -76,7 +76,7 @@ export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[
   return keys;
 }
 
-/** Looks up each key once. */
+/** A function that looks up the owning worker of each key once. The benchmark measures how long it takes. */
 export type LookUpAll = (keys: readonly string[]) => unknown;
 
 /**
@@ -114,12 +114,16 @@ function repeat<Result>(rounds: number, turn: () => Result): Result[] {
   return Array.from({ length: rounds }, turn);
 }
 
-/** The median times to add a worker and to remove it, each including the next lookup. */
+/**
+ * Measures the median time to add a worker to the hash ring, and the median time to remove it. Each time includes the
+ * first lookup after the change.
+ */
 function updateTimes(ring: Ring, workers: number): { readonly addMs: number; readonly removeMs: number } {
   const joining = nodeIdOf(workers);
   const adds: number[] = [];
   const removes: number[] = [];
-  // Repeat often enough that the first, cold updates don't affect the median.
+  // Repeat the measurement 20 times. The first few run before V8 has optimized the code, and must not affect the
+  // median.
   for (let update = 0; update < 20; update += 1) {
     adds.push(timeMs(() => (ring.set(joining), ring.owner('after'))));
     removes.push(timeMs(() => (ring.remove(joining), ring.owner('after'))));

@@ -14,8 +14,9 @@ const BACK_WITHIN_MS = 10_000;
 const LONGEST_WAIT_MS = 5_000;
 
 /**
- * Fills the disk of one of three workers, and later keeps that worker from opening files. Measures how soon the worker
- * recovers from each fault, and how long the jobs that it handed back wait to run elsewhere.
+ * Measures how the cluster copes with an unhealthy worker. One of three workers first gets a full disk, and is later
+ * prevented from opening files. For each fault, this measures how soon the worker recovers, and how long the jobs that
+ * it couldn't start wait to run on another worker.
  */
 export async function measureSickWorker(): Promise<Row[]> {
   const missing = mountMissing();

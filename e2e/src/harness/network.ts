@@ -1,8 +1,10 @@
 import { freePorts } from './ports.js';
 
-/** The network-specific parts of a process's command line. */
+/** What to add to a coordinator's or agent's command line so that it runs in the test's network. */
 export interface Place {
-  /** A command prefix that runs the program on its host. */
+  /**
+   * The words to put before a program's command line so that it runs on its simulated host. Empty if none are needed.
+   */
   readonly wrapper: readonly string[];
   /** Extra flags for the program. */
   readonly args: readonly string[];

@@ -75,13 +75,16 @@ export interface SynodClientOptions {
   /** The total time allowed for one call, including retries. Defaults to 30,000. */
   readonly deadlineMs?: number;
   /**
-   * A separate time limit for calls that are made before any coordinator has ever responded to this client. Every
-   * address is tried at least once, even if that takes longer. Defaults to `deadlineMs`.
+   * The time limit that replaces `deadlineMs` until a coordinator has responded to this client for the first time.
+   * Every address is tried at least once, even if that takes longer. Defaults to `deadlineMs`.
    */
   readonly connectDeadlineMs?: number;
   /** A name that is stored with each submitted job, such as the program's name or `anna@web1`. Defaults to none. */
   readonly submitter?: string;
-  /** Called after each failed try, so that a program can report a long outage. */
+  /**
+   * Called each time a request to a coordinator fails, so that the program can report a long outage while the client
+   * keeps retrying.
+   */
   readonly onUnavailable?: (notice: UnavailableNotice) => void;
 }
 
@@ -89,7 +92,10 @@ export interface SynodClientOptions {
 export interface SynodClientModules {
   readonly time?: Clock & Timers;
   readonly channels?: Channels;
-  /** The minimum timeout of every try, so that a test that counts requests sees no retries on a slow machine. */
+  /**
+   * A lower bound for the timeout of each request. Tests that count requests set it high, so that a slow machine
+   * doesn't cause timeouts and extra retries.
+   */
   readonly minTryMs?: number | undefined;
 }
 
@@ -101,7 +107,7 @@ export interface SubmitOptions extends CallOptions {
   readonly idempotencyKey?: string;
   /** How long the cluster remembers `idempotencyKey`, from 1 second to 7 days. Defaults to 24 hours. */
   readonly idempotencyKeyLifetimeMs?: number;
-  /** The file that defines the jobs. Stored with the jobs for information only. */
+  /** The path of the job file that the jobs came from. It is stored with the jobs for information only. */
   readonly file?: string;
 }
 
@@ -114,14 +120,18 @@ export interface JobChange {
 
 export interface SubmitResult {
   readonly jobId: string;
-  /** True if the idempotency key was used before, and this is the original result. */
+  /**
+   * True if nothing new was submitted, because an earlier submission used the same idempotency key. The result is then
+   * that of the earlier submission.
+   */
   readonly replayed: boolean;
 }
 
 const DEFAULT_DEADLINE_MS = 30_000;
 /**
- * The time that a submission is allowed for each of its jobs before it times out. It is several times what an idle
- * cluster needs, because after a timeout the client resends all the jobs to a cluster that is already busy.
+ * The time added to a submission's timeout for each job in it. This is several times what an idle cluster needs per
+ * job. It is generous because a timeout makes the client resend all the jobs, which adds load to a cluster that is
+ * already busy.
  */
 const TIMEOUT_PER_JOB_MS = 1;
 
@@ -184,8 +194,8 @@ export class SynodClient {
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     if (spec.workflow !== undefined) {
-      // Send the job through `SubmitJobs` rather than `SubmitJob`. Coordinators decode that call in small pieces, so a
-      // workflow with thousands of steps doesn't block their other calls.
+      // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
+      // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
       const { jobIds, replayed } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
@@ -318,7 +328,10 @@ export class SynodClient {
     return this.waits.wait(jobId, options);
   }
 
-  /** Streams a command's output or a handler's log. No byte is delivered twice, even after a failover. */
+  /**
+   * Streams a job's output: the stdout and stderr of a command, or the log of a handler function. No byte is delivered
+   * twice, even after a switch to another coordinator.
+   */
   logs(jobId: string, options: LogOptions = {}): AsyncIterableIterator<LogChunk> {
     return readLogs(this.calls, jobId, options);
   }
@@ -368,8 +381,9 @@ export class SynodClient {
   }
 
   /**
-   * Cordons, drains or reactivates a worker. Resolves when the cluster has recorded the change. Rejects with
-   * `failedPrecondition` while a coordinator runs a version that doesn't support this call.
+   * Changes whether a worker gets jobs: cordons it (no new jobs), drains it (no new jobs, and running jobs must end),
+   * or reactivates it. Resolves when the cluster has recorded the change. Rejects with `failedPrecondition` while a
+   * coordinator runs a version that doesn't support this call.
    */
   setWorkerScheduling(workerId: string, change: WorkerSchedulingChange, options: CallOptions = {}): Promise<void> {
     return setWorkerScheduling(this.calls, workerId, change, options);
@@ -384,7 +398,10 @@ export class SynodClient {
     return readGetClusterStatusResponse(response);
   }
 
-  /** Shows which worker owns a placement key, and which worker would receive a job with that key now. */
+  /**
+   * Shows which worker a job's placement key maps to on the hash ring, and which worker would actually receive a job
+   * with that key now.
+   */
   async showPlacement(query: ShowPlacementQuery, options: CallOptions = {}): Promise<KeyPlacement> {
     const request = writeShowPlacementRequest(checked('ShowPlacementRequest', query));
     const response = await this.calls.withFailover(
@@ -394,7 +411,10 @@ export class SynodClient {
     return readShowPlacementResponse(response);
   }
 
-  /** Shows what would move if workers joined or left, or if a queue used another policy. Changes nothing. */
+  /**
+   * Shows which jobs would be placed on other workers if workers joined or left, or if a queue used another placement
+   * policy. This is only a simulation and changes nothing.
+   */
   async simulatePlacement(query: SimulatePlacementQuery, options: CallOptions = {}): Promise<PlacementSimulation> {
     const request = writeSimulatePlacementRequest(checked('SimulatePlacementRequest', query));
     const response = await this.calls.withFailover(
@@ -419,16 +439,16 @@ export class SynodClient {
 
   /**
    * Creates a token with which another coordinator can join the cluster. The token is valid for `ttlMs`, by default one
-   * hour. If the option `certificate` is set, the token is instead for requesting a TLS certificate with `synod tls
-   * join`. In that case the call rejects with `failedPrecondition` if no coordinator has the certificate authority's
-   * key.
+   * hour. With the option `certificate`, creates a token with which a host can request a TLS certificate (`synod tls
+   * join`) instead. Creating such a token rejects with `failedPrecondition` if no coordinator has the certificate
+   * authority's key.
    */
   async inviteMember(
     ttlMs = 0,
     options: CallOptions & { readonly certificate?: CertificateGrant } = {},
   ): Promise<Invitation> {
-    // Allow more time if a certificate is requested, because the coordinator may have to ask every other member for the
-    // certificate authority's key.
+    // Inviting a host that needs a TLS certificate gets a longer timeout. The coordinator may have to ask every other
+    // member to find the one that holds the certificate authority's key.
     const patience = options.certificate === undefined ? {} : { deadlineMs: INVITATION_TRY_MS };
     const response = await this.calls.withFailover(
       ({ cluster }, once) =>
@@ -461,8 +481,8 @@ export class SynodClient {
    * is encrypted with it. An interrupted backup is not resumed, so the caller must start again.
    */
   async *backup(key = ''): AsyncGenerator<Uint8Array, void, undefined> {
-    // The backup stream doesn't fail over by itself. So first make a call that does, which leaves the client pointing
-    // at a coordinator that responds.
+    // The backup stream can't fail over to another coordinator. So first call `clusterStatus`, which can. Afterwards
+    // the client is connected to a coordinator that responds, and the backup uses that one.
     await this.clusterStatus();
     const { channels } = this.calls;
     try {

@@ -21,11 +21,17 @@ export type ScheduleTiming =
   | {
       /** The interval in milliseconds. It must be a whole number of seconds. */
       readonly everyMs: number;
-      /** The schedule fires when the Unix time minus this offset is a multiple of `everyMs`. Defaults to 0. */
+      /**
+       * Shifts the times at which the schedule fires. For example, an interval of one hour with an offset of five
+       * minutes fires at five past each hour (UTC). The interval is counted from the Unix epoch. Defaults to 0.
+       */
       readonly offsetMs?: number;
     };
 
-/** A schedule's definition with the timing fields, such as `cron`, at the top level, as in job files. */
+/**
+ * A schedule's definition in the form that job files use: fields such as `cron` and `everyMs` are at the top level, not
+ * nested under `timing`.
+ */
 export type ScheduleDefinition = ScheduleTiming & Omit<ScheduleSpec, 'timing'>;
 
 /** A schedule's definition as the cluster returns it. It can be passed back to `schedules.set` unchanged. */
@@ -70,7 +76,10 @@ export interface Schedule {
   /** The result of the schedule's most recently finished job. */
   readonly lastResult?: { readonly jobId: string; readonly state: JobState; readonly finishedAtMs: number } | undefined;
   readonly lastSuccessMs?: number | undefined;
-  /** When the schedule became late. Undefined if it is not late. */
+  /**
+   * When the schedule became late, which means that none of its jobs succeeded within `lateMs` of a scheduled time.
+   * Undefined if the schedule is not late.
+   */
   readonly lateSinceMs?: number | undefined;
   /**
    * The schedule's recent history, oldest first: whether each run was started, skipped or missed. Empty in the results
@@ -89,7 +98,10 @@ export interface CalendarRow {
    * job's record is no longer kept.
    */
   readonly past: readonly (FiringDecision & { readonly jobState: JobState | undefined })[];
-  /** Set if older runs were dropped from the schedule's history. Nothing is known about runs before this time. */
+  /**
+   * The time before which the schedule's runs are unknown, because older runs were dropped from its history. Undefined
+   * if none were dropped.
+   */
   readonly knownFromMs: number | undefined;
   /** The next scheduled times, at most 200. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];

@@ -55,17 +55,17 @@ export class TestNode {
   readonly membersRefused: string[] = [];
   readonly transfers: { readonly id: number; readonly outcome: string }[] = [];
   alive = true;
-  /** While true, flushes finish only when the test says so. */
+  /** If true, this node's disk flushes don't finish by themselves. The test must finish them explicitly. */
   holdFlushes = false;
-  /** While false, the node's host reports that it is unhealthy. */
+  /** If false, the replica is told that the process it runs in is unhealthy. */
   healthy = true;
-  /** While false the node's disk has no room. */
+  /** If false, the node's disk is treated as full. */
   mayWrite = true;
   /** The offset of the node's wall clock from the cluster's time. */
   wallOffsetMs = 0;
-  /** The node's pending request for a snapshot. */
+  /** The replica's pending request to download a snapshot from a peer, if any. */
   fetching: Extract<Effect, { type: 'fetchSnapshot' }> | undefined;
-  /** A snapshot that has arrived. */
+  /** A snapshot that this node has downloaded from a peer but not yet installed. */
   received: TestCheckpoint | undefined;
   /** True while the replica waits for `received` to be installed. */
   installing = false;
@@ -111,7 +111,10 @@ export class TestNode {
     this.alive = true;
   }
 
-  /** Drops all in-memory state. A stop during a snapshot install also loses the checkpoint. */
+  /**
+   * Stops the node and drops its in-memory state. If the node was installing a snapshot, its checkpoint on disk is lost
+   * too.
+   */
   stop(): void {
     if (this.alive) {
       for (const [name, count] of Object.entries(this.status.counters) as [keyof ReplicaCounters, number][])
@@ -126,7 +129,10 @@ export class TestNode {
   }
 }
 
-/** Returns the member set in force after these entries, or undefined if it is still the initial set. */
+/**
+ * Returns the group's members after these log entries are applied. Returns undefined if the entries don't change the
+ * members.
+ */
 export function membersAfter(entries: readonly Entry[]): MemberSet | undefined {
   let found: MemberSet | undefined;
   for (const entry of entries) {
@@ -140,11 +146,14 @@ export interface ClusterOptions {
   readonly options?: Partial<ReplicaOptions>;
   readonly priorities?: Readonly<Record<NodeId, number>>;
   readonly wrap?: (replica: Replica, nodeId: NodeId) => Replica;
-  /** Learners beside the voters, named l1, l2, ... */
+  /** The number of non-voting members to create in addition to the voters. They are named l1, l2 and so on. */
   readonly learners?: number;
-  /** If true, the nodes start without knowing each other's storage ids. */
+  /** If true, the nodes start without knowing the ids of each other's data directories (storage ids). */
   readonly strangers?: boolean;
-  /** If false, replicas vote right after a start. Otherwise they first check that their disk is not an older copy. */
+  /**
+   * If true, a replica that starts doesn't vote until it has checked that its disk was not replaced by an older copy.
+   * If false, it votes at once.
+   */
   readonly countsFlushes?: boolean;
 }
 
@@ -155,7 +164,7 @@ export interface ClusterOptions {
  */
 export class TestCluster {
   readonly nodes = new Map<NodeId, TestNode>();
-  /** Voters and learners. */
+  /** The ids of all nodes, both voting and non-voting. */
   readonly ids: NodeId[];
   readonly voters: NodeId[];
   readonly chosen = new Map<Slot, Entry>();
@@ -163,7 +172,7 @@ export class TestCluster {
   messages: Message[] = [];
   /** Called for every effect before it is carried out. */
   onEffect: (nodeId: NodeId, effect: Effect) => void = () => undefined;
-  /** Messages that match are lost. */
+  /** A filter for simulating message loss: a message is dropped if this function returns true for it. */
   drop: (message: Message) => boolean = () => false;
   delivered = 0;
   /** While true, snapshots are transferred and installed only when the test says so. */
@@ -184,7 +193,7 @@ export class TestCluster {
     }
   }
 
-  /** Adds a node with an empty disk that knows the members only as `contacts`. */
+  /** Adds a new node with an empty disk. The node has no log yet, so `contacts` tells it which members to contact. */
   join(nodeId: NodeId, contacts: MemberSet): TestNode {
     if (!this.ids.includes(nodeId)) this.ids.push(nodeId);
     return this.add(nodeId, memberSet([], [], -1), new Map(), contacts);
@@ -232,7 +241,7 @@ export class TestCluster {
     return [...this.nodes.values()].filter(({ alive }) => alive);
   }
 
-  /** The serving leader with the highest ballot. */
+  /** The current leader. If several nodes are acting as leader, this is the one with the highest ballot. */
   get leader(): TestNode {
     const leader = this.findLeader();
     if (leader === undefined) throw new Error('no leader serves');
@@ -291,7 +300,7 @@ export class TestCluster {
     }
   }
 
-  /** Runs until a leader serves. */
+  /** Advances time until the cluster has a working leader, and returns that leader. */
   start(): TestNode {
     this.runUntil(() => this.findLeader() !== undefined);
     return this.leader;
@@ -312,7 +321,10 @@ export class TestCluster {
     }
   }
 
-  /** Finishes a node's pending flushes unless they are held. Returns true if there were any. */
+  /**
+   * Finishes a node's pending disk flushes, and returns true if it finished any. Does nothing while the node's
+   * `holdFlushes` is set, unless `evenIfHeld` is true.
+   */
   flush(nodeId: NodeId, evenIfHeld = false): boolean {
     const node = this.node(nodeId);
     if (!node.alive || (node.holdFlushes && !evenIfHeld)) return false;
@@ -325,7 +337,9 @@ export class TestCluster {
     return pending.length > 0;
   }
 
-  /** Checkpoints a node's state at `slot`, by default its applied slot. */
+  /**
+   * Saves a checkpoint of a node's state as of log slot `slot`. The default is the last slot that the node has applied.
+   */
   flushImage(nodeId: NodeId, slot = this.node(nodeId).applied.length): void {
     const node = this.node(nodeId);
     if (!node.alive || node.installing || slot <= node.disk.image.slot || slot > node.applied.length) return;
@@ -337,7 +351,7 @@ export class TestCluster {
     this.input(nodeId, { type: 'trim', throughSlot });
   }
 
-  /** Checkpoints each of these nodes, and trims its log through the applied slot. */
+  /** Saves a checkpoint on each of these nodes, and then deletes the log entries that the node has applied. */
   trimAll(...nodeIds: NodeId[]): void {
     for (const nodeId of nodeIds) {
       this.flushImage(nodeId);
@@ -347,8 +361,8 @@ export class TestCluster {
   }
 
   /**
-   * Advances a node's snapshot by one step: it arrives, fails, or is installed. Returns true if there was a step to
-   * take.
+   * Performs the next step of a node's snapshot transfer: the download finishes, the download fails, or the downloaded
+   * snapshot is installed. Returns false if there was nothing to do.
    */
   moveSnapshot(nodeId: NodeId): boolean {
     const node = this.node(nodeId);
@@ -389,7 +403,8 @@ export class TestCluster {
 
   deliver(message: Message): void {
     const { from, to } = message.header;
-    // A joining member may not exist yet.
+    // Drop the message if the link is cut, the test's filter drops it, or the receiver doesn't exist. The receiver may
+    // be a new member that the test hasn't started yet.
     if (this.cut.has(`${from}>${to}`) || this.drop(message) || !this.nodes.has(to)) return;
     this.delivered += 1;
     this.input(to, { type: 'message', message });
@@ -522,7 +537,10 @@ export class TestCluster {
     node.answered.push(...(proposalIds ?? []));
   }
 
-  /** Checks that a `fetched` message contains only chosen values. */
+  /**
+   * Checks a `fetched` message, which carries log entries to a lagging peer. Every entry in it must be the value that
+   * Paxos chose for that slot.
+   */
   private checkServed({ header, body }: Message): void {
     if (body.type !== 'fetched') return;
     for (const { slot, entry } of body.entries) {

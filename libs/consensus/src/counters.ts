@@ -6,38 +6,52 @@ export interface ReplicaCounters {
   droppedWrongAddressee: number;
   droppedNotMember: number;
   /**
-   * Messages that were dropped because the sender's node id is known with a different data directory (invariant I10).
+   * The number of messages dropped because the sender has a different data directory than the one recorded for its node
+   * id. Such a sender may have lost its data (invariant I10).
    */
   droppedStorageIdConflict: number;
-  /** `rejected` replies sent to nodes that used a known node id with a different storage id. */
+  /**
+   * The number of `rejected` replies that this replica sent. Such a reply goes to a node whose data directory (storage
+   * id) differs from the one recorded for its node id.
+   */
   rejectedStrangers: number;
   /**
-   * Messages that were dropped because this replica hadn't yet saved the sender's storage id (the id of its data
-   * directory) to disk.
+   * The number of messages dropped because this replica had not yet saved the sender's storage id to disk. A storage id
+   * identifies a node's data directory.
    */
   droppedUnidentified: number;
   /**
-   * Messages from a leader or candidate that were dropped because their ballot belongs to a node other than the sender.
+   * The number of messages from a leader or candidate that were dropped because the ballot in the message belongs to a
+   * node other than the sender.
    */
   droppedForeignBallot: number;
   /**
-   * `accept` messages that were dropped because their slots were too far beyond the last slot that this replica knows
-   * to be chosen. The replica must first fetch the entries that it lacks.
+   * The number of `accept` messages dropped because this replica was lagging: their log slots were too far beyond the
+   * last slot that it knows to be chosen. The replica must first fetch the entries that it lacks.
    */
   droppedBeyondHorizon: number;
   droppedOverloaded: number;
-  /** Election rounds that were lengthened because replies took longer than a round. */
+  /**
+   * How often this replica increased the duration of an election round, because peers took longer than one round to
+   * reply.
+   */
   roundsLengthened: number;
   elections: number;
   leaderships: number;
   /** Times that this replica lost leadership. */
   depositions: number;
-  /** Times that a peer refused this replica, as leader, because its ballot was outdated. */
+  /**
+   * How often a peer refused a message from this replica while this replica was leader, because the peer had already
+   * promised a higher ballot.
+   */
   deposedRefusals: number;
   gaveWayUnhealthy: number;
-  /** Times that this node's wall clock was found to be skewed. */
+  /**
+   * How often this node found that its wall clock had moved more than `maxClockSkewMs` away from the median of the
+   * members' clocks.
+   */
   clockUnfit: number;
-  /** Prepares and accepts left unanswered because the disk was full. */
+  /** The number of Paxos `prepare` and `accept` messages that this replica didn't answer because its disk was full. */
   diskFullRefusals: number;
   gaveWayNoQuorum: number;
   candidaciesStalled: number;
@@ -49,14 +63,18 @@ export interface ReplicaCounters {
   holesFilled: number;
   valuesRecovered: number;
   /**
-   * Values that a new leader proposed again after finding them in Paxos phase 1, although fewer than a quorum of
-   * acceptors reported them.
+   * The number of log entries that this replica, as a new leader, proposed again although only a minority of the
+   * members reported having accepted them (in Paxos phase 1).
    */
   minorityValuesRecovered: number;
-  /** Times that phase 1 had to wait because too many acceptors had a damaged record for the same slot. */
+  /**
+   * How often this replica's bid for leadership (Paxos phase 1) had to wait, because too many members had a damaged log
+   * record for the same slot.
+   */
   phase1BlockedByUnknown: number;
   /**
-   * Times that this replica became leader although one of the acceptors had trimmed entries that this replica lacked.
+   * How often this replica became leader although it lacked log entries that one of the members who voted for it had
+   * already deleted.
    */
   recoveredWithTrimmedAcceptor: number;
   promisesSent: number;
@@ -75,7 +93,7 @@ export interface ReplicaCounters {
   fetchesServedFromCache: number;
   fetchesServedFromLog: number;
   entriesFetched: number;
-  /** Times that peers no longer had the entries that this replica needed, so that it needed a snapshot. */
+  /** How often this replica needed a snapshot, because its peers had already deleted the log entries that it lacked. */
   snapshotsNeeded: number;
   snapshotsFetched: number;
   snapshotsFailed: number;
@@ -83,16 +101,20 @@ export interface ReplicaCounters {
   snapshotsDiscarded: number;
   slotsTrimmed: number;
   /**
-   * Requests to trim slots that the checkpoint doesn't cover yet. The log was trimmed only up to the checkpoint
-   * (invariant I7).
+   * How often this replica was asked to delete log entries that its checkpoint doesn't include yet. Each time, it
+   * deleted only the entries that the checkpoint includes (invariant I7).
    */
   trimsClamped: number;
   /**
-   * Reads of the log for a lagging peer during which the first requested slot was trimmed or replaced by a snapshot.
+   * How often a read of the log for a lagging peer came too late: by the time the read finished, this replica had
+   * deleted the first requested slot from its log.
    */
   loadsPassedByTrim: number;
   recordsRepaired: number;
-  /** Damaged log records that can't be repaired, because all peers have already trimmed those slots from their logs. */
+  /**
+   * The number of damaged log records that this replica gave up repairing, because every peer had already deleted its
+   * copy of the record.
+   */
   recordsGivenUp: number;
   startsWithLostImage: number;
   startsWithGap: number;

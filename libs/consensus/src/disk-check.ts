@@ -3,12 +3,15 @@ import type { MemberReport, Message } from './messages.js';
 import type { NodeId } from './types.js';
 
 /**
- * The minimum time between two saves of the peers' flush counts to disk. These counts reveal a peer whose disk was
- * rolled back to an older copy. If all members restart, unsaved counts are lost, so a rollback to a copy newer than the
- * last save goes undetected.
+ * The minimum time between two saves of the peers' reported log flush counts. The saved counts are used to detect a
+ * peer whose disk was replaced by an older copy. If all members restart, the counts received since the last save are
+ * lost. A copy made during that last interval then goes undetected.
  */
 const WRITE_INTERVAL_MS = 10_000;
-/** The most disks whose flush counts are kept. The least recently updated count is dropped first. */
+/**
+ * The most peer disks for which this node remembers the number of log flushes. Beyond that, the disk that was heard
+ * from least recently is forgotten.
+ */
 const MAX_DISKS = 64;
 
 /**
@@ -20,7 +23,7 @@ const MAX_DISKS = 64;
  * majority, including itself, has found no rollback.
  */
 export class DiskCheck {
-  /** The highest flush count reported by each peer, by storage id. */
+  /** The highest number of log flushes that each peer has reported, keyed by the id of the peer's data directory. */
   private readonly heard: Map<string, number>;
   private readonly confirmedBy = new Set<NodeId>();
   private hasPassed: boolean;
@@ -28,7 +31,10 @@ export class DiskCheck {
   private hasNews = false;
   private writtenMs = 0;
 
-  /** `foundFlushes` is how many flushes the log had recorded at startup. Undefined disables the rollback check. */
+  /**
+   * `foundFlushes` is the number of flushes that this node's log had recorded at startup. If it is undefined, the node
+   * doesn't check whether its disk was replaced by an older copy.
+   */
   constructor(
     private readonly env: Environment,
     private readonly foundFlushes: number | undefined,
@@ -50,9 +56,9 @@ export class DiskCheck {
   }
 
   /**
-   * The number of log flushes that this node reports to its peers, who use it to detect a rolled-back disk. Until this
-   * node's disk is confirmed as current, it reports the number found at startup. Otherwise new flushes could raise the
-   * number enough to hide a rollback.
+   * The number of log flushes that this node reports to its peers. Peers remember it, to detect later that this node's
+   * disk was replaced by an older copy. Until the peers have confirmed that the disk is current, this stays at the
+   * number found at startup. Otherwise, flushes made since startup could raise the number enough to hide an older copy.
    */
   get reportedFlushes(): number {
     return this.isPassed ? this.flushes : (this.foundFlushes ?? 0);
@@ -63,15 +69,18 @@ export class DiskCheck {
     this.flushes = Math.max(this.flushes, flushes ?? 0);
   }
 
-  /** The highest flush count received for the disk with this storage id. */
+  /**
+   * Returns the highest number of log flushes that a peer has reported for its data directory, which `storageId`
+   * identifies. Returns 0 if there was no report.
+   */
   heardOf(storageId: string): number {
     return this.heard.get(storageId) ?? 0;
   }
 
   /**
-   * Records the number of log flushes that a peer reports, and checks whether this node's disk was rolled back. It was
-   * rolled back if the peer remembers more flushes by this node than the disk showed at startup. In that case, returns
-   * the number that the peer remembers.
+   * Handles a peer's message. Records how many log flushes the peer has made, and checks how many flushes the peer
+   * remembers this node making. If the peer remembers more than this node's disk showed at startup, the disk was
+   * replaced by an older copy. In that case, returns the number that the peer remembers.
    */
   onMessage({ header, body }: Message): number | undefined {
     if (body.type === 'poll' && body.report !== undefined) this.note(header.storageId, body.report);
@@ -84,7 +93,10 @@ export class DiskCheck {
     return undefined;
   }
 
-  /** Saves the peers' flush counts to disk, but only when another write is pending, so that it costs no extra flush. */
+  /**
+   * Saves to disk how many log flushes each peer has reported. This happens only while another write is pending, so
+   * that it costs no extra flush.
+   */
   settle(): void {
     const { outbox, nowMs } = this.env;
     if (!this.hasNews || !outbox.hasWrites || nowMs - this.writtenMs < WRITE_INTERVAL_MS) return;

@@ -35,19 +35,22 @@ export class Membership {
    * of while its log was behind.
    */
   others: readonly NodeId[] = [];
-  /** False if this node is a learner or was removed. It then never votes or becomes a candidate. */
+  /** True if this node may vote and run for leader. False if it is a non-voting member or was removed. */
   selfVotes = false;
   private inForce: MemberSet;
   private latest: MemberSet;
-  /** Nodes that this node learned of while its log was behind: members of a newer set, and nodes that polled it. */
+  /**
+   * The ids of possible members that this node learned of while its log was behind. They are the members of a newer
+   * member set, and unknown nodes that sent this node an election poll.
+   */
   private readonly met = new Set<NodeId>();
   private readonly indexes = new Map<NodeId, number>();
   private readonly bits = new Map<NodeId, number>();
   private readonly storageIds = new Map<NodeId, string>();
 
   /**
-   * `inForce` is the member set that results from the log entries that this node knows to be chosen. `heard` is a newer
-   * set, if one is known. `storageId` identifies this node's own disk.
+   * `inForce` is the current member set according to this node's log. `heard` is a newer member set, if this node has
+   * heard of one. `storageId` identifies this node's data directory.
    */
   constructor(
     private readonly self: NodeId,
@@ -74,14 +77,14 @@ export class Membership {
     return this.inForce.version;
   }
 
-  /** True if this node's log has reached the newest member set that the node has heard of. */
+  /** True if this node has received the log entry of the newest membership change that it has heard of. */
   get isCurrent(): boolean {
     return this.inForce.version === this.latest.version;
   }
 
   /**
-   * The number of votes needed in Paxos phase 1: a majority, as in phase 2. All code that counts votes uses this getter
-   * or `phase2Quorum`.
+   * The number of votes that a candidate needs to become leader (Paxos phase 1): a majority of the voters. All code
+   * that counts votes uses this getter or `phase2Quorum`.
    */
   get phase1Quorum(): number {
     return Math.floor(this.members.length / 2) + 1;
@@ -104,9 +107,9 @@ export class Membership {
   }
 
   /**
-   * Switches to the member set in a log entry. Call it once that entry and all earlier entries are chosen. The set is
-   * ignored unless its version is exactly one higher than the current version. The log can contain two sets with the
-   * same version, if two leaders each proposed one and a third leader recovered both; only the first takes effect.
+   * Switches to the member set from a log entry. Call this once that entry and all earlier entries are chosen. The set
+   * is ignored unless its version is exactly one higher than the current version. This check is needed because two
+   * successive leaders can each put a set with the same version into the log, and only the first set may take effect.
    */
   reach(set: MemberSet): void {
     if (this.inForce.version >= 0 && set.version !== this.inForce.version + 1) return;
@@ -117,8 +120,8 @@ export class Membership {
   install(set: MemberSet): void {
     if (set.version <= this.inForce.version) return;
     this.inForce = set;
-    // Replace `latest` even if it has the same version. It may have come from a peer's message, which omits the member
-    // set's key for inviting new members.
+    // Replace `latest` even with a set of the same version. `latest` may have come from a peer's message, and such a
+    // copy is incomplete: it lacks the key that is used to invite new members.
     if (set.version >= this.latest.version) this.latest = set;
     this.use();
   }
@@ -133,8 +136,8 @@ export class Membership {
   }
 
   /**
-   * Handles an election poll from a node that is in no member set known here. If this node's log is behind, the sender
-   * may be a newer member that has the missing entries. In that case, remembers the sender and returns true.
+   * Handles an election poll from an unknown node. If this node's log is behind, the sender may be a new member that
+   * has the missing entries. In that case this remembers the sender and returns true.
    */
   meet(nodeId: NodeId): boolean {
     if (this.isCurrent) return false;
@@ -186,8 +189,8 @@ export class Membership {
   }
 
   /**
-   * True if this node reuses the node id of a removed member, and this node's log hasn't reached that removal yet. The
-   * member set in use then lists the old member under this id, not this node.
+   * True if the current member set lists an earlier node under this node's id. That happens when this node reuses the
+   * id of a removed member, and has not yet received the log entry that removed the old member.
    */
   private get hasPredecessor(): boolean {
     const joinedWith = this.storageIdOf(this.self);

@@ -4,8 +4,9 @@ import { TEST_OPTIONS } from './options.spec-support.js';
 import type { NodeId } from './types.js';
 
 /**
- * How long the cluster may take to recover from a partition: four election rounds. The partitions tested here are the
- * partial ones from the OmniPaxos paper (EuroSys 2023, section 2 and figure 1), which stall other protocols.
+ * The most time that the cluster may take to recover from a network partition: four election rounds. This file tests
+ * partial partitions, in which only some links are cut. They come from the OmniPaxos paper (EuroSys 2023, section 2 and
+ * figure 1), which shows that they stall other protocols.
  */
 const LIMIT_MS = 4 * TEST_OPTIONS.electionRoundMs;
 
@@ -40,8 +41,9 @@ function recoveryMs(cluster: TestCluster): number {
 }
 
 /**
- * The tests run once for each follower as the only node that can reach all others. The choice matters, because the
- * length of a node's election rounds depends on its id.
+ * The indexes of the four followers. Each test cuts links so that only one follower (the hub) can reach all other
+ * nodes, and is repeated with each follower as the hub. The choice matters, because the length of a node's election
+ * rounds depends on its id.
  */
 const followers = [0, 1, 2, 3];
 
@@ -101,9 +103,9 @@ describe('partial partitions', () => {
     expect(cluster.nowMs - startedMs).toBeLessThanOrEqual(LIMIT_MS);
   });
 
-  // A node restarts after its peers have trimmed log entries that it lacks, and then the leader dies. If that happens
-  // quickly, the node doesn't know yet that it is too far behind, and runs for leader. It must give up when the replies
-  // to its candidacy reveal the trim.
+  // A node restarts after its peers have deleted log entries that it lacks, and then the leader dies. If the leader
+  // dies soon enough, the restarted node doesn't know yet that it can't catch up from the log, and it runs for leader.
+  // It must withdraw as soon as the peers' replies show that those entries are gone.
   it.each([0, 100, 200, 300])(
     '(N=3) a member back for %d ms that lacks the log leaves the field: a leader is there in time (P18)',
     (knownForMs) => {

@@ -2,7 +2,10 @@ import { ballot, commands, TestCluster, text } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 import type { AcceptedEntry, Ballot } from './types.js';
 
-/** Tests the claims of Lamport's "Paxos Made Simple" (2001) against this core, in the paper's sections. */
+/**
+ * Tests Synod's Paxos implementation against the claims in Lamport's paper "Paxos Made Simple" (2001). The tests are
+ * grouped by the paper's sections.
+ */
 
 const b2 = (round: number): Ballot => ballot(round, 'c2');
 const b3 = (round: number): Ballot => ballot(round, 'c3');
@@ -17,7 +20,10 @@ function applied(solo: Solo): string[] {
   return solo.take('apply').map(({ slot, entry }) => `${slot}=${text(entry)}`);
 }
 
-/** Returns what c1 proposes as leader after c2's promise reports these accepted entries. */
+/**
+ * Makes node c1 the leader, and returns the entries that it then proposes. During the election, node c2 reports that it
+ * has already accepted the entries in `accepted`.
+ */
 function proposedAfter(accepted: readonly AcceptedEntry[], durable?: readonly AcceptedEntry[]): string[] {
   const promised = b2(7);
   const solo = new Solo({
@@ -52,7 +58,8 @@ describe('2.1 the problem', () => {
       cluster.restart(leader.nodeId);
       cluster.run(1_000);
     }
-    // The test cluster compares every applied value with that of all others.
+    // All nodes must have applied the same entries. The test cluster has also checked this each time a node applied an
+    // entry.
     expect(new Set(cluster.logs()).size).toBe(1);
   });
 
@@ -309,7 +316,8 @@ describe('3 implementing a state machine', () => {
   });
 
   it('it proposes what it found, fills gaps with no-ops, and puts new commands behind', () => {
-    // Like the paper's example of gaps between recovered slots, but numbered from 1.
+    // A new leader finds values in slots 1 and 4 only, and must fill the gap between them with no-ops. "Paxos Made
+    // Simple" has the same example with other slot numbers.
     const found = proposedAfter([held(1, b2(3), 'a'), held(4, b2(3), 'd')]);
     expect(found).toEqual(['1=a', '2=noop', '3=noop', '4=d']);
   });

@@ -42,11 +42,15 @@ export interface ReplicaConfig {
  */
 export interface Replica {
   step(input: Input): readonly Effect[];
-  /** The deadline for the next tick, on the same clock as the ticks' `nowMs`. */
+  /**
+   * The time by which the caller must pass the next tick input to `step`, on the same clock as the `nowMs` of tick
+   * inputs.
+   */
   readonly nextTickMs: number;
   /**
-   * The ballot that this node has promised. The node attaches it to each read that it forwards to the leader. It is
-   * undefined from startup until the node has verified that its disk was not replaced by an older copy.
+   * The highest Paxos ballot that this node has promised. The node sends it along with each read request that it
+   * forwards to the leader. After a start, it is undefined until the node has verified that its disk was not replaced
+   * by an older copy.
    */
   readonly promise: HeldPromise | undefined;
   status(): ReplicaStatus;

@@ -30,7 +30,10 @@ const ID_RULE = {
   form: 'the id of a token, as `synod token list` shows it',
 };
 
-/** A new token, without the id and the hash of its secret. */
+/**
+ * The properties that a caller requests for a new access token. The token's id and the hash of its secret are added
+ * later.
+ */
 export type TokenRequest = Omit<NewToken, 'tokenId' | 'hash'>;
 
 export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: number): TokenRequest {

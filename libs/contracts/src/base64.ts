@@ -1,4 +1,4 @@
-/** Converts wire bytes to the base64 text that domain objects hold. */
+/** Converts the bytes of a protobuf field to base64 text, which is how Synod's own types hold binary data. */
 export function base64FromBytes(bytes: Uint8Array): string {
   if (bytes.length === 0) return '';
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -7,7 +7,7 @@ export function base64FromBytes(bytes: Uint8Array): string {
 
 const EMPTY = Buffer.alloc(0);
 
-/** Converts base64 text from a domain object to wire bytes. */
+/** Converts base64 text, which is how Synod's own types hold binary data, to bytes for a protobuf field. */
 export function bytesFromBase64(text: string): Buffer {
   return text === '' ? EMPTY : Buffer.from(text, 'base64');
 }

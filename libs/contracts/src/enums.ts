@@ -1,7 +1,8 @@
 import { ENUM_NAMES } from '@synod/wire';
 
-// Converts between wire enums and domain strings, so that wire names don't leak beyond this library. A wire value with
-// no domain equivalent (unspecified, or sent by a newer version) becomes undefined, and the caller decides what to do.
+// Converts between protobuf enum values and the strings that the rest of Synod uses, so that only this library sees the
+// protobuf names. A protobuf value without a matching string (unspecified, or sent by a newer version) becomes
+// undefined, and the caller decides what to do.
 
 export type MemberRole = keyof typeof ENUM_NAMES.MemberRole | undefined;
 
@@ -11,7 +12,7 @@ export type DiskState = keyof typeof ENUM_NAMES.DiskState;
 /** Why the planner would choose or skip a worker for a job. */
 export type PlacementVerdict = keyof typeof ENUM_NAMES.PlacementVerdict;
 
-/** How a placement simulation affects a worker. */
+/** What would happen to a worker in a what-if simulation of job placement, such as being added or removed. */
 export type WorkerChange = keyof typeof ENUM_NAMES.WorkerChange;
 
 export interface EnumCodec<Wire extends string, Domain extends string> {

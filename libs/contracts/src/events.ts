@@ -6,7 +6,10 @@ import { attemptStates, jobStates } from './enums.js';
 import { fencingTokenToWire } from './integers.js';
 import { originToWire } from './job-records.js';
 
-/** The event types that clients can watch: all except `nodeChanged`, which is internal to the node store. */
+/**
+ * The event types that clients can watch. `nodeChanged` is left out, because it is used only internally, for service
+ * discovery.
+ */
 const TYPES: Readonly<Record<Exclude<JobEvent['type'], 'nodeChanged'>, true>> = {
   attemptAssigned: true,
   attemptFinished: true,
@@ -34,8 +37,8 @@ const TYPES: Readonly<Record<Exclude<JobEvent['type'], 'nodeChanged'>, true>> = 
 export const EVENT_TYPES: readonly string[] = Object.keys(TYPES);
 
 /**
- * Converts an event for watchers. Returns undefined for node store events, which are internal. Worker events carry the
- * worker's state or scheduling mode in `message`.
+ * Converts an event to the message that is sent to watching clients. Returns undefined for service discovery events,
+ * which are internal. For an event about a worker, the `message` field holds the worker's state or scheduling mode.
  */
 export function eventToWire(
   event: JobEvent,

@@ -12,7 +12,8 @@ const BODIES: readonly Command[] = [
   { type: 'noteRequest', request: 'removal', target: 'c2' },
 ];
 
-// Golden commands added in feature level 7. Their bytes are in testdata/commands.txt.
+// Sample commands that are available since feature level 7. Tests compare their encoding with the bytes recorded in
+// testdata/commands.txt.
 export const GOLDEN_LEVEL_7_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

@@ -39,7 +39,7 @@ export interface StatsQuery {
   /** The start of the period, rounded down to a multiple of `stepMs`. */
   readonly fromMs: number;
   readonly stepMs: number;
-  /** An empty string selects all queues. */
+  /** The queue to report statistics for. An empty string selects all queues. */
   readonly queue: string;
 }
 

@@ -28,7 +28,10 @@ const GOLDEN = [
   ...GOLDEN_CHILD_JOB_COMMANDS,
   ...GOLDEN_STAGING_COMMANDS,
 ];
-/** The recorded output of `encodeCommand` for the golden commands, one per line. */
+/**
+ * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental
+ * changes to the log format.
+ */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')
   .trimEnd()
   .split('\n');

@@ -6,7 +6,7 @@ export interface TextRule {
   readonly maxCharacters: number;
   /** A pattern that non-empty text must match. */
   readonly pattern?: RegExp;
-  /** Describes the pattern in the error message, following "must be". */
+  /** A description of the pattern. It completes the error message "must be …". */
   readonly form?: string;
   readonly required?: boolean;
 }
@@ -14,7 +14,7 @@ export interface TextRule {
 export interface IntegerRule {
   readonly min: number;
   readonly max: number;
-  /** The value used when the field is 0 or unset. Without a fallback, 0 is checked against the range. */
+  /** The value to use when the field is 0 or unset. If no fallback is given, 0 is validated like any other value. */
   readonly fallback?: number;
   readonly unit?: string;
 }

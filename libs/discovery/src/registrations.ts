@@ -12,8 +12,8 @@ interface Registration {
   readonly node: NodeRecord;
   readonly onOutdated: (error: DiscoveryError) => void;
   /**
-   * True once the store has accepted the registration. `onOutdated` is called only after that. An earlier refusal is
-   * reported by rejecting the promise of `add`.
+   * True once the discovery store has accepted this node's registration. This decides how a refusal is reported: before
+   * acceptance, the promise from `add` rejects; after acceptance, `onOutdated` is called.
    */
   accepted: boolean;
   failures: number;
@@ -41,7 +41,10 @@ export class Registrations {
     private readonly health: HealthTracker,
   ) {}
 
-  /** Starts renewing a node. Rejects if the first attempt fails, but keeps retrying unless the error is permanent. */
+  /**
+   * Registers a node, and keeps renewing the registration. Rejects if the first try fails. Even then, retries continue
+   * in the background unless the error is permanent.
+   */
   async add(node: NodeRecord, onOutdated: (error: DiscoveryError) => void): Promise<void> {
     const replaced = this.byId.get(node.nodeId);
     if (replaced !== undefined) this.forget(replaced);
@@ -66,7 +69,9 @@ export class Registrations {
     return this.byId.get(nodeId)?.node;
   }
 
-  /** Stops renewing a node. Resolves with its record once any renewal in progress has finished. */
+  /**
+   * Stops renewing a node's registration. Waits for any renewal in progress, and then resolves with the node's record.
+   */
   async remove(nodeId: string): Promise<NodeRecord | undefined> {
     const registration = this.byId.get(nodeId);
     if (registration === undefined) return undefined;

@@ -1,12 +1,18 @@
 import fc from 'fast-check';
 import { NO_TABLE, ownerTable, placeIn } from './owner-table.js';
 
-/** Builds an entries array: pairs of point and node index, sorted by point. */
+/**
+ * Builds the flat array that represents a hash ring. It holds a pair of numbers for each point on the ring: the point's
+ * hash, then the index of the node that owns it. The pairs are sorted by hash.
+ */
 function entriesOf(points: readonly (readonly [point: number, place: number])[]): Uint32Array {
   return Uint32Array.from([...points].sort(([left], [right]) => left - right).flat());
 }
 
-/** The owner of the first point at or after the hash, around the circle. */
+/**
+ * Returns the index of the node that owns the first ring point at or after `hash`, wrapping around at the end of the
+ * ring.
+ */
 function ownerOf(entries: Uint32Array, hash: number): number {
   for (let at = 0; at < entries.length; at += 2) {
     if ((entries[at] as number) >= hash) return entries[at + 1] as number;
@@ -26,7 +32,7 @@ describe('table of owners', () => {
         const nearPoints = points.flatMap(([point]) => [point - 1, point, point + 1].map((hash) => hash >>> 0));
         for (const hash of [...hashes, ...nearPoints, 0, 0xffff_ffff]) {
           const place = placeIn(table, hash);
-          // The signed form of a hash must give the same answer.
+          // A hash may be passed as a signed or an unsigned 32-bit integer. Both forms must find the same node.
           expect(placeIn(table, hash | 0)).toBe(place);
           if (place >= 0) expect(place).toBe(ownerOf(entries, hash));
         }

@@ -4,7 +4,10 @@ import { Ring } from './ring.js';
 
 const manyNodes = (count: number) => Array.from({ length: count }, (_, at) => ({ nodeId: `w${at}`, weight: 1 }));
 
-/** Finds two node ids whose points collide. With one virtual node each, that takes thousands of tries. */
+/**
+ * Finds two node ids that hash to the same point on the ring. Each node has only one point here, so the search takes
+ * thousands of tries.
+ */
 function collidingPair(): readonly [string, string] {
   const pointToNode = new Map<number, string>();
   for (let at = 0; ; at += 1) {
@@ -73,8 +76,8 @@ describe('ring', () => {
   });
 
   it('answers alike before it has a table of owners, with one, and after a change', () => {
-    // The ring builds its lookup table only after as many lookups as it has points. This ring has 3,840 points, so the
-    // first pass over the 3,000 keys runs without the table.
+    // The ring builds a lookup table once the number of lookups reaches its number of points (nodes times virtual
+    // nodes). This ring has 3,840 points, so the first pass over the 3,000 keys runs without the table.
     const ring = new Ring({ virtualNodes: 128 }, manyNodes(30));
     const keys = Array.from({ length: 3_000 }, (_, at) => `k${at}`);
     const hasTable = () => (ring as unknown as { readonly table: object }).table !== NO_TABLE;

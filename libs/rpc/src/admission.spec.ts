@@ -88,15 +88,17 @@ describe('a method for coordinators', () => {
       expect(await outcome(old, unnamed)).toBe('taken');
       expect(await outcome(old, w2)).toBe('UNREACHABLE');
       expect(await outcome(old, { ...w2, allowUnidentified: true })).toBe('WRONG_ROLE');
-      // Give the running server a certificate that names a role. It must keep accepting callers whose certificates have
-      // no role. Only a server that starts with such a certificate rejects them.
+      // A certificate can state its holder's role, such as coordinator or worker. This server started with a
+      // certificate without a role; now swap in one with a role. The server must keep accepting callers whose
+      // certificates have no role. Only a server that had a role from the start rejects those callers.
       const other = authority.foreign('other', 'IP:127.0.0.1');
       copyFileSync(c2.tlsCertFile, unnamed.tlsCertFile);
       copyFileSync(c2.tlsKeyFile, unnamed.tlsKeyFile);
       refreshTlsFiles();
       expect(await outcome(old, other)).toBe('taken');
       expect(await outcome(await serve(unnamed), other)).toBe('UNIDENTIFIED');
-      // A worker is refused as a server, even if its certificate is otherwise valid for serving.
+      // A client refuses to connect to a server that presents a worker's certificate, even though that certificate is
+      // otherwise valid.
       expect(await outcome(await serve(w2), c2)).toBe('UNREACHABLE');
     },
   );

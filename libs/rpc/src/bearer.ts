@@ -31,9 +31,9 @@ export function tokenIn(metadata: Metadata): string | undefined {
 }
 
 /**
- * Returns the path of the file that a caller creates to prove that it has write access to a coordinator's directory.
- * The caller then presents the secret `proof` to the coordinator. The file name contains only a hash of that secret, so
- * listing the directory doesn't reveal it.
+ * Returns the path of a proof file. A caller proves that it can write to a coordinator's data directory by creating
+ * this file there, and then sending the secret `proof` to the coordinator. The file name contains only a hash of the
+ * secret, so listing the directory doesn't reveal the secret.
  */
 export function bootstrapFile(directory: string, proof: string): string {
   return join(directory, `bootstrap-${createHash('sha256').update(proof).digest('hex')}`);

@@ -2,7 +2,7 @@ import type { PeerCertificate } from 'node:tls';
 import { identityIn } from '@synod/base';
 import type { Identity } from '@synod/base';
 
-/** The TLS side of a connection. */
+/** The parts of a TLS socket that give access to the peer's certificate. */
 interface TlsPeer {
   readonly authorized?: boolean;
   getPeerCertificate?(): Partial<PeerCertificate>;
@@ -30,7 +30,7 @@ interface Http2Call {
   readonly call?: { readonly stream?: { readonly session?: { readonly socket: TlsPeer } | undefined } };
 }
 
-/** {@link peerIdentity} for a grpc-js server call. */
+/** Returns the identity in the certificate of the client that made this gRPC call. See {@link peerIdentity}. */
 export function callerIdentity(call: object): Identity | undefined {
   const session = (call as Http2Call).call?.stream?.session;
   return session === undefined ? undefined : peerIdentity(session, session.socket);

@@ -36,8 +36,9 @@ export interface ConnectOptions {
    */
   readonly ownConnection?: boolean;
   /**
-   * Whether the client sends keepalive pings. Default true; `false` requires `ownConnection`. The connection for
-   * heartbeats turns pings off, because an unacknowledged heartbeat already reveals a dead server, and sooner.
+   * If true (the default), the client sends keepalive pings to detect a dead server. Setting it to false requires
+   * `ownConnection`. The connection for worker heartbeats sets it to false, because an unanswered heartbeat reveals a
+   * dead server sooner than a ping would.
    */
   readonly keepalive?: boolean;
 }
@@ -96,7 +97,10 @@ const NO_KEEPALIVE: ChannelOptions = { 'grpc.keepalive_time_ms': -1 };
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a method's other overloads don't matter here
 type Any = any;
 
-/** The camelCase names of a client's unary methods. Streaming calls are recognized by their `pipe` or `write`. */
+/**
+ * The names of a gRPC client's unary (non-streaming) methods, in camelCase. A method counts as streaming if the object
+ * that it returns has a `pipe` or `write` method.
+ */
 export type UnaryMethod<C> = {
   [Name in Exclude<keyof C & string, keyof Client>]: Name extends Uncapitalize<Name>
     ? C[Name] extends (argument: Any, callback: requestCallback<Any>) => infer Call
@@ -125,9 +129,10 @@ export interface CallUnaryOptions {
 }
 
 /**
- * Calls a unary method and resolves with the response. Rejects with {@link RpcError}: UNAVAILABLE with reason
- * UNREACHABLE or CONNECT_TIMEOUT if there was no connection, DEADLINE_EXCEEDED (with reason CONNECT_TIMEOUT if the call
- * was never sent), CANCELLED, or the server's error.
+ * Calls a unary method and resolves with the response. Rejects with {@link RpcError}, whose status is one of the
+ * following. UNAVAILABLE: there was no connection (reason UNREACHABLE or CONNECT_TIMEOUT). DEADLINE_EXCEEDED: time ran
+ * out (reason CONNECT_TIMEOUT if the call was never sent). CANCELLED: the caller cancelled. Any other failure is the
+ * server's error.
  */
 export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
   client: C,

@@ -111,7 +111,10 @@ export class Bench {
 
 export const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 
-/** A certificate authority for tests. It issues certificates for 127.0.0.1 and writes them to its own folder. */
+/**
+ * A certificate authority for tests. It issues certificates for 127.0.0.1 and writes their files to a temporary
+ * directory.
+ */
 export class TestAuthority {
   private constructor(
     readonly folder: string,

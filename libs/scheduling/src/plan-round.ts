@@ -15,8 +15,9 @@ export interface WorkerLoads {
   /** Each worker's capacity multiplied by its measured speed. */
   readonly weights: Float64Array;
   /**
-   * For each worker: 1 if it was measured as slow but not recently, otherwise 0. While such a worker is idle, the
-   * planner treats it as having full speed. It then gets a job, which measures its speed again.
+   * For each worker: 1 if its speed should be measured again, otherwise 0. This applies to a worker that was last
+   * measured as slow some time ago. While such a worker is idle, the planner assumes that it has full speed, so that it
+   * gets a job from which to measure.
    */
   readonly trials: Uint8Array;
   /**
@@ -37,13 +38,16 @@ export interface PlanRound extends WorkerLoads {
    */
   readonly accepts: (workerIndex: number) => boolean;
   /**
-   * Whether the worker has the `wanted` resources free, after subtracting its active attempts and uncommitted
-   * assignments. Once false, the answer stays false for this run of the planner.
+   * True if the worker has the `wanted` resources free. Resources count as taken by active attempts, and by planned
+   * assignments that are not committed to the log yet. Once false, the answer stays false for this run of the planner.
    */
   readonly hasFree: (workerIndex: number, wanted: Resources) => boolean;
   /** Returns the hash ring of all online workers. */
   readonly ring: () => Ring;
-  /** Returns how many of the queue's jobs each worker has, counting active attempts and uncommitted assignments. */
+  /**
+   * Returns how many of the queue's jobs each worker has. This counts the worker's active attempts, plus the
+   * assignments that were planned for it but are not committed to the log yet.
+   */
   readonly queueLoads: (queue: string) => Int32Array;
 }
 
@@ -66,7 +70,10 @@ export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads
   return (load + 1) / (weights[workerIndex] as number);
 }
 
-/** The worker's rank for breaking ties: its distance from `tieBreakIndex`, wrapping around at the end of the list. */
+/**
+ * Returns a worker's rank among equally good workers, where the lowest rank wins. The worker at `tieBreakIndex` has
+ * rank 0, the next has rank 1, and so on, wrapping around at the end of the list.
+ */
 export function turnOf({ loads, tieBreakIndex }: WorkerLoads, workerIndex: number): number {
   return workerIndex >= tieBreakIndex ? workerIndex - tieBreakIndex : workerIndex - tieBreakIndex + loads.length;
 }

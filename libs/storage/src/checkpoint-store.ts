@@ -9,13 +9,16 @@ export interface CheckpointRecord {
   readonly bytes: Uint8Array;
 }
 
-/** A record that changed since the last batch. Undefined `bytes` deletes the record. */
+/** A change to one record of the checkpoint. If `bytes` is undefined, the record is deleted. */
 export interface CheckpointChange {
   readonly key: string;
   readonly bytes: Uint8Array | undefined;
 }
 
-/** Describes a checkpoint: the state right after `slot`, and the hash that a replica computes for that state. */
+/**
+ * Identifies a checkpoint's content: it is the replicated state after log slot `slot` was applied, and `stateHash` is
+ * the hash of that state.
+ */
 export interface CheckpointState {
   readonly slot: Slot;
   readonly stateHash: string;
@@ -31,7 +34,7 @@ export type CheckpointAbsence =
   | 'damaged'
   /** The checkpoint was dropped by `discard`. */
   | 'discarded'
-  /** The checkpoint belongs to another cluster, group or storage id. */
+  /** The stored checkpoint was written for another cluster, consensus group or data directory. */
   | 'foreign';
 
 /**
@@ -65,7 +68,8 @@ export interface CheckpointReading {
   readonly state: CheckpointState;
   /**
    * Yields all records in byte order of their keys, in chunks of bounded size. Iterate only once. Throws `imageDamaged`
-   * at a record with a wrong checksum, or at the end if the records don't match the manifest.
+   * on reaching a record with a wrong checksum. Also throws it at the end if the records don't match the checkpoint's
+   * stored summary (its manifest).
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   /** Releases this view of the checkpoint. Safe to call more than once. */
@@ -80,13 +84,13 @@ export interface CheckpointReading {
 export interface CheckpointStore {
   /** The durable checkpoint; undefined if there is none. */
   readonly state: CheckpointState | undefined;
-  /** Why `state` is undefined. Undefined if there is a checkpoint. */
+  /** The reason why there is no checkpoint. Undefined if there is one. */
   readonly absence: CheckpointAbsence | undefined;
   /** Opens a consistent view of the checkpoint, which the caller must close. Undefined if there is no checkpoint. */
   openReading(options?: ReadingOptions): CheckpointReading | undefined;
   /**
-   * Yields all records without a time limit, for use at start-up before any write. Yields nothing if there is no
-   * checkpoint. Throws like {@link CheckpointReading.records}.
+   * Yields all records of the checkpoint, or nothing if there is no checkpoint. Unlike `openReading`, this has no time
+   * limit, so use it only at startup, before any write. Throws the same errors as {@link CheckpointReading.records}.
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   /**

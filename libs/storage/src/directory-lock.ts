@@ -40,7 +40,10 @@ interface Holder {
   /** Start time of the process in clock ticks since boot; empty where there is no /proc. */
   readonly startTime: string;
   readonly bootId: string;
-  /** Whether the holder has a kernel (flock) lock. If so, this record is used only to tell others who the holder is. */
+  /**
+   * True if the process that holds the directory also holds a kernel lock (flock) on it. The kernel lock then keeps
+   * others out, and this record only tells them which process is the holder.
+   */
   readonly kernelLock: boolean;
 }
 

@@ -12,7 +12,8 @@ function summarize(definition: PackageDefinition[string] | undefined): unknown {
 }
 
 describe('a subset of the descriptor', () => {
-  // Load these definitions now, before any test loads the whole package, so that they come from a subset.
+  // Until the whole protobuf schema has been loaded, a definition is built from only the part of the schema that it
+  // needs. Load these two before any test loads the whole schema, so that they are built that way.
   const early = { worker: services.WorkerService, status: statusMessages().Status };
 
   it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {

@@ -32,7 +32,7 @@ export const LEASE_MUTANTS = [
       edit(
         HUB,
         `const known = batch.get(mark.workerId);
-        // Acknowledge only the exact heartbeats that this round sent to the leader.
+        // Acknowledge a heartbeat only if it is exactly the one that was sent to the leader for confirmation.
         if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);`,
         `const known = this.arrived.get(mark.workerId) ?? batch.get(mark.workerId);
             if (known !== undefined) known.acknowledge(known.mark, ballot);`,

@@ -97,7 +97,8 @@ describe('aliases from other tools', () => {
     ['job ID', '?synod job show ID'],
     ['queue mail', '?synod queue show mail'],
     ['ID', '?synod job show ID'],
-    // The alias resolves even though the job id is missing. The command itself reports that later.
+    // `logs` is expanded to `job logs` even though the required job id is missing. The `job logs` command reports the
+    // missing id later.
     ['logs', 'job logs'],
     ['job shwo ID', 'job shwo ID'],
     ['frobnicate', 'frobnicate'],

@@ -9,8 +9,8 @@ const BEHIND: Change = { role: 'follower', incarnation: 2, appliedSlot: 3 };
 
 /**
  * Runs a rolling restart of three fake members, led by c1. `course` lists the states that a restarted member goes
- * through, one per status poll. Returns one string per restart, such as "c2 at 3": the member's id, and how often the
- * code under test had slept before that restart.
+ * through, one per status poll. Returns one string per restart. For example, "c2 at 3" means that c2 was restarted
+ * after the code under test had paused three times in total.
  */
 async function roll(course: readonly Change[], c3: Change = {}) {
   let members = [{ id: 'c1' }, { id: 'c2' }, { id: 'c3', ...c3 }].map((it) => Object.assign({}, WELL, it));

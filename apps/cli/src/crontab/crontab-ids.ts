@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 
-// The maximum length of the name within a generated schedule id. An id may have 128 characters, which leaves room for a
-// prefix and a numeric suffix.
+// The most characters of a name that go into a generated schedule id. An id may have 128 characters, so this limit
+// leaves room for a prefix and a numeric suffix.
 const MAX_NAME = 60;
 
 /**
- * Shell constructs that can precede a line's main program: brackets, `cd`, conditions, variable assignments and
- * wrappers.
+ * Patterns for the shell syntax that can come before the main program of a crontab command: brackets, `cd`, conditions,
+ * variable assignments, and programs that only launch another program.
  */
 const BEFORE_PROGRAM = [
   /^[({!]\s*/,
@@ -22,7 +22,8 @@ const BEFORE_PROGRAM = [
 export function nameOf(command: string): string {
   const words = programOf(command.trim()).split(/\s+/);
   const program = posix.basename(words[0] ?? '');
-  // `run-parts` alone is not a useful name, so append the directory that it runs.
+  // The program `run-parts` runs every script in a directory, so its name says nothing about the job. Append the
+  // directory's name, as in `run-parts-cron.daily`.
   const folder = program === 'run-parts' ? words.slice(1).find((word) => word.startsWith('/')) : undefined;
   return safeId(folder === undefined ? program : `${program}-${posix.basename(folder)}`, 'job');
 }
@@ -45,8 +46,9 @@ export function freeId(prefix: string, name: string, isTaken: (id: string) => bo
 }
 
 /**
- * Whether importing a crontab could have generated the schedule id `id` from this prefix and name. A long name may
- * appear in the id in two forms: truncated with a hash, or only truncated, as older versions wrote it.
+ * True if `id` is a schedule id that a crontab import could have generated from `prefix` and `name`. A long name is
+ * shortened in the id, and two shortened forms match: the truncated name plus a hash, and the truncated name alone,
+ * which older versions wrote.
  */
 export function isIdOf(id: string, prefix: string, name: string): boolean {
   const names = [shortened(name, MAX_NAME), name.slice(0, MAX_NAME)].map((it) => `${prefix}${it}`);

@@ -4,9 +4,9 @@ import type { ImportedSchedule } from './crontab-schedules.js';
 import type { MailTo } from './mail-to.js';
 
 /**
- * Creates the email notifications that replace a crontab's MAILTO setting for the imported schedules. A schedule may
- * already have an on-failure job that runs sendmail, from a previous import. That job is kept if the notification can't
- * send email, so that failures are still reported.
+ * Creates email notifications for schedules imported from a crontab, as the equivalent of the crontab's MAILTO setting.
+ * An earlier import may have given a schedule an on-failure job that runs sendmail. If the new notification can't send
+ * email, that job is kept, so that failures are still reported.
  */
 export async function setMails(
   client: SynodClient,
@@ -35,8 +35,8 @@ export async function setMails(
 async function setMail({ notifications }: SynodClient, { name, spec: fresh }: MailTo): Promise<string> {
   try {
     const { spec = fresh } = (await notifications.list()).find((known) => known.name === name) ?? {};
-    // If a user has added a URL as a receiver, don't write the notification back. `list` hides the secret part of each
-    // URL, so writing its result back would overwrite the real URL.
+    // Don't save the notification if one of its receivers is a URL instead of an email address. `notifications.list`
+    // masks the secret part of each URL, so saving would replace the real URL with the masked one.
     if (!spec.to.every((to) => to.startsWith('mailto:'))) return '';
     return (await notifications.set(name, spec)).warnings.join('; ');
   } catch (error) {

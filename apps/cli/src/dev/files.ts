@@ -15,14 +15,17 @@ export interface ListedProcess {
 
 interface Listed {
   readonly processes: readonly ListedProcess[];
-  /** Set only if the cluster requires tokens. */
+  /** An access token with admin rights. Undefined if the cluster doesn't require tokens. */
   readonly adminToken: string | undefined;
 }
 
 /** A log larger than this is rotated at the next start, so each process has at most two log files. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024;
 
-/** Manages the lock, process list, key and logs in the data directory of a development cluster. */
+/**
+ * Manages the files in the data directory of a development cluster: the lock file, the list of processes, the cluster's
+ * secret key and the logs.
+ */
 export class DevFiles {
   private readonly lockFile: string;
   private readonly listFile: string;
@@ -33,8 +36,8 @@ export class DevFiles {
     this.listFile = join(directory, 'cluster.json');
     this.shapeFile = join(directory, 'dev.json');
     try {
-      // A failure to restrict the permissions is ignored here, because each process also restricts its own
-      // subdirectory.
+      // Make the directories private to this user. A failure is ignored, because each coordinator and agent also makes
+      // its own data directory private.
       restrictDirectory(directory);
       restrictDirectory(join(directory, 'logs'));
     } catch (error) {
@@ -57,7 +60,7 @@ export class DevFiles {
             'directoryInUse',
             `${this.directory} is in use by another synod dev (pid ${holder}); stop that one, or choose another --data`,
           );
-        // The lock is stale: its holder was killed.
+        // The process that created the lock file is no longer running, so remove the file.
         rmSync(this.lockFile, { force: true });
       }
     }
@@ -86,7 +89,10 @@ export class DevFiles {
     if (!existsSync(file)) writeAtomically(file, `${randomBytes(32).toString('base64')}\n`);
   }
 
-  /** Replaces `cluster.json` atomically, so that a reader sees either the old list or the new one. */
+  /**
+   * Writes the list of running processes to `cluster.json`. The file is replaced atomically, so a reader sees either
+   * the old list or the new one.
+   */
   list(processes: readonly ListedProcess[], adminToken = this.listed().adminToken): void {
     writeAtomically(this.listFile, `${JSON.stringify({ processes, adminToken }, null, 2)}\n`);
   }

@@ -54,7 +54,10 @@ export function trimIds(command: Command): void {
   }
 }
 
-/** Makes commander's choices case-insensitive, like the choices validated by {@link checked}. */
+/**
+ * Makes the command's options that have a fixed list of choices accept their values in upper or lower case. Options
+ * that are validated by {@link checked} already do.
+ */
 export function ignoreChoiceCase({ options }: Command): void {
   for (const option of options) {
     const { argChoices, parseArg } = option;

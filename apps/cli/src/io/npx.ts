@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Calls `onKilled` once if this process was started by npx and npx dies. Npx forwards other signals, but can't forward
- * SIGKILL, so this polls for its death. Npx may be this process's parent or, with a shell in between, its grandparent.
+ * Calls `onKilled` once when the npx process that started this process dies. Npx can't forward SIGKILL to its child, so
+ * this function polls for its death. Npx may be this process's parent or, with a shell in between, its grandparent.
  * Does nothing if npx didn't start this process, or if there is no /proc. Returns a function that stops the polling.
  */
 export function whenNpxIsKilled(onKilled: () => void): () => void {
@@ -15,8 +15,8 @@ export function whenNpxIsKilled(onKilled: () => void): () => void {
   const timer = setInterval(() => {
     if (parentOf(child) === npx) return;
     clearInterval(timer);
-    // Npx may have forwarded a signal just before it exited. Let that signal's handler run first, because it may stop
-    // this polling.
+    // Npx has exited, but it may have forwarded a signal to this process just before. Delay `onKilled`, so that the
+    // handler for that signal runs first and can cancel the call by stopping the polling.
     setImmediate(() => polling && onKilled());
   }, POLL_INTERVAL_MS);
   return () => {

@@ -6,7 +6,10 @@ import type { Command } from 'commander';
 import { checked, flagParser, InvalidValue } from '../flags/flags.js';
 import { parseSize } from './limit-options.js';
 
-/** The flags of {@link addDemandFlags} that need converting. The other flags map directly to job fields. */
+/**
+ * The parsed command-line flags for job arrays and placement constraints, which must be converted to job fields. The
+ * other flags that {@link addDemandFlags} adds are job fields already.
+ */
 export interface DemandFlags {
   readonly array?: number;
   readonly maxRunning?: number;

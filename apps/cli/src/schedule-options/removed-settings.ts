@@ -12,8 +12,8 @@ type Fields = Readonly<Record<string, unknown>>;
  */
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
 /**
- * Fields that say when a schedule is due and what it runs. Every update replaces them, so the CLI never reports them as
- * settings that the update removed.
+ * The schedule fields that say when the schedule is due and what it runs. The CLI warns about settings that an update
+ * of a schedule removed. It never warns about these fields, because every update replaces them.
  */
 const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
 /**
@@ -62,7 +62,8 @@ export function withoutFlags(spec: ScheduleSpec, command: Command, flags: Readon
 }
 
 /**
- * If `--unset` removes a list of secret names, such as `secretEnv`, also removes the variables or headers in that list.
+ * Handles `--unset` for secrets. If a field that lists secret names (such as `secretEnv`) is removed, this also removes
+ * the environment variables or HTTP headers with those names.
  */
 function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
   for (const [list, mapping] of SECRET_NAMES) {

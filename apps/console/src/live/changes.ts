@@ -7,9 +7,12 @@ import type { Topic } from './topics.js';
 const TICK_MS = 1_000;
 
 const isVisible = signal(!document.hidden);
-/** True while the user has frozen the view. */
+/** True while the user has paused the console's automatic updates. */
 export const isPaused = signal(false);
-/** While this is false, the tab makes no automatic requests. */
+/**
+ * True if this browser tab should refresh its data automatically. While it is false, the tab sends no requests on its
+ * own.
+ */
 export const isWatching = computed(() => isVisible.value && !isPaused.value && !needsToken.value);
 export const isStreaming = signal(false);
 export const nowMs = signal(Date.now());

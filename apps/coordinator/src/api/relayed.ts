@@ -5,8 +5,9 @@ import { callerOf } from './access/caller.js';
 const RELAYED_KEY = 'synod-relayed';
 
 /**
- * Metadata that marks a call as relayed by a coordinator, so that the receiver doesn't relay it again. If the original
- * call is given, its token is passed along for the receiver to check.
+ * Returns the gRPC metadata for a call that this coordinator forwards to another one. The metadata marks the call as
+ * forwarded, so that the receiver doesn't forward it again. If `original` is given, its caller's access token is
+ * included for the receiver to check.
  */
 export function relayedMetadata(original?: CallContext): Metadata {
   const metadata = new Metadata();

@@ -11,9 +11,9 @@ import type { DeathCause } from './replica/replica-host.js';
 export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 } as const;
 
 /**
- * Ends this process at once. If the cause means that data on disk or in memory may be wrong, the process kills itself
- * with SIGKILL to skip its exit hooks. A hook could flush the disk again, and a successful second flush would make lost
- * data look durable (pitfall P16).
+ * Ends this process at once. For a cause listed in `EXIT_STATUS`, the process exits normally with that status. Any
+ * other cause means that its data may be corrupt, so it kills itself with SIGKILL, which skips the exit hooks. A hook
+ * could repeat a failed disk flush, and the repeat could report success although the data was lost (pitfall P16).
  */
 export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
   writeToStderr(`coordinator: ${advice(nodeId, reason, cause)}\n`);

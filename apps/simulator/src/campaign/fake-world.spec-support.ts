@@ -13,8 +13,8 @@ export interface FakeOptions {
 }
 
 /**
- * A fake simulation that computes its report directly from the test plan. It makes tests fast for the code that runs
- * many simulations or minimizes a failing plan.
+ * Creates a fake simulation, which computes its report directly from the plan and so finishes at once. It is used to
+ * test the code that runs many simulations, and the code that minimizes a failing plan.
  */
 export function fakeWorld({ failure = () => undefined, injections = 12, drifting = false }: FakeOptions = {}) {
   let runs = 0;

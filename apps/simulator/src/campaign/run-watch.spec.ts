@@ -14,8 +14,8 @@ describe('a run', () => {
   it('in a process that is stopped for an hour, or waits an hour for a processor, is not aborted', () => {
     const watch = new RunWatch({ limitMs: 1_000, threads: 1 }, BEGIN);
     for (let hour = 1; hour <= 50; hour += 1) {
-      // Simulate an hour of waiting for a CPU: the event loop's active time grows by an hour, but CPU time barely
-      // grows.
+      // Simulate a process that waits an hour for a CPU. The time that its event loop counts as busy grows by an hour,
+      // while the CPU time that it used barely grows.
       expect(watch.check(later({ processorMs: 5_000 + hour, activeMs: 300 + hour * 3_600_000 }))).toBeUndefined();
     }
     expect(watch.check(later({ activeMs: 50 * 3_600_000 + 300, idleMs: 3_600_000 }))).toBeUndefined();

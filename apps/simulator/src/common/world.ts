@@ -10,18 +10,21 @@ export interface Injection {
   readonly kind: string;
   readonly durationMs: number;
   /**
-   * The seed for this injection's own random choices, such as its target node. Each injection has its own seed, so that
-   * removing one injection from a plan doesn't change what the others do.
+   * The seed for the random choices of this fault or operator request, such as which node it affects. Each has its own
+   * seed, so that removing one fault from a plan doesn't change what the remaining faults do.
    */
   readonly salt: number;
-  /** The target node, in hand-written plans. When undefined, the target is chosen at random from `salt`. */
+  /**
+   * The id of the node to affect. Only hand-written plans set it. If undefined, the node is picked at random, with
+   * `salt` as the random seed.
+   */
   readonly node?: string | undefined;
 }
 
 /**
- * The fields common to all plans. A plan describes one simulated run; when a run fails, these fields are reduced to
- * find a smaller run that still fails. Plans are stored as JSON, so they must not hold functions or depend on
- * `undefined` values.
+ * The fields that every plan has. A plan describes one simulated run. When a run fails, the simulator lowers or
+ * shortens these fields to find a smaller run that still fails. Plans are stored as JSON, so they must not hold
+ * functions or depend on `undefined` values.
  */
 export interface BasePlan {
   readonly world: string;
@@ -33,15 +36,18 @@ export interface BasePlan {
   readonly seed: number;
   readonly clients: number;
   readonly faultPhaseMs: number;
-  /** Sorted by start time. */
+  /** The faults and operator requests that happen during the run, sorted by start time. */
   readonly injections: readonly Injection[];
 }
 
-/** Command-line changes to the plan that a seed produces. */
+/** Command-line options that change a simulation's plan, which is otherwise generated from the random seed alone. */
 export interface PlanOverrides {
-  /** The fault kinds to keep. All other faults are removed, including background link, disk and clock faults. */
+  /**
+   * The kinds of fault to keep in the plan. All other kinds are removed, including the link, disk and clock faults that
+   * occur at random throughout the run.
+   */
   readonly onlyFaults?: readonly string[] | undefined;
-  /** The injections to keep, by their index in the seed's plan. */
+  /** Selects which of the plan's scheduled faults and operator requests to keep, by their index in `injections`. */
   readonly onlyInjections?: readonly number[] | undefined;
   readonly clients?: number | undefined;
   readonly untilMs?: number | undefined;
@@ -70,12 +76,18 @@ export interface RunReport {
   readonly retries: number;
   readonly readsAnswered: number;
   readonly chosenSlots: number;
-  /** A histogram of the latencies of acknowledged commands. Each element counts the commands in one `latencyBucket`. */
+  /**
+   * A histogram of how long commands took to be acknowledged. Element `i` is the number of commands for whose latency
+   * `latencyBucket` returns `i`.
+   */
   readonly latencyHistogram: readonly number[];
   readonly healedAfterMs: number;
   /** How often each kind of fault was actually injected. */
   readonly faults: Readonly<Record<string, number>>;
-  /** How often each event happened: the events of `mustReach`, and any others that the run counts. */
+  /**
+   * How often each counted event happened in this run, by event name. This includes the events that the simulation is
+   * required to trigger (`World.mustReach`).
+   */
   readonly events: Readonly<Record<string, number>>;
 }
 
@@ -86,17 +98,21 @@ export interface World<P extends BasePlan = BasePlan> {
   /** A description of each fault kind, for reports. */
   readonly faultDescriptions: Readonly<Record<string, string>>;
   /**
-   * The events that must each happen at least once in a campaign (a series of runs) for its coverage to be complete.
-   * Maps each event's name to its description.
+   * The rare events that this simulation is meant to trigger, as a map from event name to description. A series of runs
+   * has complete coverage only if each event happened at least once.
    */
   readonly mustReach: Readonly<Record<string, string>>;
   /** Creates the plan for a seed. The same seed always gives the same plan. */
   plan(seed: number): P;
-  /** Returns the plan with only the given fault kinds. All other faults are removed, including background faults. */
+  /**
+   * Returns a copy of the plan that has only faults of the given kinds. This filters both the faults that are scheduled
+   * for a certain time and the faults that occur at random throughout the run.
+   */
   keepFaults(plan: P, kinds: readonly string[]): P;
   /**
-   * Returns simplified variants of a failing plan, which are tried in the search for the smallest plan that still
-   * fails. That search already tries fewer injections, fewer clients and shorter runs by itself.
+   * Returns simpler variants of a plan whose simulation failed. The simulator tries them in its search for the smallest
+   * plan that still fails. Don't return variants that only have fewer faults, fewer clients or a shorter run: the
+   * search tries those by itself.
    */
   simpler(plan: P): readonly P[];
   /** Runs the plan. Never throws: any error is returned as the report's `failure`. */
@@ -108,7 +124,7 @@ export interface SyncWorld<P extends BasePlan = BasePlan> extends World<P> {
   simulate(plan: P): RunReport;
 }
 
-/** Returns the seed's plan with the command-line overrides applied. */
+/** Generates the simulation plan for a random seed, and applies the command-line overrides to that plan. */
 export function overridePlan<P extends BasePlan>(world: World<P>, seed: number, overrides: PlanOverrides): P {
   let plan = world.plan(seed);
   const { onlyFaults, onlyInjections, clients, untilMs } = overrides;

@@ -7,13 +7,14 @@ import type { RunModules } from './run.js';
 type Wrap = NonNullable<RunModules['wrapReplica']>;
 
 /**
- * A deliberate bug: the replica is told that each write is flushed before it is, so it sends votes and promises too
- * early (pitfall P1).
+ * A deliberate bug: the replica is told that each write is on disk before the disk has flushed it. The replica
+ * therefore sends votes and promises too early (pitfall P1).
  */
 export const countsBeforeFlush: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
-    // Drop the disk's real completion: the replica has already received a fake one.
+    // Hide the disk's real report that a write is durable. This wrapper already sent the replica a fake report for that
+    // write.
     if (input.type === 'storageDone' && input.ok) return [];
     const effects: Effect[] = [...replica.step(input)];
     for (let index = 0; index < effects.length; index += 1) {
@@ -30,8 +31,8 @@ export const countsBeforeFlush: Wrap = (create, durable) => {
 export const forgetsAccepted: Wrap = (create, durable) => create({ ...durable, accepted: [] });
 
 /**
- * A deliberate bug: the replica ignores the accepted values that promises report. As a new leader, it then overwrites
- * those values (pitfall P4).
+ * A deliberate bug: the replica ignores the already accepted values that its peers report during an election (Paxos
+ * phase 1). As the new leader, it then overwrites those values (pitfall P4).
  */
 export const ignoresPromisedValues: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
@@ -108,7 +109,8 @@ export const trustsEveryDisk: Wrap = (create, durable) =>
   );
 
 /**
- * A wrapper that adds no bug, used as a control. If simulations fail with it, the checks are reporting false positives.
+ * Wraps a replica without adding a bug. It serves as a control: if a simulation fails with this wrapper, the
+ * simulator's checks report a false positive.
  */
 export const harmless: Wrap = (create, durable) =>
   withInputs(create(durable), (input) => changeMessage(input, (message) => ({ ...message })));

@@ -3,7 +3,10 @@ import { Guard } from '@synod/worker-agent';
 import type { CoordinatorComponents } from './coordinator.js';
 import type { SchedulerModules } from './run.js';
 
-/** Breaks the coordinators by altering each command between the log and the state machine. */
+/**
+ * Injects a bug into the simulated coordinators: `alter` changes each command after it is read from the log and before
+ * the state machine applies it.
+ */
 function altered(
   alter: (envelope: CommandEnvelope, parts: CoordinatorComponents) => CommandEnvelope,
 ): SchedulerModules {
@@ -77,8 +80,8 @@ export const BROKEN_MODULES: Readonly<Record<string, SchedulerModules>> = {
   'a leader that passes over a nominal time': altered((envelope) => {
     const { body } = envelope;
     if (body.type !== 'fireSchedules') return envelope;
-    // The deliberate bug: drop the scheduled times that fall in every seventh second. A command that is left with no
-    // times is refused. The leader then proposes the dropped time again together with the next one, and it is dropped
+    // The deliberate bug: remove from the command every scheduled time that falls in the first second of a 7-second
+    // period. No job is ever created for such a time, because it is removed again whenever the leader proposes it
     // again.
     const due = body.due.map((it) => ({ ...it, nominalMs: it.nominalMs.filter((at) => at % 7_000 >= 1_000) }));
     return { ...envelope, body: { ...body, due } };

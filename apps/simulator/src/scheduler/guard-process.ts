@@ -24,7 +24,10 @@ export interface GuardProcessModules {
   readonly table: ProcessTable;
   readonly files: WorkerFiles;
   readonly orphanGraceMs: number;
-  /** Creates the guard. Tests use this to insert a broken guard. */
+  /**
+   * Creates the `Guard`, the part of a worker that starts and stops job processes. Tests override this to use a guard
+   * with a deliberate bug.
+   */
   readonly createGuard: (options: ConstructorParameters<typeof Guard>[0], modules: GuardModules) => Guard;
   readonly event: (name: string) => void;
 }
@@ -32,7 +35,7 @@ export interface GuardProcessModules {
 /** The latency of a local socket. */
 const LOCAL_MS = 0.1;
 
-/** One end of the socket between agent and guard. */
+/** One end of the simulated socket between a worker agent and its helper process that runs jobs (the guard). */
 export class LocalSocket {
   onMessage: (message: string) => void = () => undefined;
   onClose: () => void = () => undefined;
@@ -76,7 +79,10 @@ export class LocalSocket {
   }
 }
 
-/** A guard process: the real `Guard`, running on simulated processes and files. */
+/**
+ * Simulates the guard, a worker agent's helper process that runs jobs. It runs the real `Guard` class on simulated job
+ * processes and files.
+ */
 export class GuardProcess {
   private readonly guard: Guard;
   private readonly sockets = new Set<LocalSocket>();
@@ -115,7 +121,7 @@ export class GuardProcess {
     return agentEnd;
   }
 
-  /** Kills the guard. The job processes that it started keep running. */
+  /** Kills the simulated helper process that runs jobs (the guard). The job processes that it started keep running. */
   die(): void {
     if (!this.process.alive) return;
     this.process.kill();

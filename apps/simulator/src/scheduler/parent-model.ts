@@ -13,7 +13,10 @@ export type Standing = 'open' | 'due' | 'succeeded' | 'failed' | 'cancelled' | '
  */
 export class ParentModel {
   readonly steps: ReadonlyMap<string, Step>;
-  /** The states known so far, by step name or array index. */
+  /**
+   * The state of each child job whose state the model has determined so far, keyed by workflow step name or array
+   * index.
+   */
   readonly known = new Map<string, Standing>();
   live = 0;
   cancelRequested = false;
@@ -33,7 +36,10 @@ export class ParentModel {
       : Array.from({ length: this.size }, (_, index) => String(index));
   }
 
-  /** True after a cancellation or `maxFailed` failures, when no more child jobs may be created. */
+  /**
+   * True if the workflow or array may create no more child jobs, because it was cancelled or because `maxFailed` of its
+   * child jobs have failed.
+   */
   get isStopped(): boolean {
     const maxFailed = this.spec.array?.maxFailed ?? 0;
     return (
@@ -49,7 +55,10 @@ export class ParentModel {
     return standing;
   }
 
-  /** Records which steps downstream of the named step will never run. */
+  /**
+   * Called when the step `name` has ended. Finds the steps that depend on it, directly or indirectly, and can now never
+   * run, and records their final state.
+   */
   settleBehind(name: string): void {
     for (const step of this.steps.values()) {
       if (

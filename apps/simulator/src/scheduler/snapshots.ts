@@ -4,7 +4,10 @@ import type { SnapshotInbox, SnapshotSource } from '@synod/coordinator';
 type Outgoing = NonNullable<Awaited<ReturnType<SnapshotSource['latest']>>>;
 type Incoming = Awaited<ReturnType<SnapshotInbox['receive']>>;
 
-/** Chunks are small, so that a transfer needs many of them and can break partway through. */
+/**
+ * The number of records in one chunk of a simulated snapshot. It is small, so that a transfer needs many chunks and a
+ * fault can interrupt it halfway.
+ */
 const RECORDS_PER_CHUNK = 16;
 
 interface Part {

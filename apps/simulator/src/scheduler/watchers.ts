@@ -39,7 +39,10 @@ export class Watchers {
     this.watchers = Array.from({ length: WATCHERS }, (_, at) => new Watcher(modules, this.expected, at));
   }
 
-  /** Records a log entry's events as expected. Called once for each entry, when the first replica applies it. */
+  /**
+   * Adds a log entry's events to the list of events that every watching client must receive. Called once for each
+   * entry, when the first replica applies it.
+   */
   learn({ slot, timeMs, events }: AppliedEntry): void {
     for (const [index, event] of events.entries()) {
       const position = { slot, index };
@@ -110,7 +113,10 @@ class Watcher {
     this.next += 1;
   }
 
-  /** Skips to the oldest cursor that the coordinator still has, which must be ahead of this watcher's cursor. */
+  /**
+   * Moves this watcher forward to `oldestCursor`, the oldest event that the coordinator still has. That event must come
+   * after the watcher's current position.
+   */
   private skipTo(oldestCursor: string): void {
     const oldest = cursorFromWire(oldestCursor);
     if (compareEventPositions(oldest, cursorFromWire(this.cursor)) <= 0) {

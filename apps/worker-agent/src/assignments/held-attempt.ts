@@ -18,18 +18,23 @@ export interface HeldAttempt {
   readonly key: string;
   readonly ref: AttemptRef;
   /**
-   * How long the attempt may keep running without contact with a coordinator, or 0 for no limit. The time counts from
-   * the sending of the last heartbeat that was acknowledged.
+   * How long the attempt may keep running without contact with a coordinator, or 0 for no limit. The time is measured
+   * from when the agent sent the most recent heartbeat that a coordinator acknowledged.
    */
   readonly leaseMs: number;
-  /** True if the job must never run twice. Draining the worker lets such an attempt finish instead of stopping it. */
+  /**
+   * True if the job must never run twice. When the worker is being emptied of jobs (drained), such an attempt is
+   * allowed to finish, because it could not be restarted elsewhere.
+   */
   readonly atMostOnce: boolean;
   phase: Phase;
   /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
   spec: AssignedSpec | undefined;
   /** The attempt's process, or null if it hasn't been started yet. */
   process: AttemptProcess | null;
-  /** True if the cluster no longer considers this attempt current. It is then stopped, and its end is not reported. */
+  /**
+   * True if the cluster has given up on this attempt. The agent then stops the attempt, and doesn't report its result.
+   */
   outdated: boolean;
   /**
    * The request to stop this attempt, if one was sent to the helper process that runs jobs (the guard). It is kept so

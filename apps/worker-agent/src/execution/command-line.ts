@@ -24,7 +24,10 @@ export interface Setting {
    * process that spawns it.
    */
   readonly openFiles: string | undefined;
-  /** The guard's own PATH, used to find `prlimit` and `setpriv`. */
+  /**
+   * The PATH in which to look for `prlimit` and `setpriv`. This is the PATH of the process that starts jobs (the
+   * guard), not the job's PATH.
+   */
   readonly path: string | undefined;
 }
 
@@ -41,9 +44,10 @@ const SCRIPT = [
 ].join('\n');
 
 /**
- * Wraps the command in the tools that set it up: `sh` for the control group, umask and the host's open file limit,
- * `prlimit` for the job's limits, and `setpriv` for the user and its groups. Each tool execs the next, so the pid never
- * changes. Every Debian has these tools (util-linux). If a required tool is absent, its name is returned as `missing`.
+ * Builds the command line that starts a job, by prefixing the job's command with up to three programs. `sh` joins the
+ * control group, and sets the umask and the host's open file limit. `prlimit` applies the job's limits. `setpriv`
+ * switches to the job's user and groups. Each program execs the next, so the pid never changes. Every Debian has these
+ * programs. If a needed one is not installed, its name is returned as `missing`.
  */
 export function commandLine(
   command: string,
@@ -54,7 +58,8 @@ export function commandLine(
   let becomesUser = false;
   if (user !== undefined) {
     const setpriv = findSetpriv(path);
-    // Without `setpriv`, Node switches the user itself, which sets only the primary group.
+    // `setpriv` switches to the job's user and all of that user's groups. If `setpriv` is not installed, Node's `spawn`
+    // switches the user instead, but sets only the primary group.
     becomesUser = setpriv !== undefined;
     if (setpriv !== undefined) {
       line = [setpriv, `--reuid=${user.uid}`, `--regid=${user.gid}`, '--init-groups', '--', ...line];

@@ -6,7 +6,10 @@ import { errnoOf } from '../platform/platform.js';
 import { isShortage } from '../guard/errors.js';
 import { masked } from '../secrets/masker.js';
 
-/** A command's result in base64, or the reason why it can't be read. `byHost` means that the host is at fault. */
+/**
+ * The result that a job's command wrote to its result file, in base64, or else the reason why the file can't be read.
+ * `byHost` is true if the worker's machine caused the problem, not the job.
+ */
 export type LeftResult = { readonly result: string } | { readonly problem: string; readonly byHost?: true };
 
 interface Owner {
@@ -21,8 +24,8 @@ export class ResultFiles {
   private hasEarlier = false;
 
   /**
-   * `directory` is private to the attempt and writable by its command. `owner` is the command's user, if that differs
-   * from the guard's.
+   * `directory` is private to the attempt and writable by its command. `owner` is the user that the command runs as. It
+   * is undefined if the command runs as the same user as this process.
    */
   constructor(
     directory: string,
@@ -67,7 +70,8 @@ export class ResultFiles {
       const bytes = Buffer.alloc(Math.min(stat.size, RESULT_MAX_BYTES));
       const result = masked(bytes.subarray(0, readSync(fd, bytes)), hidden);
       const size = Math.max(stat.size, result.length);
-      // If the job has secrets, delete the result file: unlike the returned result, it doesn't have them masked.
+      // If the job has secrets, delete its result file. The secrets are masked in the result that this method returns,
+      // but the file may still contain them in plain text.
       if (hidden.length > 0) rmSync(this.own);
       if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
       return {

@@ -70,8 +70,8 @@ describe('an exec attempt under the guard', () => {
     agent.start(order);
     const ending = await agent.ended(order.key);
     expect(ending).toMatchObject({ outcome: 'failed', signal: 'SIGTERM' });
-    // The guard (the process that runs jobs) delays its report by 2 s, to see whether it gets a SIGTERM as the job did.
-    // The job's recorded finish time must not include that delay.
+    // When a job dies of SIGTERM, the process that runs jobs (the guard) waits 2 s before reporting that, in case it is
+    // about to get a SIGTERM too. The job's recorded finish time must not include this wait.
     expect(Date.now() - ending.finishedAtMs).toBeGreaterThan(1_900);
   });
 
@@ -183,7 +183,7 @@ describe('an exec attempt under the guard', () => {
 
 describe('ending an attempt', () => {
   const TRAP = 'trap "" TERM; sh -c \'trap "" TERM; echo child; sleep 600\' & echo ready; sleep 600; wait';
-  /** Waits until a child has created the file `up` in the working directory. */
+  /** A shell command that waits until a child process has created the file `up` in the working directory. */
   const UNTIL_UP = 'until [ -e up ]; do sleep 0.01; done';
 
   test('a time-out ends a command that ignores SIGTERM, its children too', () =>

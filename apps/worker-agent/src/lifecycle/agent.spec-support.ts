@@ -67,7 +67,7 @@ export function guardPid(data: string): number {
   return (readJsonFile(`${dataDirectory(data).guard}/guard.lock`) as { pid: number }).pid;
 }
 
-/** The process of attempt 1 of a job, once it was started. */
+/** Waits until the first attempt of a job has started, and returns that attempt's process. */
 export async function processOf(data: string, jobId: string): Promise<AttemptProcess> {
   const { startedFile } = attemptDirectory(dataDirectory(data), attemptKey(jobId, 1));
   const started = await eventually(`${jobId} starts`, () => readJsonFile(startedFile) as AttemptProcess | undefined);
@@ -93,9 +93,9 @@ export function endAll(): void {
 export const FOREVER = 'trap "" TERM; while :; do sleep 0.2; done';
 
 /**
- * Starts a job that runs forever, with a short lease: the agent stops it within seconds once its heartbeats go
- * unanswered. `coordinator` must use a short heartbeat interval. The job's fencing token has a counter between 10 and
- * 20.
+ * Starts a job that runs forever and has a short lease. If the coordinator stops answering heartbeats, the agent stops
+ * the job within seconds. `coordinator` must use a short heartbeat interval. The counter in the job's fencing token is
+ * between 10 and 20, so a test can choose a lower or higher token.
  */
 export function startLeasedJob(coordinator: FakeCoordinator, data: string): Promise<AttemptProcess> {
   return withEnoughTime(3_000, async (lostAfterMs, round) => {
@@ -127,7 +127,7 @@ export async function startUsable(at: readonly FakeCoordinator[], flags: readonl
   return { agent, session, data };
 }
 
-/** Stops an agent as a service manager does. */
+/** Stops an agent with SIGTERM, as a service manager such as systemd does. */
 export async function stop(agent: RunningAgent): Promise<void> {
   agent.process.kill('SIGTERM');
   expect(await exitOf(agent.process)).toEqual({ code: 0, signal: null });

@@ -4,27 +4,27 @@ import type { CancelTimer, Timers } from '@synod/base';
 import { readJsonFile, writeJsonFile } from '../storage/data-directory.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** A reader's position in each output stream of an attempt. */
+/** How far a client has read an attempt's output, as byte offsets into stdout and stderr. */
 export interface Reached {
   readonly stdout: number;
   readonly stderr: number;
 }
 
 /**
- * The name prefix of the files that record how far each reader has read an attempt's output. While such a file exists
- * in the attempt's directory, output that its reader has not read is not deleted. The file expires unless it is
- * rewritten regularly.
+ * The file name prefix of reader files. A reader file, stored in an attempt's directory, records how far one client has
+ * read the attempt's output. Output that this client has not read yet is not deleted. The file loses its effect unless
+ * it is rewritten regularly.
  */
 const PREFIX = 'reader.';
 const RENEW_INTERVAL_MS = 1_000;
 /**
- * How long a reader's position file protects unread output from deletion after the file was last written. It is long
- * enough for the reader to reconnect through another coordinator.
+ * How long a client's unread output stays protected from deletion after the client's read offsets were last saved to
+ * disk. This gives a disconnected client time to reconnect through another coordinator.
  */
 const HOLD_TTL_MS = 10_000;
-/** How long unread output is kept for a reader that has stopped reading. */
+/** How long unread output is protected from deletion for a client that is still connected but reads nothing. */
 const MAX_STALL_MS = 600_000;
-/** A reader's position is saved to its file each time the reader has advanced by this many bytes. */
+/** A client's read offsets are saved to disk each time the client has read this many more bytes of a job's output. */
 const STEP_BYTES = 1024 * 1024;
 
 /**
@@ -35,11 +35,14 @@ export class OutputHold {
   readonly #path: string;
   readonly #cancel: CancelTimer;
   #reached: Reached = { stdout: 0, stderr: 0 };
-  /** The reader's stdout offset plus its stderr offset, as last saved to the position file. */
+  /** The number of bytes (stdout plus stderr) that the client had read when its offsets were last saved to disk. */
   #writtenBytes = -Infinity;
   #renewals = 0;
 
-  /** `reader` must be unique for each reader of the attempt. */
+  /**
+   * `root` is the attempt's directory. `reader` is an id of the client that reads the output, and must be unique among
+   * the readers of this attempt.
+   */
   constructor(root: string, reader: string, timers: Timers) {
     this.#path = join(root, `${PREFIX}${encodeURIComponent(reader)}`);
     this.#cancel = timers.every(RENEW_INTERVAL_MS, () => {
@@ -48,14 +51,16 @@ export class OutputHold {
     });
   }
 
-  /** Records that the reader has asked for the output after these positions. */
+  /**
+   * Records that the client has read the output up to these stdout and stderr offsets, and has asked for what follows.
+   */
   advanceTo(reached: Reached): void {
     this.#reached = reached;
     this.#renewals = 0;
     if (this.#unwrittenBytes >= STEP_BYTES) this.#write();
   }
 
-  /** Records that the reader has caught up with the output. */
+  /** Records that the client has read all the output that exists so far, by saving its offsets to disk. */
   caughtUp(): void {
     if (this.#unwrittenBytes > 0) this.#write();
   }
@@ -77,7 +82,8 @@ export class OutputHold {
       writeJsonFile(this.#path, this.#reached);
       this.#writtenBytes = this.#reached.stdout + this.#reached.stderr;
     } catch {
-      // The attempt has no directory yet, or the disk is full. The next renewal tries again.
+      // The read offsets could not be saved: the attempt has no directory yet, or the disk is full. They are saved
+      // periodically, so the next save tries again.
     }
   }
 }

@@ -4,7 +4,7 @@ import { segmentPath } from './segments.js';
 import { ArrivalIndex, type Arrived } from './arrival-index.js';
 
 interface Segment {
-  /** Stream position of the segment's first byte. */
+  /** The byte offset within the whole output stream at which this file starts. */
   readonly position: number;
   bytes: number;
 }
@@ -24,21 +24,24 @@ interface OpenSegment {
  * file, which can be created even on a full disk.
  */
 export class SegmentWriter {
-  /** The segments on disk, oldest first. */
+  /** The files that hold the output stream, oldest first. */
   readonly #segments: Segment[] = [];
   #open: OpenSegment | undefined;
-  /** Stream position of the next byte to write. */
+  /** The offset of the next byte to write, counted from the start of the whole output stream. */
   #position = 0;
 
   constructor(
-    /** Path of the stream's segments without the position suffix, such as `…/stdout`. */
+    /**
+     * The path prefix of the files that hold this output stream, such as `…/stdout`. Each file's name adds the byte
+     * offset in the stream at which the file starts.
+     */
     readonly base: string,
     readonly segmentBytes: number,
   ) {}
 
   /**
-   * The number of segment files before the current one. A segment that was cut short by a failed write counts as a
-   * fraction, by its size.
+   * The number of finished output files (segments), not counting the file being written. A file that a failed write cut
+   * short counts as a fraction: a half-full file counts as 0.5.
    */
   get filledSegments(): number {
     const closed = this.#segments.slice(0, -1);
@@ -74,8 +77,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Closes the files. If the last write failed, first creates an empty segment so that readers see the missing bytes.
-   * Never rejects.
+   * Closes the files. If the last write failed, first creates an empty file at the stream's final offset, so that
+   * readers can tell that bytes are missing. Never rejects.
    */
   async close(): Promise<void> {
     if (this.#open === undefined && this.#position > 0) await this.#markGap();
@@ -83,8 +86,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Starts a new segment file after bytes that could not be written. If that fails too, the next write or `close` tries
-   * again.
+   * Starts a new output file after a failed write, so that readers can see that bytes are missing before it. If the
+   * file can't be created either, the next write or `close` tries again.
    */
   async #markGap(): Promise<void> {
     await this.#begin().catch(() => undefined);
@@ -120,8 +123,8 @@ export class SegmentWriter {
 }
 
 async function writeParts({ segment, file, arrivals }: OpenSegment, arrived: readonly Arrived[]): Promise<void> {
-  // Record the arrival times before writing the data. Otherwise a reader could see the new bytes first, and give them
-  // the previous chunk's time.
+  // Record when each chunk of output arrived before writing the chunks themselves. Otherwise a reader could see new
+  // bytes that have no arrival time yet, and would label them with the previous chunk's time.
   await arrivals.add(segment.position + segment.bytes, arrived);
   const parts = arrived.map(({ data }) => data);
   const before = segment.bytes;

@@ -23,13 +23,13 @@ export interface SessionOwnerModules {
   readonly heartbeats: Heartbeats;
   readonly log: Logger;
   /**
-   * Whether the guard (the process that runs the jobs) can run HTTP tasks. Called at the start of each session.
-   * Default: false.
+   * Returns true if the process that runs the jobs (the guard) can run HTTP tasks. Called at the start of each session
+   * with a coordinator. If this function is omitted, the answer is false.
    */
   readonly runsHttp?: () => boolean;
   /**
-   * Whether the guard (the process that runs the jobs) can pass results between workflow steps. Called at the start of
-   * each session. Default: false.
+   * Returns true if the process that runs the jobs (the guard) can pass results between workflow steps. Called at the
+   * start of each session with a coordinator. If this function is omitted, the answer is false.
    */
   readonly runsParts?: () => boolean;
   /** The host's resources. If absent, the worker offers none. */

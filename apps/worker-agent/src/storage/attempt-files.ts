@@ -4,7 +4,10 @@ import { attemptDirectory, readJsonFile, writeJsonFile, type DataDirectory } fro
 import type { AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** Access to the files that the guard writes for each attempt. The files outlive the guard. */
+/**
+ * Reads the files that record each attempt's start, output and end. They are written by the helper process that runs
+ * jobs (the guard), and remain after that process exits.
+ */
 export class AttemptFiles {
   constructor(readonly directory: DataDirectory) {}
 
@@ -25,8 +28,9 @@ export class AttemptFiles {
   }
 
   /**
-   * Records on disk how an attempt ended, when the guard process that ran it died before doing so. If the disk is full,
-   * nothing is recorded, and the next agent process ends the attempt again.
+   * Writes an attempt's outcome to disk. Normally the helper process that runs jobs (the guard) does that; this is for
+   * when the guard died first. If the disk is full, nothing is written, and the agent handles the attempt again after
+   * its next start.
    */
   keepEnding(key: string, ending: AttemptEnding): void {
     const files = attemptDirectory(this.directory, key);
@@ -41,7 +45,10 @@ export class AttemptFiles {
     return (readJsonFile(attemptDirectory(this.directory, key).startedFile) as AttemptProcess | undefined) ?? null;
   }
 
-  /** Attempts that have a start file but no end file: they are still running, or their guard died. */
+  /**
+   * Returns the attempts whose start is recorded on disk but whose end is not. Either they are still running, or the
+   * helper process that ran them (the guard) died.
+   */
   unfinished(): AttemptProcess[] {
     return this.keys().flatMap((key) => {
       const started = this.process(key);
@@ -49,7 +56,7 @@ export class AttemptFiles {
     });
   }
 
-  /** Keys of all attempts that have a directory. */
+  /** Returns the key (job id plus attempt number) of every attempt that has a directory on disk. */
   keys(): string[] {
     try {
       return readdirSync(this.directory.attempts).map((name) => decodeURIComponent(name));

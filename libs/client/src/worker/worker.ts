@@ -24,7 +24,7 @@ import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.j
 import { AttemptRunner, type Handler } from './runner.js';
 
 const SWEEP_INTERVAL_MS = 100;
-/** How long handlers have to react to their aborted signal after the grace period of `stop` has ended. */
+/** How long `stop` waits for handlers to return after it has aborted their signals. */
 const ABORT_GRACE_MS = 1_000;
 const DEFAULT_CAPACITY = 10;
 
@@ -170,8 +170,8 @@ export class SynodWorker {
   private giveUp(): void {
     if (this.phase !== 'draining') return;
     this.runner.endAll('stopped');
-    // Attempts whose handlers stop in time are reported immediately. The others run elsewhere once this worker is
-    // declared lost.
+    // Give the aborted handlers a moment to stop, and then disconnect. The attempts of handlers that stop in time are
+    // reported at once. The remaining jobs run on another worker after the cluster has declared this worker lost.
     systemTime.after(ABORT_GRACE_MS, () => this.finish(undefined));
   }
 
@@ -194,8 +194,9 @@ export class SynodWorker {
   }
 
   private welcomed(welcome: WireWelcome, address: string): void {
-    // The coordinator's first Welcome starts this worker's lease. The lease counts from when the worker sent its Hello.
-    // The cluster starts counting later, when it records the session, so the worker's lease always expires first.
+    // Start this worker's lease, the time for which it may run jobs without hearing from a coordinator. The lease is
+    // counted from when the worker sent its Hello message. The cluster counts from a later moment, when it recorded the
+    // session. So the worker always stops its jobs before the cluster considers it lost.
     if (this.firstWelcome !== undefined) this.lease.heard(this.helloSentAtMs, systemTime.monotonicMs());
     this.lease.welcomed();
     this.runner.welcomed();

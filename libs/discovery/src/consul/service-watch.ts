@@ -7,19 +7,23 @@ import type { NodeKind } from '../node-store.js';
 import type { ConsulClient } from './consul-client.js';
 import { serviceName, serviceToNode } from './consul-records.js';
 
-/** The initial and maximum backoff after a failed query. */
+/**
+ * The delay before the first retry of a failed Consul query. The delay grows with further failures, up to
+ * `LONGEST_RETRY_MS`.
+ */
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 5_000;
 
 /**
- * The minimum pause between two queries of one watch. Up to the same amount of jitter is added. This limits the queries
- * caused by a flapping service to about ten a second, and keeps watchers from querying in lockstep.
+ * The minimum pause between two Consul queries of one watch. A random delay of up to the same length is added, so that
+ * watchers don't all query at once. A service that changes constantly thus causes only about ten queries a second.
  */
 const PAUSE_MS = 50;
 
 /**
- * Watches one Consul service with blocking queries, passing each response's index to the next query. If the index goes
- * backwards (the servers were restored or wiped) or is 0, the watch starts over, as Consul recommends.
+ * Watches one Consul service by long polling (Consul's "blocking queries"). Each response carries a change counter,
+ * called the index, and the next query waits for a change after that index. If the index is 0 or goes backwards, as
+ * after Consul's servers were restored, the watch starts over, as Consul recommends.
  */
 export class ServiceWatch {
   private index = 0n;
@@ -36,7 +40,10 @@ export class ServiceWatch {
     void this.query();
   }
 
-  /** Whether the membership reflects Consul's view of this kind of node, apart from very recent changes. */
+  /**
+   * True if the list of nodes from this watch is up to date: Consul has answered at least once, and the latest query
+   * didn't fail.
+   */
   get isCurrent(): boolean {
     return this.answered && this.failures === 0;
   }
@@ -52,7 +59,8 @@ export class ServiceWatch {
     const component = `watch of ${kind}`;
     try {
       const name = serviceName(prefix, kind);
-      // After a failure, use index 0 so that the query doesn't block and recovery is noticed immediately.
+      // Normally a query waits until the service changes. After a failure, pass index 0, which makes Consul answer at
+      // once. The watch then learns immediately that Consul is reachable again.
       const known = this.failures > 0 ? 0n : this.index;
       const answer = await this.client.passingSince(name, known, waitMs);
       if (this.closed) return;

@@ -24,7 +24,10 @@ export interface RemoteNodeStoreOptions {
    */
   readonly addresses: readonly string[];
   readonly security: RpcSecurity;
-  /** The deadline for a renewal across all addresses. Default 3,000 ms, range 100 to 60,000. */
+  /**
+   * The total time allowed for renewing a node's registration, including tries at other addresses. Default 3,000 ms,
+   * range 100 to 60,000.
+   */
   readonly deadlineMs?: number | undefined;
   /** The deadline for each address, so that a frozen server can't use up the overall deadline. Default 1,000 ms. */
   readonly attemptDeadlineMs?: number | undefined;
@@ -34,8 +37,8 @@ const DEFAULT_DEADLINE_MS = 3_000;
 const DEFAULT_ATTEMPT_DEADLINE_MS = 1_000;
 
 /**
- * Creates a node store that is a client of RegistryService. It is used by registries, and by agents that don't use
- * Consul.
+ * Creates a store of node registrations that forwards to a remote RegistryService over gRPC. It is used by registry
+ * processes, and by worker agents that don't use Consul.
  */
 export function createRemoteNodeStore(options: RemoteNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('remote', modules, (context) => new RemoteDriver(options, context));
@@ -110,8 +113,8 @@ class RemoteDriver implements StoreDriver {
 }
 
 /**
- * Orders the addresses so that clients spread across the servers, and the clients of a failed server spread across the
- * rest.
+ * Decides in which order this client tries the server addresses. Different clients get different orders, so that their
+ * load is spread over the servers, even after one server fails.
  */
 function rotationOf({ addresses, preferenceKey }: RemoteNodeStoreOptions, context: DriverContext): AddressRotation {
   if (preferenceKey === undefined) {

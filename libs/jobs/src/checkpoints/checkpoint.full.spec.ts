@@ -19,7 +19,10 @@ import { createJobsStateMachine } from '../state-machine/state-machine.js';
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }
   | { readonly do: 'flush'; readonly replica: number }
-  /** Restores a new replica from another replica's checkpoint, then replays the log after the checkpoint's slot. */
+  /**
+   * A test step that restores a new replica from the checkpoint of replica number `replica`. The new replica then
+   * applies the log entries that came after the checkpoint.
+   */
   | { readonly do: 'restart'; readonly replica: number; readonly flushed: boolean; readonly order: number };
 
 const nat = fc.nat({ max: 0xffff });
@@ -66,8 +69,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
 
 /**
- * A fixed input for the random command generator. With it, the generator gives the command a new sequence number, so
- * the command is not treated as a duplicate.
+ * A fixed set of choices for the random command generator. These choices make the generator give a command a new
+ * sequence number, so the state machine doesn't treat the command as a duplicate.
  */
 const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
@@ -143,8 +146,8 @@ class World {
   }
 
   /**
-   * Applies commands that remove the oldest jobs, workers, schedules and so on. For each kind of record, this deletes
-   * the first page of the checkpoint.
+   * Applies commands that remove the oldest jobs, workers, schedules and so on. A checkpoint stores each kind of record
+   * in numbered pages, so removing the oldest records exercises the deletion of the first page.
    */
   private renew(): void {
     const specs = Array.from({ length: 260 }, () => aSpec());
@@ -166,15 +169,16 @@ class World {
       );
     }
     this.command(...cancels);
-    // Retry and cancel four jobs. A manually retried job stays in the replicated state after it finishes, so these four
-    // displace the finished jobs that were kept there before.
+    // Retry four jobs and cancel them again. The replicated state keeps a limited number of finished jobs that were
+    // retried by hand. These four jobs push the earlier ones out.
     const again = cancels.slice(-4).flatMap((cancel) => {
       const ended = this.retired.findLast(({ jobId }) => jobId === cancel.jobId);
       const retry = { type: 'retryJob' as const, jobId: cancel.jobId, ifRevision: undefined };
       return [ended === undefined ? retry : { ...retry, ended }, cancel];
     });
     this.command(...again);
-    // An oversized submission is refused, but it still makes the state drop expired idempotency keys.
+    // Submit more jobs than the limit allows. The state machine refuses the submission, but while handling it still
+    // drops the idempotency keys that have expired.
     const tooMany = new Array<JobSpec>((TIGHT_OPTIONS.maxUnfinishedJobs as number) + 1).fill(aSpec());
     const late = this.generator.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
     this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);

@@ -13,7 +13,10 @@ export interface StateRecord {
   readonly value: unknown;
 }
 
-/** A record that changed since the last checkpoint. An undefined `value` means that the record was deleted. */
+/**
+ * A checkpoint record that changed since the last checkpoint was written. An undefined `value` means that the record
+ * was deleted.
+ */
 export interface StateChange {
   readonly key: string;
   readonly value: unknown;

@@ -5,7 +5,7 @@ export const TIMER_KINDS = { job: 1, queue: 2, schedule: 3, key: 4 } as const;
 
 export type TimerKind = keyof typeof TIMER_KINDS;
 
-/** A record of the state that can have a timer. */
+/** A record in the replicated state, such as a job or a schedule, that can have one timer. */
 export interface Timed {
   /** When the timer is due, on the state machine's clock. Only `TimerIndex` changes this field. */
   dueMs: number;
@@ -36,7 +36,7 @@ export class TimerIndex {
     return this.heap[0]?.dueMs;
   }
 
-  /** Returns the earliest timer if it is due at `timeMs`. */
+  /** Returns the record with the earliest timer, if that timer is due at or before `timeMs`. */
   firstDue(timeMs: number): Timed | undefined {
     const first = this.heap[0];
     return first !== undefined && first.dueMs <= timeMs ? first : undefined;

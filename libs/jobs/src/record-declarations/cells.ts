@@ -103,7 +103,10 @@ export const amounts = cells<Readonly<Record<string, number>>>({
   equal: (left, right) => amountsText(left) === amountsText(right),
 });
 
-/** Formats amounts canonically, such as `cpu=2,gpu=1`, so that equal amounts give the same text. */
+/**
+ * Formats a map of resource amounts as text, such as `cpu=2,gpu=1`. The names are sorted, so equal maps give the same
+ * text.
+ */
 export function amountsText(value: Readonly<Record<string, number>>): string {
   return Object.keys(value)
     .sort()
@@ -199,7 +202,10 @@ export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
  */
 export const SECRET_COLUMN = '{"secret":[';
 
-/** Wraps a field that says which other fields are secret, so that its encoded JSON contains {@link SECRET_COLUMN}. */
+/**
+ * Declares a field that lists which of a record's values are secret. The field is encoded inside `{"secret":[…]}`, so
+ * that encoded data with secrets can be found by searching for the text {@link SECRET_COLUMN}.
+ */
 export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
   return {
     mix: (lanes, value) => shape.mix(lanes, value),

@@ -8,7 +8,7 @@
 export class HashLanes {
   a = 0;
   b = 0;
-  /** The number of UTF-16 units hashed since `begin`. */
+  /** The total length of the strings that were hashed since `begin`, in UTF-16 code units. */
   textUnits = 0;
 
   /**
@@ -22,7 +22,7 @@ export class HashLanes {
     return this;
   }
 
-  /** Mixes in a 32-bit integer. */
+  /** Adds a 32-bit integer to the hash. */
   word(value: number): this {
     let mixed = Math.imul(value, 0xcc9e2d51);
     mixed = Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
@@ -35,7 +35,7 @@ export class HashLanes {
     return this;
   }
 
-  /** Mixes in a safe integer, or undefined. */
+  /** Adds a safe integer, or the value undefined, to the hash. */
   integer(value: number | undefined): this {
     if (value === undefined) return this.word(0x5f3759df);
     return this.word(value | 0).word(Math.floor(value / 2 ** 32) ^ 0x10000000);
@@ -60,7 +60,7 @@ export class HashLanes {
     return this;
   }
 
-  /** Mixes in a map of strings, independently of the order of its keys. */
+  /** Adds a map of strings to the hash. The order of the map's keys doesn't affect the result. */
   textRecord(record: Readonly<Record<string, string>>): this {
     const keys = Object.keys(record);
     this.word(keys.length);

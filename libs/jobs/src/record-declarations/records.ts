@@ -18,7 +18,7 @@ export type RecordOf<Declared extends Fields> = Flat<
   }
 >;
 
-/** A record shape that exposes its fields, so that other records can reuse them. */
+/** The declaration of a record type. It exposes its field declarations, so that other record types can reuse them. */
 export interface RecordShape<Declared extends Fields> extends Shape<RecordOf<Declared>> {
   readonly fields: Declared;
 }
@@ -64,7 +64,8 @@ class DeclaredRecord implements Shape<AnyRecord> {
   }
 
   /**
-   * Caches a generated function by storing it as a property of this object, which hides the getter that generated it.
+   * Caches a generated function. The function is stored as an own property of this object, so later accesses find it
+   * directly and no longer call the getter of the same name.
    */
   private keep<Made>(name: keyof Shape<AnyRecord>, made: Made): Made {
     Object.defineProperty(this, name, { value: made });
@@ -112,7 +113,10 @@ function comparer(fields: Fields): Shape<AnyRecord>['equal'] {
   return withShapes(fields, `(left, right) => { ${body} }`) as Shape<AnyRecord>['equal'];
 }
 
-/** Compiles a function from source text in which `shape0`, `shape1` and so on are the shapes of the fields. */
+/**
+ * Compiles the source code `text` into a function. In that code, the variable `shape0` is the encoder and decoder
+ * (`Shape`) of the record's first field, `shape1` that of the second field, and so on.
+ */
 function withShapes(fields: Fields, text: string): unknown {
   const shapes = Object.values(fields);
   const make = new Function(...shapes.map((_, at) => `shape${at}`), `return ${text}`);
@@ -120,8 +124,8 @@ function withShapes(fields: Fields, text: string): unknown {
 }
 
 /**
- * Generates the function that builds one record from per-field arrays of values. An array with a single value applies
- * to all records.
+ * Generates a function that builds one record from decoded data. The data has one array per field, with that field's
+ * value for every record. If an array has only one element, all records share that value.
  */
 function rowMaker(fields: Fields): RowMaker {
   const cellAt = (at: number): string => `(columns[${at}].length === 1 ? columns[${at}][0] : columns[${at}][row])`;
@@ -139,8 +143,8 @@ function rowMaker(fields: Fields): RowMaker {
 /* eslint-enable no-restricted-globals */
 
 /**
- * Declares a tagged union of records. In each record type, the field named by `tag` must be `only(NAME)`, where NAME is
- * that type's key in the union.
+ * Declares a union of record types that are told apart by the field named `tag`. Each record type must declare that
+ * field as `only(NAME)`, where NAME is the key under which the type is listed in the union.
  */
 export function choice<Tag extends string, const Kinds extends Readonly<Record<string, Shape<unknown>>>>(
   tag: Tag,
@@ -191,7 +195,8 @@ const EMPTY: readonly never[] = Object.freeze([]);
 const MAX_ITEMS = 2 ** 20;
 
 /**
- * Declares a list. When several lists are encoded together, all their lengths come first, followed by all their items.
+ * Declares a field whose value is a list of items. The values of this field in several records are encoded together:
+ * first the length of each list, then the items of all the lists.
  */
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   const equal = (left: readonly Item[], right: readonly Item[]): boolean =>

@@ -15,8 +15,8 @@ export interface Shape<Value> {
   /** Encodes a list of one or more values as a single piece of JSON data, called a column. */
   write(values: readonly Value[]): unknown;
   /**
-   * Decodes what `write` produced from `count` values. If those were all equal, it may return just one. Throws
-   * `recordDamaged` if the data is invalid.
+   * Decodes `column`, the JSON data that `write` produced from a list of `count` values. If all the values were equal,
+   * the result may hold that value only once. Throws `recordDamaged` if the data is invalid.
    */
   read(column: unknown, count: number): readonly Value[];
   /** Feeds the value into a running hash. Two different values of this type never feed it the same data. */
@@ -24,7 +24,7 @@ export interface Shape<Value> {
   equal(left: Value, right: Value): boolean;
 }
 
-/** The shape of a record field that may be absent. */
+/** Describes how to encode, decode and hash a record field that may be absent. */
 export interface OptionalShape<Value> extends Shape<Value | undefined> {
   readonly isOptional: true;
 }
@@ -32,8 +32,8 @@ export interface OptionalShape<Value> extends Shape<Value | undefined> {
 export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : never;
 
 /**
- * The marker that is stored for a field that none of the encoded records has. It is also assumed for a field that an
- * older Synod version did not write.
+ * The value that is stored in place of an optional field when none of the records encoded together has that field. The
+ * decoder also uses this value for a field that didn't exist in the Synod version that wrote the data.
  */
 export const ABSENT = 0;
 
@@ -51,7 +51,10 @@ export function readAll<Value>(shape: Shape<Value>, column: unknown, count: numb
   return spread(shape.read(column, count), count);
 }
 
-/** Repeats a single shared value `count` times. A list that already has `count` values is returned unchanged. */
+/**
+ * Expands decoded values to `count` elements. The encoding stores equal values only once, so `values` has either one
+ * element, which is repeated, or `count` elements, which are returned unchanged.
+ */
 export function spread<Value>(values: readonly Value[], count: number): readonly Value[] {
   return values.length === count ? values : new Array<Value>(count).fill(values[0] as Value);
 }

@@ -15,7 +15,10 @@ const answered = record({ sequence: count, reply: storedReply });
 const sessionRow = record({
   nodeId: text,
   incarnation: count,
-  /** Replies with a lower sequence number have been discarded. */
+  /**
+   * The lowest command sequence number whose reply may still be stored. The replies to all earlier commands have been
+   * discarded.
+   */
   forgottenBelow: count,
   lastUsedSlot: count,
   /** Stored replies, in ascending order of sequence number. */
@@ -23,7 +26,10 @@ const sessionRow = record({
 });
 export type SessionRow = ValueOf<typeof sessionRow>;
 
-/** The session of one node process that sends commands. It stores the replies that the node may request again. */
+/**
+ * The state machine's record of one coordinator process that sends commands. It stores the replies to that process's
+ * recent commands, so that a resent command gets the same reply instead of being applied twice.
+ */
 export class ClientSession extends Row {
   forgottenBelow = 1;
   lastUsedSlot = 0;
@@ -84,8 +90,9 @@ export class ClientSessions {
   }
 
   /**
-   * Restores a session from a checkpoint. Returns undefined if the data is inconsistent: the node already has a
-   * session, or a stored reply's sequence number is repeated or outside the range that a session keeps.
+   * Restores one coordinator's session, which holds the replies to its recent commands, from a checkpoint. Returns
+   * undefined if the saved data is inconsistent: the coordinator already has a session, or a reply's sequence number is
+   * duplicated or out of range.
    */
   restore(row: SessionRow): ClientSession | undefined {
     if (this.byNode.has(row.nodeId)) return undefined;
@@ -130,7 +137,8 @@ export class ClientSessions {
 
   private forgetBelow(session: ClientSession, below: number): void {
     if (below <= session.forgottenBelow) return;
-    // No stored reply is more than `CLIENT_SESSION_WINDOW` above `forgottenBelow`, so the loop can stop there.
+    // A session stores replies only for the `CLIENT_SESSION_WINDOW` sequence numbers that start at `forgottenBelow`.
+    // The loop needn't look at higher numbers.
     const end = Math.min(below, session.forgottenBelow + CLIENT_SESSION_WINDOW);
     for (let sequence = session.forgottenBelow; sequence < end; sequence += 1) {
       session.replies.delete(sequence);

@@ -53,8 +53,8 @@ const commandRefusal = choice('code', {
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
   /**
-   * A large submission is uploaded in chunks, and its chunks were discarded before it was completed. No job was
-   * submitted.
+   * The submission failed, and no job was created. It was a large submission that is uploaded in chunks, and the
+   * cluster discarded the earlier chunks before the upload was complete.
    */
   stagedJobsLost: record({ code: only('stagedJobsLost') }),
   idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
@@ -79,40 +79,52 @@ const commandRefusal = choice('code', {
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
 /**
- * A reply as a client session stores it. Job ids are stored as a range and regenerated on demand, because 10,000 ids
- * take 400 KB as strings.
+ * A command's reply in the compact form in which the state machine keeps it, in case the command is resent. Job ids are
+ * kept as a range and regenerated on demand, because 10,000 ids take 400 KB as strings.
  */
 export const storedReply = choice('type', {
-  /** The jobs of one submission: `count` jobs created in `slot`, starting at `firstIndex`. */
+  /**
+   * The reply to a submission. It stands for the ids of `count` jobs that the log entry in `slot` created. `firstIndex`
+   * is the index of the first of them among that entry's jobs.
+   */
   submittedRange: record({ type: only('submittedRange'), slot: count, firstIndex: count, count, replayed: flag }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),
   attemptsLost: record({ type: only('attemptsLost'), lost: count }),
-  /** One element per proposed assignment, in order: the refusal, or undefined if the job was assigned. */
+  /**
+   * The reply to a command that assigns jobs to workers. `refusals` has one element per assignment, in the command's
+   * order: the reason why it was refused, or undefined if the job was assigned.
+   */
   jobsAssigned: record({ type: only('jobsAssigned'), refusals: list(orUndefined(assignmentRefusal)) }),
   attemptsReported: record({ type: only('attemptsReported'), outcomes: list(reportOutcome) }),
   nodeRegistered: record({ type: only('nodeRegistered') }),
   nodeDeregistered: record({ type: only('nodeDeregistered') }),
-  /** `level` is the feature level now in force. */
+  /** The reply to a command that sets the cluster's feature level. `level` is the feature level after the command. */
   featureLevelSet: record({ type: only('featureLevelSet'), level: count }),
   workerSchedulingSet: record({ type: only('workerSchedulingSet') }),
   /**
-   * `evicting` is the number of the draining worker's attempts that must stop. It is 0 if the eviction no longer
-   * applies.
+   * The reply to a command that stops a draining worker's attempts after its deadline. `evicting` is the number of
+   * attempts that must stop. It is 0 if the command no longer applies, for example because the drain was cancelled.
    */
   workerEvicted: record({ type: only('workerEvicted'), evicting: count }),
   /**
-   * `fired` is the number of timers that fired. If `moreDue` is true, more timers are due, and the leader should
-   * propose another `advanceTime` at once.
+   * The reply to an `advanceTime` command. `fired` is the number of timers that fired. If `moreDue` is true, more
+   * timers are due, and the leader should propose another `advanceTime` at once.
    */
   timeAdvanced: record({ type: only('timeAdvanced'), fired: count, moreDue: flag }),
-  /** `revision` is the job's revision after the command. */
+  /** The reply to a command that changed a job. `revision` is the job's revision after the change. */
   jobChanged: record({ type: only('jobChanged'), jobId: text, revision: count }),
-  /** `revision` is the queue's revision after the command, or 0 if the queue has no settings. */
+  /**
+   * The reply to a command that changed a queue. `revision` is the queue's revision after the change, or 0 if the queue
+   * has no settings.
+   */
   queueChanged: record({ type: only('queueChanged'), revision: count }),
-  /** `redriven` is the number of dead-letter jobs that were retried. `more` is true if the queue has more of them. */
+  /**
+   * The reply to a command that retries a queue's failed jobs. `redriven` is the number of jobs that were retried.
+   * `more` is true if the queue still has such failed jobs.
+   */
   queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({
@@ -122,12 +134,15 @@ export const storedReply = choice('type', {
     jobId: orUndefined(text),
   }),
   scheduleBackfilled: record({ type: only('scheduleBackfilled'), fired: count, skipped: count }),
-  /** One element per schedule, in order: the refusal, or undefined if the schedule's due runs were handled. */
+  /**
+   * The reply to a command that starts the due runs of several schedules. `refusals` has one element per schedule, in
+   * the command's order: the reason why the schedule was refused, or undefined if it was not.
+   */
   schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
   /**
-   * The cluster has resumed after a restore from a backup. `failedJobs` is the number of `atMostOnce` jobs that were
-   * marked failed, because they may have run after the backup was taken. `schedules` is the number of schedules that
-   * continue from the current time.
+   * The reply to the command that resumes a cluster after a restore from a backup. `failedJobs` is the number of
+   * `atMostOnce` jobs that were marked failed, because they may have run after the backup was taken. `schedules` is the
+   * number of schedules that continue from the current time.
    */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),

@@ -98,8 +98,9 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         if (jobId === undefined) return;
         const { hindrances = [] } = scene.explain(jobId) ?? {};
         expect(hindrances).not.toEqual([]);
-        // Fix every reason why the job is waiting before any jobs are assigned. If jobs were assigned after each fix,
-        // another job could take the freed capacity while this job is still blocked for a second reason.
+        // Remove all the obstacles that keep the job waiting, and only then let the planner assign jobs. If the planner
+        // ran after each removal, another job could take the freed capacity while a second obstacle still blocks this
+        // job.
         for (const reason of hindrances) scene.apply(reason);
         scene.settle();
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);

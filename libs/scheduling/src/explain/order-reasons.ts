@@ -6,16 +6,18 @@ import type { Taker, WorkerAvailability } from './worker-reasons.js';
 /** The highest priority that a job can have. */
 const MAX_PRIORITY = 1_000;
 
-/** A group of jobs that are ahead of the explained job and would use up the available capacity. */
+/**
+ * A group of jobs that are ahead of the job whose wait is being explained, and that would use up the capacity it needs.
+ */
 interface Ahead {
   readonly message: string;
   readonly highestPriority: number;
 }
 
 /**
- * Explains that this job is waiting because other jobs are ahead of it, and will use up the capacity of its queue, its
- * per-key limit or its workers. `isAlone` means that no other reason for the wait was found. The jobs ahead of it in
- * its queue are then reported even if there is capacity for all of them.
+ * Explains a job's wait by the jobs that are ahead of it. Those jobs may use up the limit of its queue, the limit for
+ * its `limitKey`, or the capacity of the workers. Set `isAlone` if no other reason for the wait was found. Earlier jobs
+ * in the same queue are then reported even if the queue has room for all of them.
  */
 export function orderReasons(
   view: JobsView,
@@ -43,8 +45,9 @@ export function orderReasons(
 }
 
 /**
- * If this job is held back by its queue's per-key limit, the suggested remedy is to raise that limit. That also
- * releases jobs with other keys, which then compete with this job. Returns how many such jobs are ahead of it.
+ * Returns how many more jobs would be ahead of the explained job if its queue's limit per `limitKey` were raised.
+ * Raising that limit is the advice for a job that the limit blocks. But it also unblocks jobs with other `limitKey`
+ * values. Returns 0 if the limit doesn't block the explained job.
  */
 function openedByRemedy({ key }: ReadyPlace): number {
   return key !== undefined && key.active >= key.limit ? key.otherKeys : 0;
@@ -63,9 +66,9 @@ function aheadInKey({ key }: ReadyPlace): Ahead[] {
 }
 
 /**
- * Finds the jobs that are ahead of this job and compete for the same workers. `isQueueNamed` means that the jobs ahead
- * in this job's own queue were already reported. If those are the only competitors, returns nothing, so that they
- * aren't reported twice.
+ * Finds the jobs that are ahead of `job` and compete with it for the same workers. `isQueueNamed` is true if the
+ * earlier jobs of `job`'s own queue were already reported. If it is true and no other queue competes, this returns
+ * nothing, to avoid reporting the same jobs twice.
  */
 function aheadAtWorkers(
   view: JobsView,
@@ -100,7 +103,9 @@ function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   };
 }
 
-/** How many more jobs of the queue may start. A paused queue has no room, unless `evenIfPaused` is set. */
+/**
+ * Returns how many more of the queue's jobs may start now. Returns 0 for a paused queue, unless `evenIfPaused` is true.
+ */
 function queueRoom(view: JobsView, queue: string, evenIfPaused: boolean): number {
   const record = view.queue(queue);
   if (record === undefined) return Infinity;

@@ -1,12 +1,18 @@
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, ReadyPlace } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
-/** The highest allowed queue settings. A remedy must never suggest a value that would be rejected. */
+/**
+ * The highest concurrency limit that a queue can have. Advice for a blocked job must not suggest a higher limit,
+ * because the cluster would reject it.
+ */
 const MAX_RUNNING = 1_000_000;
 const MAX_RUNNING_PER_KEY = 10_000;
 const MAX_BURST = 1_000_000;
 
-/** Reports the limits that block the job: its key's concurrency limit, and its queue's concurrency and rate limits. */
+/**
+ * Reports which of its queue's limits block the job: the concurrency limit per `limitKey`, the overall concurrency
+ * limit, and the rate limit.
+ */
 export function limitReasons(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
   const record = view.queue(spec.queue);
   const keyReasons = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
@@ -63,7 +69,10 @@ function waitOr(raise: string | undefined): string {
 
 const MAX_HOLDERS = 3;
 
-/** Lists a few of the running jobs that count against the limit of the queue or limit key. */
+/**
+ * Lists a few of the running jobs that use up a concurrency limit: the jobs of `queue`, or only those with `limitKey`
+ * if it is given.
+ */
 function holders(view: JobsView, queue: string, limitKey: string | undefined): string {
   const found: string[] = [];
   for (const { workerId, activeAttempts } of view.workers()) {

@@ -24,8 +24,9 @@ export class DrawList {
   draw(job: PlacedJob, count: number): readonly number[] {
     const { workerIndexes, round } = this;
     const seed = murmur3(job.jobId, job.revision);
-    // A partial shuffle: each picked worker is swapped to the front of the list, so this call can't pick it twice. It
-    // stays in the list for later calls.
+    // Do the first steps of a Fisher-Yates shuffle. Each picked worker is swapped to the front of the list, and later
+    // picks come from the rest, so this call can't pick a worker twice. Picked workers stay in the list for later
+    // calls.
     let drawn = 0;
     for (let attempt = 0; drawn < count && drawn < workerIndexes.length; attempt += 1) {
       const at = drawn + (murmur3(job.jobId, seed + attempt) % (workerIndexes.length - drawn));

@@ -15,7 +15,8 @@ export class Spread implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
   /**
-   * For each worker index, the number of the worker's group. Workers with the same value of the label share a group.
+   * For each worker, the index of the group that it belongs to. Workers are grouped by their value of the label that
+   * jobs are spread over, such as `zone`.
    */
   private groups = new Int32Array(0);
   private groupCount = 1;

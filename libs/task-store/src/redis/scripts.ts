@@ -2,7 +2,8 @@
 // keeps them on one node.
 
 /**
- * Stores the records packed by `packRecords`, and adds them to the sorted sets `jobs` (by id) and `finished` (by time).
+ * A Lua function that stores job records, which arrive in the format of `packRecords`. It also adds each job to two
+ * sorted sets: `jobs`, ordered by id, and `finished`, ordered by finish time.
  */
 const PUT = `
 local function put(prefix, packed)
@@ -29,9 +30,9 @@ put(ARGV[1], ARGV[2])
 `;
 
 /**
- * Stores a batch of job records, and updates the stored position, which says how far jobs have been copied to this
- * store. Writes nothing unless the stored position equals the expected one. Returns the position that is stored
- * afterwards. KEYS: the position's key. ARGV: key prefix, expected position, new position, packed records.
+ * Copies a batch of job records into Redis, and advances the stored position, a marker of how far the copying has got.
+ * If the stored position differs from the expected one, nothing is written. Returns the stored position after the call.
+ * KEYS: the position's key. ARGV: key prefix, expected position, new position, packed records.
  */
 export const FEED = `${PUT}
 local position = redis.call('GET', KEYS[1]) or ''
@@ -42,8 +43,8 @@ return ARGV[3]
 `;
 
 /**
- * Lists records, newest first, as id, finishedAtMs and bytes. KEYS: the sorted set of job ids. ARGV: key prefix, upper
- * end of the id range, limit.
+ * Lists job records, newest first. For each job, returns its id, its `finishedAtMs` and the encoded record. KEYS: the
+ * sorted set of job ids. ARGV: key prefix, upper end of the id range, limit.
  */
 export const LIST_RECORDS = `
 local found = {}

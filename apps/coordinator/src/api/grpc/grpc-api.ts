@@ -30,7 +30,8 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
     guard: (path) => gate.guard(methodAt(path), permissions.get(methodAt(path))),
     failed: (call, status) => gate.failed(call, status),
   });
-  // Each service picks its own handlers by name.
+  // Pass the same map of all handlers to every gRPC service. Each service uses only the handlers whose names match its
+  // methods.
   const handlers = Object.fromEntries(Object.entries(rpcs).map(([name, { handler }]) => [name, handler]));
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);
 

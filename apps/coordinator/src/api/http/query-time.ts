@@ -10,8 +10,8 @@ export interface TimeParameter {
 }
 
 /**
- * A parameter that takes a point in time. `about` starts its description. A duration counts back from now, or forward
- * if `ahead` is set.
+ * Declares a query parameter that takes a point in time. `about` is the first part of the parameter's description. The
+ * value may also be a duration such as `2h`, which means two hours ago, or two hours from now if `ahead` is true.
  */
 export function time(about: string, ahead = false): TimeParameter {
   return {
@@ -42,7 +42,8 @@ export function duration(description: string): TimeParameter {
 }
 
 /**
- * Adds time parameters to a route's query. The handler receives each in milliseconds, for example `since` as `sinceMs`.
+ * Adds query parameters that take a time to an HTTP route. The route's handler receives each value in milliseconds,
+ * under the parameter's name plus `Ms`: `since` becomes `sinceMs`.
  */
 export function withTimes(route: Route, times: Readonly<Record<string, TimeParameter>>): Route {
   const parameters = Object.entries(times).map(

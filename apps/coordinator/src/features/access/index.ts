@@ -23,7 +23,7 @@ export interface AccessOptions {
   readonly security: RpcSecurity;
 }
 
-/** How long another coordinator may take to report the callers that it refused. */
+/** How long this coordinator waits when it asks another coordinator for its list of callers that were denied access. */
 const REPORT_DEADLINE_MS = 1_000;
 /**
  * The delay before the `setAccess` command is retried. A new cluster refuses that command until it has enabled the
@@ -59,8 +59,9 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
 }
 
 /**
- * If the cluster was created with tokens required, copies that setting into the replicated state, so that backups
- * include it. Returns the number of milliseconds until this function should be called again.
+ * A new cluster can be created with access tokens required. This copies that setting from the coordinator's local data
+ * into the replicated state, so that backups include it. Returns the number of milliseconds until this function should
+ * be called again.
  */
 function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
   if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;

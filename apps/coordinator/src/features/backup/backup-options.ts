@@ -71,7 +71,7 @@ export type BackupDestination =
       readonly kind: 'directory';
       readonly path: string;
       readonly keep: number;
-      /** The maximum age of a backup. Undefined means no age limit. */
+      /** How long a backup is kept before it is deleted. If undefined, backups are not deleted for their age. */
       readonly keepForMs: number | undefined;
     }
   | { readonly kind: 'command'; readonly command: string };
@@ -80,7 +80,7 @@ export interface BackupPlan {
   readonly destination: BackupDestination;
   readonly times: NominalTimes;
   readonly timeoutMs: number;
-  /** Empty if backups are not encrypted. */
+  /** The passphrase with which backups are encrypted. Empty if they are not encrypted. */
   readonly passphrase: string;
 }
 

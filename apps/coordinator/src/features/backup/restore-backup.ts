@@ -96,8 +96,9 @@ function asUsageError(path: string, error: unknown): unknown {
 
 /**
  * Makes a newly created cluster start from the state in `machine` instead of an empty state. The state is saved as a
- * checkpoint at the cluster's first log slot. The log is then marked as deleted up to that slot, so that members that
- * join later are sent a snapshot of the state. The caller must reopen the data directory afterwards.
+ * checkpoint at the cluster's first log slot. The log is then marked as deleted up to that slot. A member that joins
+ * later therefore can't catch up from the log alone, and is sent a snapshot with this state. The caller must reopen the
+ * data directory afterwards.
  */
 export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,

@@ -4,10 +4,10 @@ import { RECENT_LOSS_MS, type WireMemberInput } from '@synod/wire';
 /** The facts that the health summary is built from. */
 export interface ClusterCondition {
   readonly members: readonly WireMemberInput[];
-  /** Empty if there is no leader. */
+  /** The id of the current leader. Empty if there is no leader. */
   readonly leaderId: string;
   readonly workers: readonly SummaryWorker[];
-  /** Whether the cluster is paused after a restore from a backup, and waits for an operator to resume it. */
+  /** True if the cluster is paused after a restore from a backup, and waits for an operator to resume it. */
   readonly isHeld: boolean;
   readonly backupFailed: boolean;
   readonly nowMs: number;
@@ -38,9 +38,9 @@ export function healthSummary(condition: ClusterCondition): string {
 }
 
 /**
- * The messages for coordinators whose data is outdated. This is detected when a worker has seen a newer state of the
- * cluster than the coordinators have. Such a message replaces the whole health summary, even if all members are
- * healthy.
+ * The health messages for a cluster that is running on outdated data. The coordinators notice this when a worker has
+ * seen a newer state of the cluster than they have. Such a message is shown instead of the normal health summary, even
+ * if all members are healthy.
  */
 const OUTDATED: Readonly<Record<string, string>> = {
   oldCopies:
@@ -69,7 +69,10 @@ function votesOf(members: readonly WireMemberInput[]): Votes {
   return { voters, unreachable, full, quorum, spare: voters.length - unreachable.length - full.length - quorum };
 }
 
-/** Whether full disks leave too few voters for a quorum. A leader then can't write anything. */
+/**
+ * True if so many voting members have full disks that the rest can't form a quorum. The leader then can't commit
+ * anything.
+ */
 export function lacksRoom(members: readonly WireMemberInput[]): boolean {
   const { full, spare } = votesOf(members);
   return full.length > 0 && spare < 0;

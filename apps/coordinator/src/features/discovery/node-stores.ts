@@ -8,7 +8,10 @@ import { systemRandom } from '@synod/observability';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 
-/** Creates the embedded node store, which keeps its registrations in this group's replicated log. */
+/**
+ * Creates the built-in store of node registrations, used for service discovery. It keeps the registrations in the
+ * coordinators' replicated log, so it needs no external system.
+ */
 export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
   const { view, leadership, clock, timers, logger } = kernel;
   const { link } = leadership;
@@ -46,7 +49,10 @@ export interface DiscoverySettings extends ConsulValues, ZooKeeperValues {
   readonly consul: string | undefined;
 }
 
-/** An external node store. `place` describes its location for `synod cluster status`. */
+/**
+ * An external service discovery system (Consul or ZooKeeper) in which nodes register. `place` describes its location
+ * for `synod cluster status`.
+ */
 export interface ExternalNodeStore {
   readonly place: string;
   readonly store: NodeStore;
@@ -75,7 +81,7 @@ export function externalNodeStores(
   return stores;
 }
 
-/** The health of an external node store, as this coordinator sees it. */
+/** Returns the health of the connection to Consul or ZooKeeper, as this coordinator sees it. */
 export function statusOfNodeStore({ place, store }: ExternalNodeStore): StoreStatus {
   const health = store.health();
   const { reason = '', sinceMs } = health.healthy ? {} : health;
@@ -83,8 +89,8 @@ export function statusOfNodeStore({ place, store }: ExternalNodeStore): StoreSta
 }
 
 /**
- * Registers the node in each store, without waiting. A store retries by itself while it is unreachable, and doesn't
- * block serving.
+ * Registers the node in each service discovery store, in the background. If a store is unreachable, the registration is
+ * retried automatically, and the coordinator serves requests in the meantime.
  */
 export function registerNode(stores: readonly NodeStore[], node: NodeRecord, logger: Logger): void {
   for (const store of stores) {
@@ -94,7 +100,10 @@ export function registerNode(stores: readonly NodeStore[], node: NodeRecord, log
   }
 }
 
-/** How long a registration waits for a leader. After this timeout, the store retries it. */
+/**
+ * How long a node's registration waits for the cluster to have a leader. After this timeout, the registration is
+ * retried.
+ */
 const PROPOSE_TIMEOUT_MS = 5_000;
 const TTL_MS = 10_000;
 

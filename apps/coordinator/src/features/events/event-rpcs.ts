@@ -14,7 +14,8 @@ export function eventRpcs(modules: EventsRouteModules) {
       http: (tools) => eventsRoute(modules, tools),
       handler: serverStream(async (request, stream, call) => {
         const query = watchEventsFromWire(request);
-        // A watch without a cursor must start after every write that was acknowledged before the request.
+        // Wait until this coordinator has applied every write that was acknowledged before the request. A watch without
+        // a cursor starts from "now", and must not receive the events of those earlier writes.
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         for await (const response of visibleEvents(
           modules.eventWatch.watch(query, call.signal),

@@ -4,8 +4,8 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { PlacedEvent } from './event-log.js';
 
 /**
- * Returns the events that match a watch's query. Job events don't include the job's queue or schedule, so those are
- * taken from the job's current record.
+ * Returns the events that match a watching client's filter. An event doesn't say which queue or schedule its job
+ * belongs to, so the filter looks that up in the job's current record.
  */
 export async function wantedEvents(
   events: readonly PlacedEvent[],

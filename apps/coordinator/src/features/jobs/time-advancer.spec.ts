@@ -4,8 +4,8 @@ import { advance, quiet, settled, TestState } from '../../testing/basics.spec-su
 import { TimeAdvancer } from './time-advancer.js';
 
 /**
- * Creates a TimeAdvancer over a real state machine. Proposals are applied at the clock's time, or fail if `log.refuses`
- * is set.
+ * Creates a `TimeAdvancer` with a real state machine. Each command that it proposes is applied with the virtual clock's
+ * current time. If the test sets `log.refuses`, proposals fail instead.
  */
 function setUp() {
   const clock = new VirtualClock();
@@ -27,7 +27,10 @@ function setUp() {
       return Promise.resolve(reply as NonNullable<typeof reply>);
     },
   });
-  /** Submits one job per delay, then wakes the advancer as an applied entry would. */
+  /**
+   * Submits one job for each delay. Then wakes the `TimeAdvancer` under test, as the coordinator does after it applies
+   * a log entry.
+   */
   const submit = (...delaysMs: readonly number[]) => {
     state.nowMs = clock.wallMs();
     const jobIds = delaysMs.flatMap((delayMs) => state.submit(1, { delayMs }));
@@ -112,7 +115,7 @@ describe('the time advancer of a leader', () => {
 
   it('uses the applied time when its own clock is behind', async () => {
     const { clock, state, advancer, proposed, stateOf } = setUp();
-    // The previous leader's clock was ahead.
+    // Put the state machine's time 5 s ahead of this node's clock, as if the previous leader's clock had been fast.
     state.nowMs = clock.wallMs() + 5_000;
     const [jobId] = state.submit(1, { delayMs: 0, runAtMs: state.nowMs + 100 });
     state.nowMs += 100;

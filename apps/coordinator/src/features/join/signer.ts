@@ -67,9 +67,9 @@ export class Signer {
   }
 
   /**
-   * Gives the server that new hosts contact a fresh TLS certificate, signed by the CA that also signs their
-   * certificates. Returns that CA's fingerprint. The coordinator's usual certificate can't be used here, because while
-   * the CA is being replaced, that certificate is still signed by the old CA.
+   * Issues a fresh TLS certificate for the join server, from which new hosts request their certificates. The same
+   * certificate authority (CA) signs both the server's certificate and those of the hosts. Returns that CA's
+   * fingerprint. The coordinator's usual certificate won't do: during a change of CA, it is still signed by the old CA.
    */
   private async presentAuthority(): Promise<string> {
     const { id: name, address } = this.modules;

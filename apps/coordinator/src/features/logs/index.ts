@@ -16,7 +16,7 @@ export interface LogsOptions {
   readonly findJob: FindJob;
   readonly workers: Pick<Workers, 'sessions'>;
   readonly transport: Pick<Transport, 'jobLogs'>;
-  /** Undefined if logs are not archived. This feature closes the archive when it stops. */
+  /** The long-term store for job output, or undefined if none is configured. The logs feature closes it on shutdown. */
   readonly archive: LogArchive | undefined;
 }
 

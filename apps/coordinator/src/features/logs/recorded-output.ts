@@ -3,8 +3,8 @@ import { failedPrecondition, RpcError, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 
 /**
- * A job record keeps at most this many bytes from the end of stdout, and as many from stderr. If it holds fewer, it
- * holds that stream's whole output.
+ * The most bytes that a job record keeps from the end of stdout, and likewise from stderr. A shorter stored output was
+ * therefore not truncated.
  */
 const MAX_TAIL_BYTES = 4_096;
 

@@ -4,7 +4,10 @@ import type { Feature } from '../feature.js';
 import { addQueueMetrics } from './queue-metrics.js';
 import { queueRpcs } from './queue-rpcs.js';
 
-/** Lists queues, sets their limits, pauses them and redrives their failed jobs. */
+/**
+ * Implements the queue operations: listing queues, setting their limits, pausing them, and retrying all their failed
+ * jobs (a redrive).
+ */
 export function queuesFeature({ view, reads, clock }: Kernel, { propose }: { readonly propose: ProposeFor }) {
   return {
     rpcs: queueRpcs({ view, reads, propose, wallMs: () => clock.wallMs() }),

@@ -89,8 +89,8 @@ export class TestCoordinator {
     const next = this.proposed.shift();
     if (next === undefined) throw new Error('nothing was proposed');
     const applied = this.state.apply(next.command);
-    // Keep these two lines in this order, with no `await` between them. The sessions then see the applied log entry
-    // before the code that awaits the reply continues.
+    // Keep the next two statements in this order, with no `await` between them. That way the worker sessions are told
+    // of the applied log entry before any code that awaits the command's reply resumes.
     next.resolve(applied.replies[0] as CommandReply);
     this.sessions.applied(applied);
   }

@@ -12,7 +12,8 @@ export interface HeartbeatMark {
 }
 
 /**
- * The heartbeats that may be acknowledged, and the leader's ballot, after a quorum has confirmed that it still leads.
+ * The result of asking a quorum to confirm that the leader still leads: the heartbeats that may now be acknowledged,
+ * and the leader's ballot.
  */
 export interface ConfirmedMarks {
   readonly covered: readonly HeartbeatMark[];
@@ -28,8 +29,8 @@ export interface HeartbeatHubModules {
   readonly recordHeartbeat: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
   /**
-   * On the leader: asks a quorum to confirm that this node still leads, and resolves with its ballot. Only
-   * confirmations requested after this call count.
+   * Used on the leader. Asks a quorum to confirm that this node still leads, and resolves with this node's ballot. The
+   * answers must be to a request that was sent after this call began.
    */
   readonly confirmHere: () => Promise<Ballot>;
   /**
@@ -49,13 +50,15 @@ interface Arrived {
   readonly mark: HeartbeatMark;
   readonly acknowledge: Acknowledge;
   /**
-   * True if `recordHeartbeat` was already called for this heartbeat, because this node was the leader when it arrived.
+   * True if this heartbeat was already passed to `recordHeartbeat`. That happens on arrival if this node is the leader
+   * at that time.
    */
   readonly recorded: boolean;
 }
 
 /**
- * How long heartbeats are collected into one batch. Acknowledging a batch takes only one leadership check by a quorum.
+ * How long worker heartbeats are collected into one batch. Before a heartbeat is acknowledged, a quorum must confirm
+ * that the leader still leads. Batching lets one confirmation serve many heartbeats.
  */
 const ROUND_MS = 100;
 /**
@@ -94,7 +97,8 @@ export class HeartbeatHub {
     const recorded = this.modules.serving();
     if (recorded) this.modules.recordHeartbeat(workerId, incarnation, load);
     const known = this.arrived.get(workerId);
-    // An old process of this worker may still be sending heartbeats. Don't let them overwrite the newer process's.
+    // A higher `incarnation` means a more recently started process of the same worker. Don't let a heartbeat from an
+    // older process replace one from a newer process.
     if (known === undefined || known.mark.incarnation <= incarnation) {
       this.arrived.set(workerId, { mark, acknowledge, recorded });
     }
@@ -129,7 +133,7 @@ export class HeartbeatHub {
         ({ covered, ballot }) => {
           for (const mark of covered) {
             const known = batch.get(mark.workerId);
-            // Acknowledge only the exact heartbeats that this round sent to the leader.
+            // Acknowledge a heartbeat only if it is exactly the one that was sent to the leader for confirmation.
             if (known !== undefined && isSame(known.mark, mark)) known.acknowledge(known.mark, ballot);
           }
         },

@@ -47,7 +47,10 @@ export interface Workers {
   readonly onAvailable: (listener: () => void) => void;
 }
 
-/** Handles worker sessions and heartbeats, detects lost workers, and cordons and drains workers. */
+/**
+ * Sets up the coordinator's management of workers: their sessions and heartbeats, the detection of lost workers, and
+ * taking workers out of service (cordon and drain).
+ */
 export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   const { view, reads, leadership, proposeAsLeader, clock, timers, logger } = kernel;
   const liveness = new WorkerLiveness(clock);
@@ -72,7 +75,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   });
 
   kernel.onApplied((applied) => {
-    // Opening a session counts as a heartbeat.
+    // When a worker comes online by opening a session, treat that as a heartbeat from the worker.
     for (const event of applied.events) {
       if (event.type === 'workerChanged' && event.state === 'online')
         liveness.recordHeartbeat(event.workerId, event.incarnation);

@@ -4,8 +4,9 @@ import type { Command, CommandReply, JobsView, WorkerRecord } from '@synod/jobs'
 export interface WorkerEvictorModules {
   readonly view: JobsView;
   /**
-   * The wall clock against which drain deadlines are checked. It should be the clock that timestamps log entries. The
-   * state machine checks the deadline again by the entry's timestamp, and the two checks must agree.
+   * The wall clock used to decide whether the deadline for draining a worker has passed. It should be the clock that
+   * timestamps log entries, because the state machine repeats the check with the entry's timestamp, and both checks
+   * must agree.
    */
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly logger: Logger;
@@ -16,15 +17,18 @@ export interface WorkerEvictorModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** Runs on the leader. Finds draining workers whose deadline has passed, and evicts their remaining attempts. */
+/**
+ * Runs on the leader. An operator can drain a worker, which gives its running attempts until a deadline to finish. This
+ * class finds the workers whose deadline has passed, and has their remaining attempts stopped.
+ */
 export class WorkerEvictor {
   private readonly inFlight = new Set<string>();
 
   constructor(private readonly modules: WorkerEvictorModules) {}
 
   /**
-   * Proposes the evictions that are due, with at most one in flight per worker. The leader's next check retries a
-   * failed one.
+   * Proposes an eviction, which stops a worker's remaining attempts, for each draining worker whose deadline has
+   * passed. At most one proposal per worker is pending at a time. If a proposal fails, the next call repeats it.
    */
   check(): void {
     const nowMs = this.modules.clock.wallMs();

@@ -14,7 +14,7 @@ export interface ChildChangeModules {
   readonly readPoint: () => Promise<unknown>;
 }
 
-/** Whether the id is the name of a child job, such as `ID.load`. */
+/** True if `jobId` names a child job through its parent, as `ID.load` names the step `load` of the workflow `ID`. */
 export function isChildName(jobId: string): boolean {
   return jobId.includes('.');
 }
@@ -32,8 +32,9 @@ export async function changeOfChild(modules: ChildChangeModules, command: Change
 }
 
 /**
- * Turns the retry of a finished child job into a command on its parent. A workflow step with many items can only be
- * retried as a whole, so retrying a single item is refused.
+ * Converts a command to retry a finished child job (a workflow step or array task) into the matching command for its
+ * parent. A workflow step that runs one job per item can only be retried as a whole, so a retry of a single item's job
+ * is refused.
  */
 export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
   const job = await findChild(modules, command);

@@ -16,14 +16,17 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'liveChild'>;
-  /** This coordinator's local history of finished jobs. Unlike the task store, it is indexed by parent job. */
+  /**
+   * This coordinator's local history of finished jobs. Child jobs are read from here because it is indexed by parent
+   * job, which the external job store (the task store) is not.
+   */
   readonly history: ListJobsModules['history'];
   readonly findJob: FindJob;
 }
 
 /**
- * Maps the state that a workflow or array records for a child to the states that the child's own job can be in. If the
- * child has no job record, it is shown with the first state in the list.
+ * A workflow or array tracks a simplified state for each of its child jobs. This maps each simplified state to the job
+ * states that it can stand for. A child without a job record is shown with the first job state in its list.
  */
 export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobState[]]>> = {
   waiting: ['waiting'],
@@ -88,14 +91,14 @@ export class ChildReader {
     const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
     const newest = this.group.ended.find(({ part }) => part?.index === index);
-    // If the record's state differs from the state that the parent job has for this child, the record is left over from
-    // before the child was retried. Ignore it.
+    // The parent job also tracks each child's state. If the child's own record disagrees with the parent, that record
+    // dates from before the child was retried, so ignore it.
     return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
   }
 
   /**
-   * Reads finished child jobs from the job history, newest first. The history groups a parent's children into ranges of
-   * consecutive indexes, and `partGroup` is the number of the range to read.
+   * Reads finished child jobs from the job history, newest first. The history divides a parent's children into groups
+   * with consecutive indexes. `partGroup` is the index of the group to read.
    */
   private async endedOf(partGroup: number): Promise<readonly JobRecord[]> {
     const { jobId: parent, submittedAtMs: sinceMs } = this.parent;

@@ -11,7 +11,10 @@ import type { GatewayLimits } from './gateway-options.js';
 const body = (reason = ''): Command => ({ type: 'cancelJob', jobId: 'j', reason });
 const reply: CommandReply = { type: 'jobCancelled', jobId: 'j', alreadyFinal: false };
 
-/** A route that records its batches, so that the test can report their outcomes. */
+/**
+ * A fake connection to the leader. It records each batch of commands that is sent through it, so that the test can
+ * decide the batch's outcome.
+ */
 class TestRoute {
   readonly batches: {
     sequences: number[];
@@ -221,8 +224,8 @@ describe('command gateway', () => {
     for (let count = 0; count < 6; count += 1) watched(gateway.propose(body(), unsheddable));
     await settled();
     expect(route.sequences).toEqual([[1, 2, 3]]);
-    // Replies to commands 2 and 3 don't let further commands be sent, because command 1, the oldest, is still
-    // unanswered.
+    // The limit of three commands in flight is counted from the oldest unanswered command. Command 1 is still
+    // unanswered, so replies to commands 2 and 3 don't allow any further command to be sent.
     gateway.settled(2, reply);
     gateway.settled(3, reply);
     await settled();

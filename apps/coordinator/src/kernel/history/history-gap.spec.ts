@@ -91,7 +91,8 @@ describe('a gap in history', () => {
     expect(harness.ids).toEqual([10, 20, 30].map(idOf));
     expect([harness.gap.isOpen, harness.store.extent]).toEqual([false, { throughSlot: 31, missing: undefined }]);
     expect(harness.asked.map(([peer]) => peer)).toEqual(['c3']);
-    // The fetched blocks have the same keys and bytes as the peer's.
+    // Check that the history copied from the peer is stored exactly as on the peer: the same blocks of records, under
+    // the same keys.
     await history.written();
     const blocksOf = (one: History) =>
       one.blocksFrom({ slot: 21, part: 0 }, 31, 1e6).map(({ slot, part, records }) => [slot, part, records.toString()]);

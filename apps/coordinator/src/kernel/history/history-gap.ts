@@ -6,7 +6,10 @@ import { RpcError } from '@synod/rpc';
 import type { WireFetchHistoryRequestInput, WireFetchHistoryResponse } from '@synod/wire';
 import type { History } from './history.js';
 
-/** A request to another member for one job, or for a range of history blocks. */
+/**
+ * A request for finished jobs from another member's history: either one job by id, or all jobs from a range of log
+ * slots.
+ */
 export type HistoryQuery = Pick<WireFetchHistoryRequestInput, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 export interface HistoryGapModules {
@@ -69,8 +72,9 @@ export class HistoryGap {
   async find(jobId: JobId): Promise<JobRecord | undefined> {
     const { missing } = this.modules.history;
     if (missing === undefined) return undefined;
-    // Send the last log slot that is missing here. A member that has not reached that slot then refuses the query,
-    // instead of wrongly answering "not found".
+    // Tell the other member up to which log slot this coordinator's history is incomplete. A member that has not
+    // applied that slot yet might not know the job either. It then refuses the query, instead of wrongly answering "not
+    // found".
     const query = { jobId, throughSlot: String(missing.throughSlot) };
     for (const peer of this.peersInOrder()) {
       try {
@@ -117,7 +121,8 @@ export class HistoryGap {
     this.filling = true;
     try {
       for (const peer of this.peersInOrder()) {
-        // Repeat while records are missing: a snapshot installed during the fetch makes more of them go missing.
+        // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
+        // meanwhile, the jobs that finished before that snapshot are missing too.
         while (this.isOpen && !this.stopped && (await this.fillFrom(peer)));
       }
     } finally {
@@ -131,7 +136,10 @@ export class HistoryGap {
     this.cancelRetry = this.modules.timers.after(RETRY_MS, () => void this.fill());
   }
 
-  /** Fetches the missing blocks from one member. Returns true if it supplied the whole requested range. */
+  /**
+   * Fetches the finished jobs that this coordinator's history lacks from one member. Returns true if that member
+   * supplied all of them.
+   */
   private async fillFrom(peer: NodeId): Promise<boolean> {
     const { history, logger } = this.modules;
     const { missing } = history;

@@ -10,12 +10,15 @@ export interface HistoryServerModules {
   readonly timers: Timers;
 }
 
-/** The fields of a FetchHistory request that select one job or a range of blocks. */
+/**
+ * The fields of a FetchHistory request that select which finished jobs to send: either one job by id, or all jobs from
+ * a range of log slots.
+ */
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 /**
- * The target size of one response message. It is small because it can already mean several hundred disk reads, and more
- * at once would stall the leader.
+ * The target size of one response that carries finished jobs to another member. Even a response this small can take
+ * several hundred disk reads. A larger one would stall this coordinator, which may be the leader.
  */
 const MAX_RESPONSE_BYTES = 128 * 1024;
 /** The pause between two response messages, which leaves this coordinator time for other work. */

@@ -18,8 +18,8 @@ export interface FeatureLevelsModules {
 }
 
 /**
- * How often the leader checks whether it can raise the group's feature level. The interval is short because a new group
- * refuses commands of newer features until the level is raised, and the check is cheap.
+ * How often the leader checks whether it can raise the cluster's feature level. A new cluster starts at a low level,
+ * and refuses commands that need a higher one. The check is cheap, so it runs often to keep that period short.
  */
 const CHECK_INTERVAL_MS = 200;
 

@@ -8,8 +8,8 @@ import { renameDurably } from '@synod/storage';
 export interface FirstStart {
   readonly storageId: string;
   /**
-   * The number from which log slots count up if this coordinator founds the group. It is above every slot that an
-   * earlier group can have used.
+   * The slot number at which the replicated log starts, if this coordinator creates a new cluster. It is higher than
+   * any slot number that an earlier cluster can have used.
    */
   readonly base: number;
 }
@@ -18,8 +18,8 @@ const FILE = 'first-start.json';
 
 /**
  * Loads or creates the identity that a new coordinator presents to the other members. The identity must survive a
- * restart, but the coordinator has no log to store it in yet, so it is saved in a file of its own. If the disk is lost,
- * a new identity is generated, from which the other members can tell that the data is gone.
+ * restart, but the coordinator has no log to store it in yet, so it is saved in a separate file. A coordinator that
+ * loses its disk generates a new identity, which tells the other members that its data is gone.
  */
 export async function firstStart(directory: string, wallMs: number): Promise<FirstStart> {
   await mkdir(directory, { recursive: true });

@@ -106,7 +106,8 @@ describe('checkpoint and snapshots (N=3)', () => {
     equalHashes();
     const [jobId] = await submitted(1, behind);
     expect(state(behind).view.job(jobId ?? '')?.state).toBe('ready');
-    // The snapshot became the member's checkpoint, so a restart needs no second snapshot.
+    // The member saves the snapshot that it received as its checkpoint. After a restart, it therefore doesn't need to
+    // download a snapshot again.
     await group.until('its checkpoint', () => status(behind).imageSlot === state(behind).appliedSlot);
     const chunks = group.snapshotChunks;
     group.crash(behind.id);
@@ -210,7 +211,7 @@ describe('checkpoint and snapshots (N=3)', () => {
     const [behind] = group.followers() as [TestNode];
     const sent: Promise<CommandReply>[] = [];
     await group.pass(5);
-    // The commands reach the leader, but the member is cut off before it learns their outcome.
+    // The member `behind` forwards these commands to the leader, but is disconnected before it learns their outcome.
     for (let index = 0; index < 20; index += 1) sent.push(behind.propose(submit(2)));
     await group.pass(2);
     await leaveBehind(behind, () => submitted(20));
@@ -266,7 +267,8 @@ describe('checkpoint and snapshots (N=3)', () => {
     });
     const [wanted = ''] = within;
     await group.until('a snapshot', () => state(behind).view.job(wanted) !== undefined);
-    // The lagging member may not have copied this job's history yet. `find` then fetches the job from another member.
+    // The member that lagged may not have this finished job in its local history yet. In that case, `find` fetches the
+    // job from another member.
     const found = await group.outcome('a record', behind.catchUp.gap.find(wanted));
     expect(found?.jobId).toBe(wanted);
     await group.until('a whole history', () => !behind.catchUp.gap.isOpen);

@@ -16,13 +16,16 @@ export class DurableLog {
    * unknown, never as empty (pitfall P14).
    */
   readonly damaged = new Set<Slot>();
-  /** The damaged slots that the process has noticed, either at startup or while reading them for a peer. */
+  /**
+   * The log slots whose records the simulated node knows to be damaged. It finds them at startup, or when it reads the
+   * log for a peer.
+   */
   readonly foundDamaged = new Set<Slot>();
   readonly peers = new Map<NodeId, string>();
   /** The number of damaged records that have been rewritten. */
   repaired = 0;
 
-  /** `base` is the number from which the group's log slots count up. */
+  /** `base` is the slot number at which the log starts: the first entry goes into the slot after it. */
   constructor(private readonly base: Slot = 0) {
     this.chosenThroughSlot = base;
     this.trimmedThroughSlot = base;
@@ -57,9 +60,9 @@ export class DurableLog {
   }
 
   /**
-   * Reads the log at startup. Returns the replica's durable state, and the entries to replay on top of the checkpoint
-   * at `imageSlot`. The log may end before `imageSlot`, or lack some slots below it. That happens if the process
-   * crashed after installing a snapshot but before trimming the log.
+   * Reads the log at startup. `imageSlot` is the last log slot that the node's checkpoint includes. Returns the
+   * replica's durable state, and the later entries, which must be applied on top of the checkpoint. The log may lack
+   * entries at or below `imageSlot`. That happens if the node crashed right after installing a snapshot.
    */
   load(imageSlot: Slot): { readonly durable: DurableState; readonly replay: readonly SlotEntry[] } {
     const replay: SlotEntry[] = [];
@@ -164,7 +167,9 @@ export class DurableLog {
 
 export interface ReadEntries {
   readonly entries: readonly SlotEntry[];
-  /** The first slot that can't be read. */
+  /**
+   * The log slot at which reading stopped because its record is damaged. Undefined if no damaged record was reached.
+   */
   readonly damagedSlot: Slot | undefined;
 }
 

@@ -26,11 +26,14 @@ export interface LineageModules {
 /** The inputs for a simulated disaster, in which the consensus group is destroyed and replaced by a new one. */
 export interface Disaster {
   readonly random: SeededRandom;
-  /** Repairs all injected faults that are still active, because the replacement group starts on fresh machines. */
+  /**
+   * Ends all injected faults that are still active. It is called when the consensus group is replaced, because the new
+   * group starts on fresh machines.
+   */
   readonly endFaults: () => void;
 }
 
-/** A group that has been replaced by a recovered or restored one. */
+/** A consensus group that was replaced by a new one, through disaster recovery or a restore from a backup. */
 interface FormerGroup {
   readonly group: Group;
   /** The old group's hosts that still exist. They are restarted later, as if by mistake. */
@@ -41,8 +44,9 @@ interface FormerGroup {
 }
 
 /**
- * How far the simulated wall clock is moved ahead for each recovery. A recovered group derives its first log slot
- * number from the clock. An hour's lead puts that number above every slot that the old group used.
+ * How far the simulated wall clock is moved forward for each disaster recovery. The new group computes its first log
+ * slot number from the clock. Moving forward by an hour makes that number higher than every slot that the old group
+ * used.
  */
 const HOUR_MS = 3_600_000;
 /** The wall-clock time on a machine whose clock battery has died: one minute after the epoch. */
@@ -73,7 +77,10 @@ export class Lineage {
     return [...this.former.map(({ group }) => group), this.latest];
   }
 
-  /** The nodes that clients can reach: all hosts of the current group, and the running hosts of former groups. */
+  /**
+   * The ids of the nodes that clients can reach: all hosts of the current consensus group, plus the running hosts of
+   * the groups that it replaced.
+   */
   get nodeIds(): readonly NodeId[] {
     const names = this.latest.fleet.hosts.map(({ nodeId }) => nodeId);
     const back = this.former.flatMap(({ remainingHosts }) =>
@@ -107,8 +114,8 @@ export class Lineage {
   }
 
   /**
-   * Whether clients accept a reply from this consensus group. They refuse it once they have seen a group that replaced
-   * it.
+   * True if clients still accept replies from this consensus group. Clients stop accepting them once they have seen a
+   * newer group that replaced this one.
    */
   isFollowed({ origin: { clusterId, base } }: Group): boolean {
     try {
@@ -122,9 +129,9 @@ export class Lineage {
   }
 
   /**
-   * Picks the hosts that survive a disaster, from whose disks the group is then recovered. They are voters, and at
-   * least one of them must hold the replicated state. Usually the result is a single voter whose log is behind. Returns
-   * an empty list if none of the picked voters holds the state.
+   * Picks the voting hosts that survive a disaster. A new group is then recovered from their disks. Most of the time
+   * this picks a single host whose log is behind, and otherwise a random subset. Returns an empty list if none of the
+   * picked hosts holds the replicated state.
    */
   survivors(random: SeededRandom): readonly SimulatedHost[] {
     const { latest, voters } = this;
@@ -136,8 +143,8 @@ export class Lineage {
   }
 
   /**
-   * Finds the hardest pair of survivors for a disaster recovery: two voters that accepted different values for the same
-   * slot. One of the values was chosen, but neither voter knows that.
+   * Finds the two voters from whose disks a disaster recovery would be hardest. They accepted different values for the
+   * same log slot. Paxos chose one of those values, but neither voter knows which.
    */
   get disagreeingPair(): readonly SimulatedHost[] | undefined {
     const { latest, voters } = this;
@@ -188,8 +195,8 @@ export class Lineage {
   }
 
   /**
-   * True once every replaced group has been restarted, and each of its hosts that is able to learn of the replacement
-   * has shut itself down.
+   * True once the hosts of every replaced group have been restarted, and all those that can learn that their group was
+   * replaced have shut themselves down.
    */
   get areSettled(): boolean {
     return this.former.every(
@@ -197,7 +204,7 @@ export class Lineage {
     );
   }
 
-  /** Describes the members of former groups that are still running. */
+  /** Returns a text that lists the nodes that are still running although their consensus group has been replaced. */
   describe(): string {
     const running = this.former.flatMap(({ remainingHosts, isApart }) => {
       return remainingHosts.filter(({ alive }) => alive).map((host) => `${host.describe()}${isApart ? ' apart' : ''}`);
@@ -235,8 +242,8 @@ export class Lineage {
     checkOutcome(group, clients);
     const origin = createOrigin(group);
     const next = createGroup(origin);
-    // A survivor that became a member of the new group has had its disk converted, so it can't restart in the old
-    // group.
+    // Recovery rewrites the disk of each surviving host that joins the new group. Such a host no longer has the old
+    // group's data, so it can't be restarted as a member of the old group.
     const isSpent = (host: SimulatedHost): boolean =>
       survivors.includes(host) && next.fleet.get(host.nodeId) !== undefined;
     const remainingHosts = left.filter((host) => !isSpent(host));
@@ -258,22 +265,22 @@ export class Lineage {
   }
 
   /**
-   * Restarts the hosts of a group that has been replaced. It waits until clients have seen the replacement group,
-   * because before that, clients have no way to know that the old group's replies are outdated.
+   * Restarts the hosts of a consensus group that has been replaced. The restart is postponed until clients have seen
+   * the new group. Before that, clients could not tell that the old group's replies are outdated.
    */
   private comeBack(former: FormerGroup): void {
     const { serving } = this.latest.fleet;
     if (serving !== undefined && this.isFollowed(this.latest)) {
       former.isBack = true;
-      // Skip the hosts that were wiped in the meantime.
+      // Restart the old group's hosts, except those that were permanently removed since the group was replaced.
       const { hosts } = former.group.fleet;
       for (const host of former.remainingHosts) if (hosts.includes(host)) host.bringBack();
     } else this.modules.clock.after(POLL_INTERVAL_MS, () => this.comeBack(former));
   }
 
   /**
-   * Simulates a member of a replaced group being told that it was replaced: node `from` shuts down. Node `by` is the
-   * member of the new group that tells it. Does nothing if the network link between the two is cut.
+   * Shuts down node `from`, a member of the replaced group `clusterId`. This simulates node `by`, a member of the new
+   * group, telling it that its group was replaced. Does nothing if the network link between the two nodes is cut.
    */
   private shutDownOutdated(clusterId: string, from: NodeId, by: NodeId): void {
     const outdated = this.former.find(({ group }) => group.origin.clusterId === clusterId)?.group.fleet.get(from);
@@ -289,10 +296,10 @@ export class Lineage {
   }
 
   /**
-   * True if this host of a replaced group is certain to learn of the replacement, and so must shut down. The host must
-   * be running and able to reach the current group. The current group must have been recovered or restored from the
-   * host's group, directly or indirectly. And a running current member must have the same name as one of the host's old
-   * peers, because the host sends messages only to those names.
+   * True if `host`, a member of a replaced group, is certain to learn that its group was replaced, and so must shut
+   * down. That takes three conditions. First, the host is running and can reach the current group. Second, the current
+   * group descends from the host's group through recoveries or restores. Third, a running member of the current group
+   * has the name of one of the host's old peers, since the host sends messages only to those names.
    */
   private shouldShutDown({ group, isApart }: FormerGroup, host: SimulatedHost): boolean {
     const { origin, fleet } = this.latest;

@@ -18,8 +18,8 @@ const schedule = (queue: string): Command => ({
 });
 
 /**
- * A group that requires tokens. Token `all` covers all queues, `red` covers the queue red, and `brief` expires after a
- * second. `as('')` is a caller without a token.
+ * Creates a test state machine that requires access tokens, and three tokens. `all` is valid for all queues, `red` only
+ * for the queue "red", and `brief` expires after a second. `as('')` acts as a caller without a token.
  */
 function group() {
   const driver = new Driver();

@@ -33,10 +33,15 @@ export const commandCaller = record({
   /** True if the caller needs no token, because it is a coordinator or can write to a coordinator's data directory. */
   trusted: flag,
 });
-/** The external caller of a command. Commands that the cluster issues itself have no caller. */
+/**
+ * Who sent a command: a user or program outside the cluster. Commands that the cluster issues itself have no caller.
+ */
 export type CommandCaller = ValueOf<typeof commandCaller>;
 
-/** The most tokens kept. At the limit, an expired or revoked token is dropped to make room for a new one. */
+/**
+ * The most access tokens that the cluster stores. At the limit, an expired or revoked token is dropped to make room for
+ * a new one.
+ */
 export const MAX_TOKENS = 10_000;
 
 export function tokenState({ revoked, expiresAtMs }: TokenRecord, nowMs: number): 'valid' | 'expired' | 'revoked' {

@@ -13,8 +13,8 @@ export interface FenceCheck {
 }
 
 /**
- * Checks whether a fencing token belongs to the job's running attempt. The answer is only as fresh as the given record,
- * so get the record with a linearizable read.
+ * Checks whether a fencing token belongs to the job's running attempt. An outdated job record gives an outdated answer,
+ * so the caller must get the record with a linearizable (guaranteed up-to-date) read.
  */
 export function checkFence({ state, attempts }: JobRecord, token: FencingToken): FenceCheck {
   const newest = attempts.at(-1);

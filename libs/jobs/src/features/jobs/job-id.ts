@@ -15,14 +15,14 @@ export const JOB_ID_LENGTH = 17;
 /** The largest consensus group id that fits in a job id, which has two base-32 digits (10 bits) for it. */
 export const MAX_GROUP_ID = 2 ** 10 - 1;
 /**
- * The largest log slot that fits in a job id, which has ten base-32 digits (50 bits) for it. That lasts three thousand
- * years at 10,000 slots per second.
+ * The largest log slot number that fits in a job id, which stores it in ten base-32 digits (50 bits). At 10,000 log
+ * entries per second, the numbers last for three thousand years.
  */
 export const MAX_JOB_SLOT = 2 ** 50 - 1;
 /**
- * The largest index that a job can have among the jobs created by one log entry. A job id has four base-32 digits (20
- * bits) for it. Submitted jobs use at most half of this range (`maxJobsPerEntry`), which leaves the rest for jobs that
- * schedules create.
+ * The largest index that a job can have among the jobs created by one log entry. A job id stores this index in four
+ * base-32 digits (20 bits). Submitted jobs use at most half of the indexes (`maxJobsPerEntry`), which leaves the rest
+ * for jobs that schedules create.
  */
 export const MAX_JOB_INDEX = 2 ** 20 - 1;
 
@@ -30,7 +30,7 @@ export interface JobIdComponents {
   readonly groupId: number;
   /** Slot of the log entry that submitted the job. */
   readonly slot: number;
-  /** The job's position among all jobs of that log entry, from 0. */
+  /** The job's index among the jobs that the same log entry created, counted from 0. */
   readonly index: number;
 }
 

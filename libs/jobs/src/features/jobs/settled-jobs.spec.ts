@@ -3,7 +3,7 @@ import type { JobRecord } from './job.js';
 import type { JobsOptions } from '../../state-machine/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
-/** Creates a group with one worker, at feature level 4 by default. */
+/** Creates a test state machine with one worker, at the feature level `level`. */
 function begun(level = 4, options: Partial<JobsOptions> = {}): Driver {
   const driver = new Driver(options);
   driver.raiseLevel(level);

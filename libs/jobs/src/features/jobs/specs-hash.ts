@@ -23,7 +23,10 @@ export class SpecsHasher {
     this.addHashed(this.one.a, this.one.b);
   }
 
-  /** Adds a spec whose `hashSpec` result is already known. */
+  /**
+   * Adds one job spec to the submission's hash. Use this when the spec was already hashed with `hashSpec`, and pass the
+   * two halves of that result.
+   */
   addHashed(hashA: number, hashB: number): void {
     this.all.word(hashA).word(hashB);
   }

@@ -18,7 +18,10 @@ import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert
 // Decides what raises an alert and what clears it. An alert is recorded by the same log entry that causes it, so a
 // change of leader can't lose it.
 
-/** How much of a job's output an alert includes, in base64 characters. Must be a multiple of four. */
+/**
+ * How much of the end of a job's output an alert includes, in base64 characters. It must be a multiple of four, so that
+ * the shortened text is still valid base64.
+ */
 const TAIL_CHARACTERS = 2_000;
 const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
@@ -51,14 +54,17 @@ export function noteJobEnd(state: JobsState, job: JobEntry): void {
 }
 
 /**
- * Ends the schedule's open incidents for the given kind of alert. Call it when the schedule is deleted, or when the
- * settings that decide whether it is late change.
+ * Ends a schedule's active alerts of the kind `alert`. Call this when the schedule is deleted, or after a change to the
+ * settings that determine whether the schedule is late.
  */
 export function clearAlert(state: JobsState, alert: Alert, scheduleId: string): void {
   for (const incident of openIncidentsFor(state, ofSchedule(alert, scheduleId))) end(state, incident, 'changed');
 }
 
-/** Raises an alert for a lost worker. All lost workers share one incident, so a failed rack causes one message. */
+/**
+ * Raises an alert for a lost worker. Further lost workers are added to the same ongoing alert, so that the failure of a
+ * whole rack causes only one message.
+ */
 export function noteWorkerLost(state: JobsState, workerId: string, host: string): void {
   for (const name of subscribers(state, 'workerLost')) {
     const { workers = [], unnamedWorkers = 0 } = openIncident(state, name, WORKERS)?.facts ?? {};
@@ -69,7 +75,9 @@ export function noteWorkerLost(state: JobsState, workerId: string, host: string)
   }
 }
 
-/** Handles a lost worker that is online again: removes it from the open incidents that list lost workers. */
+/**
+ * Called when a lost worker is online again. Removes the worker from every ongoing "workers lost" alert (an incident).
+ */
 export function noteWorkerBack(state: JobsState, workerId: string): void {
   for (const incident of openIncidentsFor(state, WORKERS)) {
     const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
@@ -84,8 +92,8 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
 export function reviewIncidents(state: JobsState, review: ReviewIncidents): void {
   for (const { scheduleId, revision, nominalMs } of review.late) {
     const schedule = state.schedules.get(scheduleId);
-    // The leader found this schedule late before it proposed the command. Skip the schedule if it has changed since
-    // then, or if one of its jobs has succeeded.
+    // The leader found this schedule late when it proposed this command, but that finding may be outdated by now. Skip
+    // the schedule if it has been edited since, or if one of its jobs has succeeded since.
     if (schedule?.revision !== revision || successOwedAfterMs(schedule) >= nominalMs) continue;
     for (const name of subscribers(state, 'late', schedule.job, scheduleId))
       recordOngoing(state, name, ofSchedule('late', scheduleId), { nominalMs });
@@ -100,15 +108,18 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
 }
 
 /**
- * Raises an alert for a lasting problem, such as a late schedule. Does nothing if an incident for that problem is still
- * going on, because each new leader reports the same problem again.
+ * Raises an alert for a lasting problem, such as a late schedule. Does nothing if an alert for the same problem is
+ * still active. Duplicates are expected, because each new leader reports the problem again.
  */
 function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);
   if (known === undefined || isRecovering(known)) recordOccurrence(state, name, subject, facts);
 }
 
-/** Stores the job's result on its schedule. Returns the schedule's id, or undefined if nothing was stored. */
+/**
+ * If a schedule created this job, stores the job's result in that schedule's record. Returns the schedule's id, or
+ * undefined if nothing was stored.
+ */
 function recordScheduleResult(state: JobsState, job: JobEntry): string | undefined {
   const schedule = job.firing && state.schedules.get(job.firing.scheduleId);
   if (schedule === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;

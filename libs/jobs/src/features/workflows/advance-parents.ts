@@ -7,10 +7,10 @@ import type { ParentEntry } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
 
 /**
- * Advances each workflow or array (a "parent") that the last command changed. The parent creates its next child jobs,
- * cancels its remaining ones, or finishes. This runs once after each command, so a command that finishes a thousand
- * children advances their parent only once. If advancing a parent changes another parent, the loop handles that one
- * too.
+ * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent
+ * creates its next child jobs, cancels its remaining ones, or finishes. This runs once after each command, so a command
+ * that finishes a thousand children updates their parent only once. If updating one parent affects another, the loop
+ * handles that parent too.
  */
 export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;

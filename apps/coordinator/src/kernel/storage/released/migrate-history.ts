@@ -12,8 +12,9 @@ const JOBS_PER_LOG_LINE = 100_000;
  * Converts the finished jobs that version 0.1 stored in `directory` to the current history format. Does nothing if
  * there is no old file. The old file is deleted last, so an interrupted migration starts over.
  *
- * The converted jobs are filed under slot 0, so they sort before all later jobs. `throughSlot` is the slot of the
- * checkpoint. Jobs that moved to the history after that slot are added when the log is replayed.
+ * The history is ordered by log slot. The converted jobs are stored under slot 0, so they sort before all later jobs.
+ * `throughSlot` is the last log slot that the coordinator's checkpoint includes. Jobs that moved to the history after
+ * that slot are added when the log is replayed.
  */
 export async function migrateHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
   if (!existsSync(join(directory, 'data.mdb'))) return;
