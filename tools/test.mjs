@@ -12,8 +12,8 @@ import { startReaper } from './test/reaper.cjs';
 import { Results } from './test/results.mjs';
 
 /**
- * The stages of each test tier. They run in sequence, so CPU-heavy work never competes with tests that use real
- * processes.
+ * The stages of each test suite, such as `quick`. The stages run one after another, so that CPU-heavy work never
+ * competes with tests that start real processes.
  */
 const TIERS = {
   quick: [
@@ -72,7 +72,10 @@ if (!interrupted) {
   process.exitCode = results.ok ? 0 : 1;
 }
 
-/** Runs the targets of all projects, and adds their jest reports to the results. Returns whether nx succeeded. */
+/**
+ * Runs the given nx targets in all projects, and adds their jest reports to the final summary. Returns whether nx
+ * succeeded.
+ */
 async function runTargets(targets) {
   const reports = projects().flatMap(({ root }) => targets.map((target) => join(ROOT, root, `${target}.results.json`)));
   for (const report of reports) rmSync(report, { force: true });

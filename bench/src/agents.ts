@@ -12,17 +12,20 @@ export interface AgentsOptions {
 
 const COORDINATORS = 3;
 const DOOMED = 'doomed-';
-/** One in this many agents is killed, all at the same moment. */
+/**
+ * The benchmark kills one in this many agents, all at the same moment, to measure how fast their jobs are reassigned.
+ */
 const DOOMED_SHARE = 10;
 /**
- * The agents' capacity and the jobs' settings. Each agent has room for a second job, to take over from a killed agent.
+ * Settings for the benchmark's agents and jobs. Each agent normally runs one job. It has capacity for two, so that it
+ * can take over the job of a killed agent.
  */
 const JOBS = { capacity: 2, lostAfterMs: 10_000 };
 const WINDOW_MS = 20_000;
 const SETTLE_MS = 3_000;
 /**
- * How long to watch for broken agent sessions after killing the leader. It exceeds the 5 s after which an agent gives
- * up on a silent session.
+ * How long to watch for broken agent sessions after killing the leader. An agent gives up on a silent session after 5
+ * s, so this time must be longer than that.
  */
 const AFTER_LEADER_MS = 8_000;
 const SUBMIT_BATCH = 500;

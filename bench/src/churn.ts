@@ -7,7 +7,10 @@ import { quantile } from './report.js';
 import type { Row, Span } from './report.js';
 
 export interface ChurnOptions {
-  /** The length of each of two phases: membership changes alone, then membership changes while members are killed. */
+  /**
+   * The duration in minutes of each of the benchmark's first two phases. The first phase only changes the membership.
+   * The second also kills members.
+   */
   readonly minutes: number;
 }
 
@@ -20,7 +23,7 @@ const MANY = 5;
 const PLACES = 7;
 const CHANGE_EVERY_MS = 10_000;
 const KILL_EVERY_MS = 15_000;
-/** The number of kills in the comparison phase, which has no membership changes. */
+/** How many times a member is killed in the benchmark's baseline phase, during which the membership doesn't change. */
 const PLAIN_KILLS = 20;
 
 /**

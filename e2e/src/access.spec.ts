@@ -44,7 +44,8 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     const load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 250, spec: TRUE, token });
     closers.push(() => load.abort());
     load.start();
-    // A read at c2 makes sure that c2 has applied the new token.
+    // Read from coordinator c2 first. The read waits until c2 has caught up with the log, so c2 then knows the new
+    // access token.
     await clientOf('', 'c2').queues.list();
     await clientOf(token, 'c2').queues.pause('other');
     expect((await cluster.cli(['cluster', 'access', 'report'])).stdout).toMatch(

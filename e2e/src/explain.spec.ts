@@ -45,7 +45,10 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
     return jobId;
   }
 
-  /** Runs the suggested remedy for each pending reason through the CLI, and waits until the job has started. */
+  /**
+   * For each reason why the job is waiting, runs the CLI command that `synod job explain` suggests. Then waits until
+   * the job has started.
+   */
   async function follow(
     { jobId, mark }: { readonly jobId: string; readonly mark: string },
     codes: readonly string[],

@@ -1,4 +1,7 @@
-/** Typical bugs in distributed schedulers, keyed by the ids that comments and tests cite. Each pitfall has mutants. */
+/**
+ * Typical bugs in distributed schedulers ("pitfalls"), keyed by the ids that comments and tests cite. For each pitfall,
+ * mutation testing inserts the bug deliberately and checks that a test catches it.
+ */
 export const PITFALLS = Object.freeze({
   P1: 'a promise or an accept is sent before its flush',
   P2: 'a promise is lost, or a ballot used again after a restart',

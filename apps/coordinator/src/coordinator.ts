@@ -30,7 +30,7 @@ export interface CoordinatorOptions extends FeatureOptions {
   readonly durable: Durable;
   /** The address of the HTTP server. If undefined, HTTP is not served. */
   readonly httpAddress?: string | undefined;
-  /** The highest feature level that this member supports. */
+  /** The highest feature level (version of the log's command set) that this coordinator supports. */
   readonly featureLevel: number;
   /** How much of the replicated log is kept so that lagging members can catch up. */
   readonly trim?: TrimOptions | undefined;
@@ -127,7 +127,8 @@ export class Coordinator {
     const { kernel, http } = this;
     const { durable, address, die, logger } = this.options;
     await this.disk.start();
-    // HTTP comes first, so that health checks are answered while the state loads, which may take a while.
+    // Start the HTTP server first, so that it answers health checks while the replicated state loads. Loading may take
+    // a while.
     this.boundHttp = await http?.listen();
     if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
 

@@ -61,12 +61,15 @@ export const REGISTRY_OPTIONS = defineOptions({
 
 /** The registry's options after parsing and validation. */
 export interface RegistryOptions {
-  /** If undefined, the id is derived from the advertised or bound address. */
+  /** The registry's id. If undefined, the id is derived from the address that the registry advertises or listens on. */
   readonly id: string | undefined;
   readonly listen: string;
   /** The address that others connect to. If undefined, the bound address is used. */
   readonly advertise: string | undefined;
-  /** Undefined if the coordinators aren't used as a node store. */
+  /**
+   * The addresses of the coordinators that store the node registrations. Undefined if the registrations are not stored
+   * in the coordinators.
+   */
   readonly coordinators: readonly string[] | undefined;
   readonly consul: ConsulNodeStoreOptions | undefined;
   readonly zookeeper: ZooKeeperSettings | undefined;
@@ -77,7 +80,10 @@ export interface RegistryOptions {
   readonly described: Readonly<Record<string, unknown>>;
 }
 
-/** Throws UsageError, or InformationRequested for `--help` and `--version`. */
+/**
+ * Parses the registry's options. Throws UsageError if they are invalid. For `--help` and `--version`, throws
+ * InformationRequested.
+ */
 export function parseOptions(argv: readonly string[], env: Environment): RegistryOptions {
   const given = REGISTRY_OPTIONS.parse(argv, env);
   const { listen, advertise, nodeStore } = given;

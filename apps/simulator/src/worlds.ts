@@ -9,8 +9,8 @@ const consensus = consensusWorld() as World;
 const scheduler = schedulerWorld() as World;
 
 /**
- * The simulations that `--world` can select; the first is the default. `all` runs more consensus seeds than scheduler
- * seeds, because a scheduler run costs several times as much.
+ * The kinds of simulation that `--world` can select. The first is the default. The kind `all` runs three consensus
+ * simulations for each scheduler simulation, because a scheduler simulation takes several times as long.
  */
 export const WORLDS: readonly World[] = [
   consensus,

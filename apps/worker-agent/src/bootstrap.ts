@@ -41,7 +41,7 @@ import { hostClock, messageOf } from './platform/platform.js';
 export interface AgentEnvironment {
   /** Aborts when the process is asked to stop during startup. */
   readonly signal: AbortSignal;
-  /** Path of the guard's script. */
+  /** The path of the script that runs the guard, the helper process that starts and supervises jobs. */
   readonly guardEntry: string;
 }
 
@@ -225,8 +225,9 @@ function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
     welcomed: (attempts) => void agent.guardWelcomed(attempts),
     started: (process) => agent.guardStarted(process),
     ended: (key, ending) => {
-      // If the command that ended is the health check's no-op test, pass its outcome to the health check. Call
-      // `guardEnded` for it too, which then only tells the guard process to forget the command.
+      // The health check runs a no-op command to test that this host can start processes. If that command has ended,
+      // pass its outcome to the health check. `guardEnded` is still called for it, and only tells the guard process to
+      // forget the command.
       if (key === TRIAL_KEY) health.tried(ending);
       agent.guardEnded(key, ending);
     },

@@ -8,7 +8,7 @@ export type AgentFacts =
    * agent.
    */
   | { readonly code: 'guardUnusable'; readonly reason: string }
-  /** The data directory belongs to an agent of another id. */
+  /** The data directory was used before by an agent with a different worker id. */
   | { readonly code: 'workerIdChanged'; readonly workerId: string; readonly previous: string };
 
 export class AgentError extends TypedError<AgentFacts> {}

@@ -1,4 +1,5 @@
-// Exports for the simulator: the logic of agent and guard, without real processes, files or connections.
+// Exports for the simulator. They contain the logic of the worker agent and of its guard (the helper process that runs
+// jobs), and use no real processes, files or connections.
 export { AgentProcess } from './lifecycle/agent-process.js';
 export type { AttemptFiles } from './storage/attempt-files.js';
 export type { Orphan } from './guard/orphans.js';

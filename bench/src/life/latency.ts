@@ -46,8 +46,9 @@ async function singleJobs(client: SynodClient): Promise<Figures> {
 }
 
 /**
- * Times no-op gRPC calls, as a baseline for job latency. Jobs have two latencies: until acknowledged and until
- * finished. A plain call has only one, which is reported in both places.
+ * Times no-op gRPC calls, as a baseline for job latency. For a job, the benchmark reports the time until the submission
+ * is acknowledged and the time until the job finishes. A no-op call has only one duration, which is reported as both
+ * figures.
  */
 async function bareCalls(bare: BareCalls): Promise<Figures> {
   const tookMs: number[] = [];

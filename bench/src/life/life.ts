@@ -13,7 +13,7 @@ export interface LifeOptions {
   readonly jobs: number | undefined;
   /** The number of jobs that each cluster runs before measuring starts. */
   readonly warmUp: number;
-  /** Another built checkout of Synod, measured in the same run. */
+  /** The path of another built checkout of Synod, to measure in the same run for comparison. */
   readonly beside: string | undefined;
 }
 
@@ -43,8 +43,8 @@ export async function measureLife(
     const rows: Row[] = [];
     for (const batch of [100, 10, 1]) {
       const scenario = batch === 1 ? 'life, one by one on a stream' : `life, batches of ${String(batch)}`;
-      // Submitting jobs one at a time is slower than in batches. Use a quarter as many jobs, to keep the round as
-      // short.
+      // Submitting jobs one at a time is slower than submitting them in batches. Use a quarter as many jobs in that
+      // case, so that a benchmark round takes about the same time.
       const ofRound = batch === 1 ? Math.ceil(jobs / 4) : jobs;
       const results = await takeTurns(scenario, builds, rounds, (build) => measureRound(build, ofRound, batch));
       rows.push(...comparedRows(scenario, RATE, '1/s', results), ...comparedRows(scenario, CPU, 'us', results));

@@ -23,12 +23,16 @@ export class LibraryRun {
   }
 
   static async start(library: LibraryName, place: Place): Promise<LibraryRun> {
-    // Start the submitter first, because it may have to create the tables.
+    // Set up the submitting side before starting the worker process, because the submitting side may have to create the
+    // library's database tables.
     const source = await LIBRARIES[library].submit(place);
     return new LibraryRun(source, await Program.start('peer-worker', [library, place.address, place.packages]));
   }
 
-  /** Runs jobs, added `batch` per call, and returns the seconds from the first submission to the last completion. */
+  /**
+   * Submits `jobs` jobs in batches of `batch`, and waits for them. Returns the seconds from the first submission to the
+   * last completion.
+   */
   async runJobs(jobs: number, batch: number): Promise<number> {
     const before = performance.now();
     this.added += jobs;

@@ -21,11 +21,11 @@ export interface FencedWrite {
 export interface FencedFilesOptions {
   readonly journal: string;
   readonly host?: string;
-  /** A command prefix that runs the server on its simulated host. */
+  /** Words to put before the file server's command line, for example to run the server inside a network namespace. */
   readonly wrapper?: readonly string[];
 }
 
-/** The write count that makes a writer run forever. */
+/** Pass this as the number of writes to make a file-writing test job keep writing forever. */
 export const FOREVER = 0;
 
 /** A file server, in a separate process, that remembers each file's highest fencing token and refuses lower ones. */
@@ -98,8 +98,8 @@ export class FencedFiles {
   }
 
   /**
-   * Returns those of `names` for which two attempts of a job ran at the same time. The evidence is that an attempt
-   * wrote the file, or tried to, after a later attempt had already written it.
+   * Returns the files in `names` that two attempts of one job were writing at the same time. Such an overlap shows as a
+   * write, accepted or refused, that came from an older attempt after a newer attempt had written the file.
    */
   overlaps(names: readonly string[]): string[] {
     const highest = new Map<string, bigint>();

@@ -72,7 +72,10 @@ export class FencedJobs {
     return jobs.map(statesWithLossesMerged);
   }
 
-  /** Cancels all jobs, and waits until both workers accept work, so that the next jobs are spread over both. */
+  /**
+   * Cancels all jobs. Then waits until both workers of the test cluster accept work, so that the next jobs are spread
+   * over the two.
+   */
   async clear(): Promise<void> {
     const { client } = this.cluster;
     for (const { jobId } of this.jobs.values()) {

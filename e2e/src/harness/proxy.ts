@@ -29,7 +29,8 @@ export interface ProxyNetworkOptions {
   readonly coordinators: number;
   readonly agentIds?: readonly string[];
   /**
-   * Returns the pids of the running processes, by id. The proxy uses them to find which process opened a connection.
+   * Returns a map from the id of each running coordinator or agent to its pid. The proxy uses the map to find which
+   * process opened a connection.
    */
   readonly pids: () => ReadonlyMap<string, number>;
   /** Returns a random number in [0, 1). */
@@ -82,7 +83,10 @@ export class ProxyNetwork implements FaultyNetwork {
     return { wrapper: [], args: [] };
   }
 
-  /** Changes some conditions of one direction; the others stay. */
+  /**
+   * Changes the simulated network conditions, such as delay or loss, for traffic from `from` to `to`. Conditions that
+   * `change` omits keep their values.
+   */
   set(from: string, to: string, change: Partial<LinkConditions>): void {
     this.conditions.set(`${from} ${to}`, { ...this.of(from, to), ...change });
     this.wake();
@@ -133,7 +137,7 @@ export class ProxyNetwork implements FaultyNetwork {
   }
 }
 
-/** One direction of one connection. */
+/** Forwards the data of one proxied connection in one direction, applying the simulated delay and loss. */
 class Pipe {
   private readonly waiting: { readonly data: Buffer | undefined; readonly dueMs: number }[] = [];
   private waitingBytes = 0;

@@ -32,8 +32,8 @@ export function identityUri({ role, name }: Identity): string {
 }
 
 /**
- * The identity used for a certificate whose `synod://` URI is malformed, or that has several such URIs. Its name is
- * empty, so it can't act as any named process.
+ * The identity given to a certificate that has a malformed `synod://` URI, or several `synod://` URIs. The identity's
+ * name is empty, so the certificate's holder can't act as any named process.
  */
 export const ANONYMOUS: Identity = { role: 'client', name: '' };
 

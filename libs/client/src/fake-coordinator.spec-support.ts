@@ -40,11 +40,14 @@ export interface Duplex<Request, Response> extends Writer<Response> {
   on(event: 'end', listener: () => void): unknown;
 }
 
-/** The responses that a test wants from its fake coordinators. All of them share this object, like replicated state. */
+/**
+ * Defines how a test's fake coordinators respond. All of the test's coordinators share one such object, so they behave
+ * as if their state were replicated.
+ */
 export interface FakeBehaviour {
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
-  /** Called for each stream message, with the number of submissions in the message. */
+  /** Called for each message on a SubmitStream call, with the number of job submissions in that message. */
   submitMessage?(submissions: number): void;
   getJob?(jobId: string, from: FakeCoordinator): WireJobInput;
   listJobs?(pageToken: string): { jobs: WireJobInput[]; nextPageToken: string };

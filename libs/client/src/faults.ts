@@ -26,7 +26,8 @@ const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
 };
 
 /**
- * The reasons for which a call with the gRPC status ABORTED is not retried, because it would fail the same way again.
+ * A call that fails with the gRPC status ABORTED is normally retried. These are the error reasons for which it is not,
+ * because a retry would fail in the same way.
  */
 const DECIDED: ReadonlySet<string> = new Set(['REVISION_MISMATCH', 'TRANSFER_TIMED_OUT', 'TRANSFER_BUSY']);
 
@@ -56,7 +57,8 @@ function codeOf(status: StatusName, reason: string, message: string): SynodClien
   if (reason === 'INCARNATION_OUTDATED') return 'incarnationOutdated';
   if (status === 'ABORTED' && DECIDED.has(reason)) return 'aborted';
   if (reason === '' && BROKEN_STREAM.test(message)) return 'unavailable';
-  // grpc-js itself rejects a message above the size limit, so another coordinator would not help.
+  // Report an oversized message as an invalid argument, so that the call is not retried. grpc-js enforces the size
+  // limit, and another coordinator would reject the message too.
   if (reason === 'MESSAGE_TOO_LARGE') return 'invalidArgument';
   return CODES[status] ?? 'internal';
 }
@@ -75,7 +77,7 @@ export function isUnreachable(fault: SynodClientError): boolean {
 /** Matches the grpc-js error messages for a call that never got a connection. */
 const NEVER_SENT = /No connection established|Name resolution failed|Waiting for/;
 
-/** Whether the request may have taken effect even though this try failed. */
+/** Whether the request may have taken effect on the cluster, even though the call ended with this error. */
 export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): boolean {
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (

@@ -12,8 +12,9 @@ export type WorkerSchedulingChange =
   | {
       readonly scheduling: 'draining';
       /**
-       * How long running attempts may continue before they are evicted. Evicted attempts run again elsewhere, and don't
-       * count as lost. At-most-once attempts are never evicted. By default, there is no time limit.
+       * How long the worker's running attempts may continue before they are stopped (evicted). An evicted attempt runs
+       * again elsewhere, and doesn't count towards the job's `maxLostAttempts`. At-most-once attempts are never
+       * evicted. By default, there is no time limit.
        */
       readonly evictAfterMs?: number;
       readonly reason?: string;
@@ -40,7 +41,10 @@ export async function getWorker(calls: Calls, workerId: string, options: CallOpt
   return readWorker(worker);
 }
 
-/** Safe to retry, although a retry restarts the `evictAfterMs` countdown. */
+/**
+ * Sets whether a worker may receive new attempts. The call is safe to retry, although a retry restarts the
+ * `evictAfterMs` deadline of a drain.
+ */
 export async function setWorkerScheduling(
   calls: Calls,
   workerId: string,

@@ -42,7 +42,8 @@ export interface Leading {
 }
 
 /**
- * The parts of a replica, which `PaxosReplica` calls. They hold all of its state except whether it leads or follows.
+ * The components that `PaxosReplica` delegates to. They hold all of the replica's state, except for whether the replica
+ * is leader or follower.
  */
 export interface Components {
   readonly env: Environment;

@@ -14,7 +14,8 @@ export type LogWrite =
    */
   | { readonly kind: 'trimmed'; readonly throughSlot: Slot }
   /**
-   * Records the id of a peer's data directory when it is first seen. A node's storage id never changes (invariant I10).
+   * Records the id of a peer's data directory (`storageId`) when the peer is first seen. That id must never change for
+   * a given node (invariant I10).
    */
   | { readonly kind: 'peer'; readonly nodeId: NodeId; readonly storageId: string }
   /**
@@ -23,9 +24,9 @@ export type LogWrite =
    */
   | { readonly kind: 'heardFlushes'; readonly byStorageId: ReadonlyMap<string, number> }
   /**
-   * Records that every slot through `slot` is chosen. Usually this is only a hint that saves work after a restart, so
-   * it may wait for the next flush. If `isAwaited` is set, the replica is waiting for it, so it must be flushed even if
-   * it is the only write.
+   * Records that every log slot up to and including `slot` is chosen. Usually this record is only a hint that saves
+   * work after a restart, so the host may delay it until the next flush. If `isAwaited` is true, the replica is waiting
+   * for the record, and the host must flush it without waiting for other writes.
    */
   | { readonly kind: 'chosenThrough'; readonly slot: Slot; readonly isAwaited?: true | undefined };
 
@@ -33,10 +34,10 @@ export type LogWrite =
 export interface DurableState {
   readonly promised: Ballot;
   /**
-   * Every slot up to this one is known to be chosen. Before it starts the replica, the host process must apply these
-   * slots: it loads the checkpoint at `imageSlot`, and replays the log from there. The value is therefore at least
-   * `imageSlot`. If the checkpoint was lost, the value may be below `trimmedThroughSlot`, and the replica must then
-   * fetch a snapshot.
+   * Every slot up to this one is known to be chosen. The host process must apply these slots before it starts the
+   * replica. To do so, it loads the checkpoint (which is at slot `imageSlot`) and replays the log from there. So this
+   * value is at least `imageSlot`. If the checkpoint was lost, the log's first entries may be needed but already
+   * deleted. This value is then below `trimmedThroughSlot`, and the replica must fetch a snapshot.
    */
   readonly chosenThroughSlot: Slot;
   /** The slot of the durable checkpoint; 0 if there is none. */
@@ -50,7 +51,7 @@ export interface DurableState {
    * is undefined, the replica assumes such a crash unless `chosenThroughSlot` is above `imageSlot`.
    */
   readonly logChosenThroughSlot?: Slot | undefined;
-  /** Accepted entries above `chosenThroughSlot`, by slot. */
+  /** The log entries that this node has accepted in slots above `chosenThroughSlot`, sorted by slot. */
   readonly accepted: readonly AcceptedEntry[];
   /**
    * The slots above `chosenThroughSlot` whose record is damaged. This node can't tell what it accepted there, so it
@@ -58,8 +59,9 @@ export interface DurableState {
    */
   readonly unknownSlots?: readonly Slot[] | undefined;
   /**
-   * Slots in (trimmedThroughSlot, chosenThroughSlot] whose record is damaged. This replica has already applied them,
-   * but can't serve them to peers until it has fetched them again.
+   * The chosen slots whose record in this node's log is damaged. They all lie above `trimmedThroughSlot` and at or
+   * below `chosenThroughSlot`. This replica has already applied them, but can't send them to peers until it has fetched
+   * them again.
    */
   readonly damagedSlots?: readonly Slot[] | undefined;
   /** Slots up to this one were chosen and are no longer in the log; 0 if nothing was trimmed. */
@@ -71,7 +73,10 @@ export interface DurableState {
    * started from an older copy of its disk. Undefined disables that check.
    */
   readonly flushes?: number | undefined;
-  /** How many log flushes each peer has reported, by storage id, as recorded by the last `heardFlushes` write. */
+  /**
+   * How many times each peer has flushed its log, as last reported by that peer. The key is the id of the peer's data
+   * directory. The values come from the latest log write of kind `heardFlushes`.
+   */
   readonly heardFlushes?: ReadonlyMap<string, number> | undefined;
 }
 
@@ -82,13 +87,14 @@ export interface Proposal {
 }
 
 /**
- * The health of this process, as judged by the code that hosts the consensus core. If `happy` is false, the node
- * doesn't become a candidate and gives up leadership, unless all its peers are unhealthy too.
+ * The health of the process that hosts this replica. An unhealthy node (`happy` is false) gives up leadership and
+ * doesn't run for election. That rule is suspended while all of the node's peers are unhealthy too.
  */
 export interface HostHealth {
   readonly happy: boolean;
   /**
-   * Why the host process is unhealthy: `disk` (slow disk), `diskFull` or `eventLoop` (stalled). Empty if it is healthy.
+   * Why the host process is unhealthy: `disk` if the disk is slow, `diskFull` if the disk is full, or `eventLoop` if
+   * the event loop stalled. Empty if the process is healthy.
    */
   readonly reason: string;
   /**
@@ -99,7 +105,8 @@ export interface HostHealth {
 }
 
 /**
- * The ballot that a node had promised at some moment. It proves that the node had promised no higher ballot by then.
+ * A node's statement of the highest Paxos ballot that it had promised at some moment. The leader counts the statement
+ * as that node's confirmation that no newer leader existed at that moment.
  */
 export interface HeldPromise {
   readonly nodeId: NodeId;
@@ -117,21 +124,23 @@ export type Input =
       readonly flushes?: number | undefined;
     }
   | { readonly type: 'message'; readonly message: Message }
-  /** A connection to a peer broke: the next election round starts at once. */
+  /**
+   * Reports that the connection to a peer broke. The replica starts its next round of leader election at once, because
+   * that peer may have been the leader.
+   */
   | { readonly type: 'peerDisconnected'; readonly peer: NodeId }
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /**
-   * Requests a linearizable read, using the read-index method. The answer is `readReady` or `readsRefused`.
-   *
-   * Before it answers, the leader needs a quorum to confirm that it still leads. A peer that forwards a read can
-   * include its confirmation as `promise`: the ballot that the peer had promised at some moment after it received the
-   * read.
+   * Requests a linearizable read, using the read-index method. The answer is `readReady` or `readsRefused`. The leader
+   * answers only after a quorum has confirmed that it still leads. A follower that forwards a read can send its own
+   * confirmation along, as `promise`. That is the ballot that the follower had promised at some moment after the read
+   * reached the follower.
    */
   | { readonly type: 'read'; readonly readId: number; readonly promise?: HeldPromise | undefined }
   | { readonly type: 'storageDone'; readonly token: number; readonly ok: boolean }
   /**
-   * Delivers the log entries that `loadEntries` asked for. If a record was damaged, `damagedSlot` is the first such
-   * slot, and the replica fetches it again from a peer.
+   * Delivers the log entries that the replica requested with `loadEntries`. If any stored entry was damaged,
+   * `damagedSlot` is the first such slot. The replica then fetches that entry again from a peer.
    */
   | {
       readonly type: 'entriesLoaded';
@@ -145,7 +154,8 @@ export type Input =
    */
   | { readonly type: 'checkpointFlushed'; readonly slot: Slot }
   /**
-   * Asks to trim the log through `throughSlot`. Slots that the checkpoint doesn't cover yet are kept (invariant I7).
+   * Asks the replica to delete its log entries up to and including `throughSlot`. Entries that are newer than the
+   * checkpoint on disk are kept (invariant I7).
    */
   | { readonly type: 'trim'; readonly throughSlot: Slot }
   /** Answers `fetchSnapshot`: the complete snapshot at `slot` is downloaded and verified, but not yet installed. */
@@ -161,20 +171,21 @@ export type Input =
    */
   | { readonly type: 'snapshotInstalled'; readonly slot: Slot; readonly members?: MemberSet | undefined }
   /**
-   * Asks the leader to change the group's members to `set`, whose version must be the next after the current one. The
-   * change is done when a log entry with exactly this set is applied. If the leader won't propose it, the answer is
-   * `membersRefused`. If the node loses leadership before the change is done, there may be no answer.
+   * Asks the leader to change the group's members to `set`. The version of `set` must be one above the current version.
+   * The change is done when a log entry with exactly this set is applied. If the leader won't propose the change, the
+   * answer is `membersRefused`. If the node loses leadership before the change is done, there may be no answer.
    */
   | { readonly type: 'changeMembers'; readonly set: MemberSet }
   /**
-   * Asks the leader to hand over to `to`, or by default to the most up-to-date follower. Answered by `transferEnded`.
+   * Asks the leader to transfer leadership to the node `to`. If `to` is undefined, the most up-to-date follower is
+   * chosen. The answer is `transferEnded`.
    */
   | { readonly type: 'transferLeadership'; readonly transferId: number; readonly to: NodeId | undefined };
 
 export type Role = 'follower' | 'candidate' | 'leader';
 
 export type RefusalReason =
-  /** This node does not lead; nothing was proposed. Try `leader` when it is given. */
+  /** Nothing was proposed, because this node is not the leader. If the refusal names a `leader`, try that node. */
   | 'notLeader'
   /**
    * This node lost leadership, so the command may or may not be applied. Retry with the same client session and
@@ -183,25 +194,29 @@ export type RefusalReason =
   | 'leadershipLost'
   /** The queue of proposals is full; nothing was proposed. Try again after a delay. */
   | 'overloaded'
-  /** This leader is handing over to another node; nothing was proposed. Try again shortly. */
+  /** Nothing was proposed, because this node is transferring its leadership to another node. Try again shortly. */
   | 'transferring';
 
 export type TransferOutcome =
-  /** Another node is now the leader. */
+  /** The transfer succeeded: another node is now the leader. */
   | 'transferred'
-  /** The target didn't take over in time. If this node is still the leader, it takes proposals again. */
+  /**
+   * The chosen successor didn't become leader in time. If this node is still the leader, it accepts proposals again.
+   */
   | 'timedOut'
   | 'notLeader'
   /** The proposed new leader is not a voter, is this node itself, or doesn't report good health. */
   | 'unfitTarget'
-  /** Another transfer is under way. */
+  /** Another leadership transfer is already in progress. */
   | 'busy';
 
 export type MembersRefusal =
   | 'notLeader'
   /** Another membership change or a leadership transfer is in progress. */
   | 'busy'
-  /** The set's version is not the next one after the current version. */
+  /**
+   * The requested member set has the wrong version. Its version must be exactly one above the current set's version.
+   */
   | 'outdated';
 
 export type Effect =
@@ -236,7 +251,10 @@ export type Effect =
       readonly reason: RefusalReason;
       readonly leader: NodeId | undefined;
     }
-  /** These reads may now be answered from the applied state. */
+  /**
+   * Tells the host process that the reads in `readIds` may now be answered from the state machine, and will be
+   * linearizable.
+   */
   | { readonly type: 'readReady'; readonly readIds: readonly number[]; readonly appliedSlot: Slot }
   | {
       readonly type: 'readsRefused';
@@ -246,7 +264,10 @@ export type Effect =
   | {
       readonly type: 'roleChanged';
       readonly role: Role;
-      /** The ballot this node holds as leader or candidate, or that of the leader it follows. */
+      /**
+       * If this node is leader or candidate, this is its own ballot. Otherwise it is the ballot of the leader that this
+       * node follows.
+       */
       readonly ballot: Ballot;
       readonly leader: NodeId | undefined;
       /**
@@ -267,11 +288,14 @@ export type Effect =
    * `slot + 1`.
    */
   | { readonly type: 'installSnapshot'; readonly slot: Slot }
-  /** The received snapshot is no longer needed. */
+  /** Tells the host process to delete the downloaded snapshot at `slot`, because the replica no longer needs it. */
   | { readonly type: 'discardSnapshot'; readonly slot: Slot }
   | { readonly type: 'transferEnded'; readonly transferId: number; readonly outcome: TransferOutcome }
   | { readonly type: 'membersRefused'; readonly set: MemberSet; readonly reason: MembersRefusal }
-  /** This node has learned of a newer member set. The host must be able to reach these members. */
+  /**
+   * Tells the host process that this node has learned of a newer set of members. The host must be able to send messages
+   * to those members.
+   */
   | { readonly type: 'membersReported'; readonly set: MemberSet }
   /**
    * Tells the host to kill the process at once, without sending another message. `code` says why:

@@ -22,7 +22,7 @@ function member(nodeId: NodeId, votes: boolean): Member {
   return { nodeId, address: '', storageId: `disk-${nodeId}`, votes };
 }
 
-/** Changes the members through the leader. Returns the new set once a leader serves with it. */
+/** Asks the leader to change the group's members. Returns the new member set once a leader is working with that set. */
 function change(cluster: TestCluster, to: (members: readonly Member[]) => readonly Member[]): MemberSet {
   const set = nextSet(cluster.leader, to);
   cluster.runUntil(() => {
@@ -35,7 +35,10 @@ function change(cluster: TestCluster, to: (members: readonly Member[]) => readon
   return set;
 }
 
-/** Joins an empty node as a learner, lets it catch up, and promotes it, replacing `inPlaceOf` if given. */
+/**
+ * Adds a new node to the group. The node joins as a non-voting member (a learner), catches up, and then becomes a
+ * voter. If `inPlaceOf` is given, that member is removed.
+ */
 function join(cluster: TestCluster, nodeId: NodeId, inPlaceOf?: NodeId): void {
   const contacts = change(cluster, (members) => [...members, member(nodeId, false)]);
   const node = cluster.join(nodeId, contacts);
@@ -256,7 +259,10 @@ describe('members', () => {
     expectServes(cluster);
   });
 
-  /** Sets up five members, two of which are about to be replaced by two caught-up learners. */
+  /**
+   * Sets up a group of five voters, two of which are about to be replaced. The replacements have joined as non-voting
+   * members (learners) and have caught up.
+   */
   function replacing() {
     const cluster = started(5);
     const { leader } = cluster;

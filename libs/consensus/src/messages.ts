@@ -1,6 +1,9 @@
 import type { AcceptedEntry, Ballot, MemberSet, SlotEntry, NodeId, Slot } from './types.js';
 
-/** What every message between replicas carries; a receiver drops what isn't meant for it. */
+/**
+ * The fields that every message between replicas carries. The receiver uses them to drop messages that are not meant
+ * for it.
+ */
 export interface MessageHeader {
   readonly formatVersion: number;
   readonly clusterId: string;
@@ -14,7 +17,7 @@ export interface MessageHeader {
   readonly storageId: string;
 }
 
-/** The status that a member sends with each poll and poll reply. */
+/** The status that a member includes in each leader election message (a poll, or the reply to one). */
 export interface MemberReport {
   /** The highest ballot that the sender has durably promised, to itself or to another node. */
   readonly ballot: Ballot;
@@ -26,13 +29,13 @@ export interface MemberReport {
   readonly happy: boolean;
   readonly wallMs: number;
   readonly chosenThroughSlot: Slot;
-  /** The highest feature level that the sender's software supports. */
+  /** The highest feature level (version of the log's command set) that the sender's software supports. */
   readonly featureLevel: number;
-  /** Why the sender isn't fit to lead; empty if it is fit. */
+  /** Why the sender is too unhealthy to be leader, for example a slow disk. Empty if the sender is healthy. */
   readonly unfitReason: string;
   /**
-   * The version of the member set that the sender uses to count votes, as far as that set is already on the sender's
-   * disk.
+   * The version of the membership list that the sender uses to count votes. A newer version is reported only once it is
+   * on the sender's disk.
    */
   readonly membersVersion: number;
   /**
@@ -49,7 +52,10 @@ export interface MemberReport {
 export interface PollBody {
   readonly type: 'poll';
   readonly pollRound: number;
-  /** The sender's status. Undefined if the sender runs an older version that doesn't include its status in polls. */
+  /**
+   * The sender's status. Undefined if the sender runs an older Synod version, which doesn't include a status in this
+   * request.
+   */
   readonly report?: MemberReport | undefined;
 }
 
@@ -83,8 +89,8 @@ export interface PromisedBody {
   readonly chunkIndex: number;
   readonly chunkCount: number;
   /**
-   * The acceptor knows that all slots up to this one are chosen. Before the candidate proposes anything, it fetches the
-   * chosen entries up to the highest such slot that an acceptor reported.
+   * The acceptor knows that all slots up to this one are chosen. The candidate takes the highest such slot among all
+   * promises. It fetches the chosen entries up to that slot before it proposes anything.
    */
   readonly chosenThroughSlot: Slot;
   /** Slots up to this one are no longer in the acceptor's log. */
@@ -142,9 +148,10 @@ export interface FetchBody {
 export interface FetchedBody {
   readonly type: 'fetched';
   /**
-   * The ballot that the sender has promised. It is at least as high as the ballots at which these entries were chosen.
-   * The receiver must store the entries under this ballot or a higher one, because a lower ballot may have proposed
-   * other values, and one ballot must never have two values for a slot (invariant I3).
+   * The ballot that the sender has promised, which is at least as high as the ballots at which these entries were
+   * chosen. The receiver must store the entries under this ballot or a higher one. A lower ballot may have proposed
+   * other values for these slots. Storing the entries under that ballot would give it two values for one slot, which
+   * invariant I3 forbids.
    */
   readonly ballot: Ballot;
   readonly entries: readonly SlotEntry[];
@@ -169,8 +176,9 @@ export interface ConfirmedBody {
 }
 
 /**
- * Tells a node that it is refused, because its node id is already known with another data directory (invariant I10).
- * `storageId` identifies the refused directory. A node ignores the message if that isn't its own directory.
+ * Tells a node that the sender refuses to work with it. The reason is that the sender already knows the node's id with
+ * a different data directory (invariant I10). `storageId` identifies the refused directory. The receiver ignores the
+ * message if its own directory has a different id.
  */
 export interface RejectedBody {
   readonly type: 'rejected';
@@ -187,8 +195,8 @@ export interface HandOverBody {
 }
 
 /**
- * Announces the group's current member set. It is sent to members that have an older set, and to nodes that aren't
- * members.
+ * Announces the group's current members. This message is sent to members that have an outdated member list, and to
+ * nodes that aren't members.
  */
 export interface MembersBody {
   readonly type: 'members';

@@ -4,8 +4,8 @@ import type { Environment } from './environment.js';
 import type { NodeId, Slot } from './types.js';
 
 /**
- * How long to hold off asking the busy leader for a snapshot, in multiples of `resendAfterMs`. The wait gives other
- * peers time to report that they have a snapshot too.
+ * How long to wait before asking the leader for a snapshot, as a multiple of the message resend interval
+ * (`resendAfterMs`). The leader is busy, so the wait gives other peers time to report that they have a snapshot too.
  */
 const PATIENCE_IN_RESENDS = 2;
 
@@ -39,9 +39,9 @@ export class SnapshotFetch {
   }
 
   /**
-   * Requests a snapshot from one of the peers that have one (`holders`), unless a transfer is already running. The
-   * leader is asked last, because it is the busiest. If the leader is the only known holder, the request is delayed
-   * briefly: a node that has just started may not have heard from its other peers yet.
+   * Requests a snapshot from one of `holders`, the peers known to have one. Does nothing while a transfer is running.
+   * The leader is the busiest node, so it is asked last. If only the leader is known to have a snapshot, the request is
+   * delayed briefly. That gives a node that has just started time to hear from its other peers.
    */
   request(holders: readonly NodeId[]): void {
     const { env, acceptor } = this;
@@ -63,8 +63,8 @@ export class SnapshotFetch {
   }
 
   /**
-   * Installs or discards a snapshot that has arrived. A node that has become leader always discards it, because a
-   * leader recovers its missing slots by running Paxos on them.
+   * Installs or discards a snapshot that has been downloaded. If this node has become leader in the meantime, the
+   * snapshot is always discarded. A leader recovers its missing log slots by running Paxos on them instead.
    */
   onReceived(slot: Slot, leads: boolean): void {
     const { env, acceptor } = this;

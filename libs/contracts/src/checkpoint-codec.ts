@@ -8,7 +8,10 @@ import { parseJsonFrom } from './log-damage.js';
 
 const FORMAT_VERSION = 2;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
-/** The first release's format, which has different keys and values. See `ReleasedCheckpoint` in `@synod/jobs`. */
+/**
+ * The version number of the checkpoint format that Synod 0.1 wrote. Its keys and values differ from the current
+ * format's. `ReleasedCheckpoint` in `@synod/jobs` converts them.
+ */
 const RELEASED_FORMAT_VERSION = 1;
 
 /** A checkpoint record as it is stored on disk and sent to other coordinators. */
@@ -36,8 +39,8 @@ export function isReleasedCheckpointRecord({ bytes }: EncodedRecord): boolean {
 }
 
 /**
- * Throws `unknownRecord` for a format written by a newer version, and `damagedRecord` for undecodable bytes. The state
- * machine validates the value itself when it is restored.
+ * Decodes one checkpoint record. Throws `unknownRecord` for a format written by a newer version, and `damagedRecord`
+ * for undecodable bytes. The decoded value is validated later, when the state machine is restored from it.
  */
 export function decodeStateRecord({ key, bytes }: EncodedRecord): StateRecord {
   const formatVersion = bytes[0];

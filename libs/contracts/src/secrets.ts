@@ -14,7 +14,10 @@ const FILE_NAME = /^\w[\w.-]{0,254}$/;
 const NO_FILE_NAME = 'must name a file in the --secrets directory of agents: letters, digits, "_", "." or "-"';
 const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
 
-/** A rule for a map from variable or header names to secret file names. Returns undefined if the map is empty. */
+/**
+ * Builds a validation rule for a map from environment variable or header names to the names of secret files. The rule
+ * returns undefined for an empty map.
+ */
 export const secretFiles =
   (nameProblem: (name: string) => string | undefined): Rule<Texts | undefined> =>
   (value, violations, prefix, field) => {
@@ -25,8 +28,8 @@ export const secretFiles =
   };
 
 /**
- * A rule for the names of variables or headers that are marked secret. Returns them sorted and without duplicates, or
- * undefined if there are none.
+ * Builds a validation rule for the list of environment variables or headers that a task marks as secret. The rule
+ * returns the names sorted and without duplicates, or undefined for an empty list.
  */
 export const secretNames =
   (nameProblem: (name: string) => string | undefined): Rule<readonly string[] | undefined> =>
@@ -51,8 +54,9 @@ interface NamedValues {
 
 /**
  * Checks that a task's environment variables or headers are consistent with its lists of secret names and secret files.
- * Also rejects a value that is the placeholder shown in place of a secret, because the real value is missing. That
- * check covers values that aren't marked as secret too, because older clients drop the mark.
+ * Also rejects any value that equals the placeholder that API responses show instead of a secret. Such a value was
+ * copied from a response, so the real secret is missing. Values that aren't marked as secret are checked too, because
+ * older clients drop the mark when they copy a job.
  */
 export function checkNamedValues(
   { field, values, marked, files }: NamedValues,

@@ -11,8 +11,8 @@ export interface CronPattern {
    */
   readonly isWildcard: boolean;
   /**
-   * True if a date must match both the day-of-month field and the day-of-week field. As in crontab(5), this is false
-   * when neither field starts with `*`; matching one of the two fields is then enough.
+   * If true, a date must match both the day-of-month field and the day-of-week field. If false, matching one of them is
+   * enough. The value is true when at least one of the two fields starts with `*` (as in crontab(5)) or is `?`.
    */
   readonly bothDays: boolean;
 }
@@ -106,10 +106,10 @@ export function parseCronFields(expression: string): CronPattern {
 }
 
 /**
- * Refuses an expression whose weekday numbers are ambiguous. Quartz and AWS number Sunday as 1, whereas cron numbers it
- * as 0. An expression is taken to come from Quartz or AWS if it has a `?`, or has six fields and a weekday such as
- * `6L`. The `cronInvalid` error shows both interpretations, written with day names. Schedules that are already stored
- * are not affected.
+ * Refuses a cron expression whose weekday numbers are ambiguous. Quartz and AWS number Sunday as 1, whereas cron
+ * numbers it as 0. Two signs suggest that an expression was written for Quartz or AWS: a `?` field, or six fields with
+ * a weekday such as `6L`. The `cronInvalid` error shows both interpretations, written with day names. Schedules that
+ * are already stored are not checked.
  */
 export function refuseForeignWeekdays(expression: string): void {
   const fields = expression.trim().split(/\s+/);
@@ -186,7 +186,7 @@ function lastValue(rules: FieldRules): number {
   return rules === DAY_OF_WEEK ? 6 : rules.maximum;
 }
 
-/** Replaces a leading name with its number: `fri#2` becomes `5#2`. */
+/** Replaces a month or weekday name at the start of `item` with its number. For example, `fri#2` becomes `5#2`. */
 function withNumbers(rules: FieldRules, item: string): string {
   return item.replace(/^[a-z]{3}/, (name) => {
     const place = rules.names.indexOf(name);

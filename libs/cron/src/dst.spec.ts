@@ -190,7 +190,8 @@ const CASES: readonly Case[] = [
     to: '2011-12-31T12:00Z',
     expression: '0 12 * * *',
     due: {
-      // The `cron` rule treats a jump of three hours or more as a clock correction.
+      // The daylight saving rule named `cron` imitates cron(8). It treats a clock jump of three hours or more as a
+      // correction of the clock, not as daylight saving time.
       cron: ['12-29T22:00', '12-30T22:00'],
       once: ['12-29T22:00', '12-30T10:00', '12-30T22:00'],
       skip: ['12-29T22:00', '12-30T22:00'],
@@ -220,7 +221,8 @@ const WALKS: readonly (readonly [zone: string, from: string, days: number])[] = 
   ['Africa/Casablanca', '2026-03-21T00:00Z', 2],
   ['Asia/Kolkata', '2026-03-28T00:00Z', 2],
   ['Pacific/Apia', '2011-12-28T00:00Z', 4],
-  // Jumps of exactly three hours, forward and back: the threshold at which cron assumes a correction.
+  // In this zone the clocks jumped forward and back by exactly three hours. That is the smallest jump that cron(8)
+  // treats as a correction of the clock instead of daylight saving time.
   ['Antarctica/Casey', '2011-10-27T00:00Z', 2],
   ['Antarctica/Casey', '2012-02-21T00:00Z', 2],
   ['Antarctica/Vostok', '2023-12-17T00:00Z', 2],

@@ -58,7 +58,10 @@ function has(field: string, value: number, minimum: number, maximum: number): bo
   });
 }
 
-/** Precomputes a lookup table for each field, because a walk covers hundreds of thousands of minutes. */
+/**
+ * Returns a function that tests whether a minute matches the cron expression. It uses a precomputed lookup table for
+ * each field, because one test checks hundreds of thousands of minutes.
+ */
 function matcherOf(expression: string): (shown: Shown) => boolean {
   const fields = expression.split(' ') as [string, string, string, string, string];
   const table = (field: string, minimum: number, maximum: number): boolean[] =>

@@ -15,14 +15,20 @@ export interface OwnerTable {
   readonly cells: Int32Array;
   /** The number of low hash bits that are not used to index `cells`. */
   readonly lowBits: number;
-  /** A mask of `lowBits` one-bits. */
+  /** A bit mask that selects the lowest `lowBits` bits of a hash. */
   readonly lowOnes: number;
 }
 
-/** Limits a table to 4 MiB, unless the node indexes need more bits. */
+/**
+ * The most hash bits that are normally used to index the lookup table, which limits the table to 4 MiB. A ring with
+ * very many nodes can need more bits.
+ */
 const MAX_TABLE_BITS = 20;
 
-/** A placeholder table that has no answer for any hash. */
+/**
+ * A placeholder lookup table. Every lookup in it returns a negative number, which tells the caller to search the ring
+ * instead.
+ */
 export const NO_TABLE: OwnerTable = { cells: new Int32Array(5).fill(-1), lowBits: 30, lowOnes: 2 ** 30 - 1 };
 
 /**
@@ -33,7 +39,8 @@ export const NO_TABLE: OwnerTable = { cells: new Int32Array(5).fill(-1), lowBits
 export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   const bitsForPoints = Math.min(MAX_TABLE_BITS, 34 - Math.clz32(entries.length / 2));
   const bitsForPlaces = 32 - Math.clz32(places);
-  // A cell must hold a node index plus a sign bit, because a negative cell means "no answer".
+  // A table element (cell) stores a node index in its upper `bits` bits. Those bits must also include a sign bit,
+  // because a negative cell tells the caller to search the ring instead.
   const bits = Math.max(bitsForPoints, bitsForPlaces + 1);
   const lowBits = 32 - bits;
   const lowOnes = 2 ** lowBits - 1;
@@ -55,7 +62,10 @@ export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   return { cells, lowBits, lowOnes };
 }
 
-/** Returns the index of the node that owns `hash`, or a negative number if the table has no answer. */
+/**
+ * Returns the index of the node that owns `hash` on the ring. Returns a negative number if the table can't tell, in
+ * which case the caller must search the ring.
+ */
 export function placeIn({ cells, lowBits, lowOnes }: OwnerTable, hash: number): number {
   const at = hash >>> lowBits;
   // `beyond` is 1 if the hash lies after the ring point stored in `cells[at]`, and 0 otherwise. Arithmetic is faster

@@ -2,15 +2,18 @@
 
 import { assert } from '@synod/base';
 
-/** One node's points on the ring. */
+/** The positions (points) that one node has on the hash ring. */
 export interface PlacedPoints {
   /** The node's index in `Ring.names`. */
   readonly at: number;
-  /** The node's points, in ascending order. */
+  /** The node's positions (points) on the hash ring, in ascending order. */
   readonly points: Uint32Array;
 }
 
-/** Returns pairs of point and node index, sorted by point. Equal points keep the order of `nodes`. */
+/**
+ * Merges the nodes' positions (points) on the hash ring into one flat array of pairs: a point, then the index of its
+ * node. The pairs are sorted by point. Equal points keep the order of `nodes`.
+ */
 export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   const total = nodes.reduce((sum, node) => sum + node.points.length, 0);
   // Pack each point and its node's position in `nodes` into a single number. One numeric sort then orders by point
@@ -48,9 +51,9 @@ export function startsOf(entries: Uint32Array, lowBits: number): Uint32Array {
 }
 
 /**
- * Updates the lookup table from {@link startsOf} in place, after the `changed` points were added to or removed from the
- * ring. Each changed point moves the start position of all later buckets by `step`. This is faster than rebuilding the
- * table.
+ * Updates the lookup table from {@link startsOf} in place, which is faster than rebuilding it. `changed` holds the
+ * points that were added to or removed from the hash ring. For each such point, `step` is added to the table's values
+ * for all higher ranges of hashes.
  */
 export function shiftStarts(starts: Uint32Array, lowBits: number, changed: Uint32Array, step: number): void {
   let bucket = 0;
@@ -84,7 +87,7 @@ export class BlockCopy {
     this.from = end;
   }
 
-  /** Skips the next old entry. */
+  /** Skips the next pair of point and node index in the old array, so that the copy omits that point. */
   skip(): void {
     this.from += 2;
   }
@@ -96,7 +99,10 @@ export class BlockCopy {
   }
 }
 
-/** The first index whose value is at least `value`; the length when there is none. */
+/**
+ * Returns the index of the first element of the sorted array that is at least `value`. Returns the array's length if
+ * there is no such element.
+ */
 export function lowerBound(values: Uint32Array, value: number): number {
   let low = 0;
   let high = values.length;

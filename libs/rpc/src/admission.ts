@@ -11,14 +11,15 @@ import { tlsFilesOf } from './tls-files.js';
 export type CallGuard = (call: CallContext) => void | Promise<void>;
 
 /**
- * Creates a check that admits only callers with one of these roles. A caller whose certificate states another role is
- * always refused. A caller with neither a role nor the cluster key is refused if this server has a cluster key or a
- * role in its own certificate, unless `allowUnidentified` is set.
+ * Creates a check that admits only callers with one of these roles, such as `agent`. A caller's role is stated in its
+ * TLS certificate. A caller with any other role is always refused. A caller without a role is admitted in three cases:
+ * it presents the shared cluster key, `allowUnidentified` is set, or this server itself has no cluster key and no role.
  */
 export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (call: CallContext) => void {
   const key = clusterKeyIn(security);
-  // If this server's certificate states a role, callers must identify themselves too. This is decided once, at startup.
-  // Otherwise a certificate renewal that adds a role would suddenly lock out the peers that have no role yet.
+  // If this server's certificate states a role (such as `coordinator`), callers must identify themselves too. Decide
+  // this once, at startup. Otherwise, renewing the certificate with a role added would suddenly lock out the peers
+  // whose certificates have no role yet.
   const isNamed = usesTls(security) && tlsFilesOf(security).material.own?.identity !== undefined;
   const wanted = roles.join(' or ');
   return ({ identity, metadata }) => {
@@ -52,7 +53,10 @@ export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?
   );
 }
 
-/** Refuses a caller whose claimed name doesn't match its certificate. A caller without an identity may use any name. */
+/**
+ * Throws if the caller's certificate doesn't allow it to act as the process called `name`. A caller that has no Synod
+ * identity (role and name) in a certificate may use any name.
+ */
 export function checkCallerName(name: string, { identity }: Pick<CallContext, 'identity'>): void {
   if (identity === undefined || mayActAs(identity, name)) return;
   const message = `The caller says it is ${JSON.stringify(name)}, and its certificate is that of the ${identity.role} ${JSON.stringify(identity.name)}.`;

@@ -37,7 +37,7 @@ describe('health and reflection', () => {
     const client = bench.keep(new Reflection(address, credentials.createInsecure()));
     const stream = (client['info'] as () => ClientDuplexStream<Buffer, Buffer>).call(client);
     const answer = new Promise<Buffer>((resolve, reject) => stream.once('data', resolve).once('error', reject));
-    // ServerReflectionRequest { file_containing_symbol: "synod.v1.AttemptEnd" }
+    // Encode this protobuf request by hand: ServerReflectionRequest { file_containing_symbol: "synod.v1.AttemptEnd" }.
     const symbol = Buffer.from('synod.v1.AttemptEnd');
     stream.write(Buffer.concat([Buffer.from([0x22, symbol.length]), symbol]));
     const text = (await answer).toString('latin1');

@@ -113,7 +113,8 @@ class GrpcServer implements RpcServer {
     }
     const { host, port } = parseAddress(address);
     const credentials = serverCredentials(address, this.#options.security);
-    // grpc-js would try all addresses of `localhost` and succeed if any binds, which hides a port conflict.
+    // Bind `localhost` as 127.0.0.1. Given the name, grpc-js would try each of its addresses and succeed if any one
+    // binds. That would hide a port conflict on the other address.
     const bindHost = host.toLowerCase() === 'localhost' ? '127.0.0.1' : host;
     const bound = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync(formatAddress({ host: bindHost, port }), credentials, (error, boundPort) => {
@@ -142,13 +143,15 @@ class GrpcServer implements RpcServer {
 
   #shutDown(graceMs: number): Promise<void> {
     for (const name of this.#healthNames) this.#health.setStatus(name, 'NOT_SERVING');
-    // Close the connections with `drain`. `forceShutdown` can't be used: with channelz turned off, grpc-js 1.14 doesn't
-    // close any connections there, so open streams would keep the server up forever. Call `drain` before `tryShutdown`,
-    // because `drain` skips connections that are already closing.
+    // Close the connections with grpc-js's `drain`, and not with `forceShutdown`. This server turns off gRPC's
+    // debugging statistics (channelz), and in grpc-js 1.14 `forceShutdown` then closes no connections. Open streams
+    // would keep the server running forever. Call `drain` before `tryShutdown`, because `drain` skips connections that
+    // are already closing.
     const drain = (afterMs: number) => this.#boundAddresses.forEach((address) => this.#server.drain(address, afterMs));
     drain(graceMs);
     return new Promise((resolve) => {
-      // Call `drain` repeatedly, because it misses connections that are still in their handshake.
+      // Close the remaining connections repeatedly. One call of grpc-js's `drain` isn't enough, because it misses
+      // connections that are still in their handshake.
       const sweep = () => {
         drain(0);
         timer = setTimeout(sweep, SWEEP_INTERVAL_MS);

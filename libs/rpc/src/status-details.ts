@@ -9,8 +9,8 @@ const DETAILS_KEY = 'grpc-status-details-bin';
 const DOMAIN = 'synod';
 const TYPE_PREFIX = 'type.googleapis.com/google.rpc.';
 /**
- * The size limit of an error's message. It is sent twice: in the details, and in the `grpc-message` header, where
- * percent-encoding can triple its size.
+ * The size limit of an error's message text, which must fit in the gRPC trailers twice. One copy is in the error
+ * details. The other is in the `grpc-message` header, where percent-encoding can triple its size.
  */
 const MAX_MESSAGE_TEXT_BYTES = 1_000;
 
@@ -22,8 +22,8 @@ export interface EncodedStatus {
 }
 
 /**
- * Encodes a description as google.rpc.Status with ErrorInfo, BadRequest and RetryInfo. Metadata and violations that
- * don't fit into the trailers are left out.
+ * Encodes an error description as a google.rpc.Status, with details of the types ErrorInfo, BadRequest and RetryInfo.
+ * The size of gRPC trailers is limited, so metadata entries and field violations that don't fit are left out.
  */
 export function encodeStatus(description: StatusDescription): EncodedStatus {
   const messages = statusMessages();
@@ -53,13 +53,17 @@ export function encodeStatus(description: StatusDescription): EncodedStatus {
 }
 
 /**
- * The bytes that one entry in a google.rpc.Status's `details` needs beyond its content, for its type URL and lengths.
+ * The encoding overhead, in bytes, of one entry in the `details` of a google.rpc.Status. It covers the entry's type URL
+ * and length prefixes.
  */
 const DETAIL_BYTES = 64;
 /** The bytes that protobuf adds when it encodes one pair of strings, such as a metadata key and its value. */
 const PAIR_BYTES = 16;
 
-/** How many bytes of error details still fit into the gRPC trailers next to this message, allowing for base64. */
+/**
+ * Returns how many bytes of error details fit in the gRPC trailers beside this error message. The result accounts for
+ * the details being sent as base64.
+ */
 function roomBeside(message: string): number {
   const header = encodeURI(message).length;
   return ((MAX_ERROR_TRAILERS_BYTES - header) * 3) / 4 - Buffer.byteLength(message);

@@ -35,8 +35,9 @@ export class Reservations {
   }
 
   /**
-   * Releases what a proposed job assignment had reserved. Does nothing if the job's current reservation belongs to a
-   * different proposal. That happens when the result of a proposal from an earlier leadership arrives late.
+   * Releases what a proposed job assignment had reserved. Does nothing if the job is now reserved by a different
+   * proposal. That can happen when this node loses and regains leadership, and the result of its old proposal arrives
+   * late.
    */
   free(settled: ProposedAssignment): void {
     const reserved = this.byJob.get(settled.jobId);

@@ -20,15 +20,15 @@ const MAX_STRATEGIES = 64;
 const OTHERS_SCORED = 3;
 
 /**
- * The workers that meet one set of job requirements, together with the placement strategies that choose among those
- * workers. The list of workers is cached until a worker joins, leaves, changes its description, or is cordoned, drained
- * or reactivated. In each planning pass, a strategy is set up only when the first job needs it.
+ * The workers that meet one set of job requirements, and the placement strategies that choose among those workers. The
+ * list of workers is cached. It is rebuilt when a worker joins, leaves, changes its description, or starts or stops
+ * accepting jobs. Each time the leader plans assignments, a strategy is set up only when a job first needs it.
  */
 export class WorkerPool {
   private workersRevision = -1;
   /**
-   * The indexes, in ascending order, of the online workers that meet the pool's job requirements and are neither
-   * cordoned nor draining.
+   * The indexes, in ascending order, of the workers that are online, accept new jobs, and meet this pool's job
+   * requirements.
    */
   private fitting: readonly number[] = [];
   private readonly strategies = new Map<string, KeptStrategy>();
@@ -68,7 +68,10 @@ export class WorkerPool {
     return workerIndex;
   }
 
-  /** Scores the chosen worker and the least loaded alternatives. Call it before adding the job to the worker's load. */
+  /**
+   * Computes scores for the chosen worker and for the least loaded other workers, to explain the choice to users. Call
+   * this before the job is added to the chosen worker's load.
+   */
   scores(round: PlanRound, chosen: number): Omit<WorkerChoice, 'policy'> {
     const narrowed = this.narrowed(round);
     const others = this.fitting.filter((workerIndex) => workerIndex !== chosen && isFree(narrowed, workerIndex));
@@ -105,7 +108,10 @@ export class WorkerPool {
     return kept.strategy;
   }
 
-  /** Bounds the strategy cache, which could otherwise grow forever because jobs can have arbitrary options. */
+  /**
+   * Keeps the cache of placement strategies small by dropping unused ones. Each combination of placement options gets
+   * its own strategy, so the cache could otherwise grow forever.
+   */
   private dropUnused(): void {
     if (this.strategies.size < MAX_STRATEGIES) return;
     for (const [key, { roundNumber }] of this.strategies) {

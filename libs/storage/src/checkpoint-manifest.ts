@@ -4,10 +4,15 @@ import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 /** Whether the stored checkpoint is usable: `whole` if it is complete, and `discarded` if it must not be used. */
 export type CheckpointPhase = 'whole' | 'discarded';
 
-/** Which of two alternating LMDB trees holds the current checkpoint. A replacement is built in the other tree. */
+/**
+ * Says which of two LMDB databases holds the current checkpoint. A replacement checkpoint is built in the other
+ * database, and then the two swap roles.
+ */
 export type CheckpointSide = 0 | 1;
 
-/** The record that describes the checkpoint and allows its other records to be verified. */
+/**
+ * A checkpoint's metadata record. It is used to verify that the checkpoint's data records are complete and undamaged.
+ */
 export interface CheckpointManifest {
   readonly phase: CheckpointPhase;
   readonly side: CheckpointSide;
@@ -24,7 +29,10 @@ export interface CheckpointManifest {
 
 const VERSION = 2;
 const PHASES: readonly CheckpointPhase[] = ['whole', 'discarded'];
-/** The bit offset of the manifest's `side` field within the byte that it shares with the `phase` field. */
+/**
+ * The checkpoint's metadata record stores its `phase` and `side` fields in one byte. This is the bit offset of `side`
+ * in that byte.
+ */
 const SIDE_SHIFT = 4;
 /**
  * The size of the manifest's fixed-length header: checksum (4 bytes), version (1), `phase` and `side` (1), `slot` (8),

@@ -4,7 +4,10 @@ export interface GroupCommitOptions<Item> {
   readonly directory: string;
   /** Makes the items durable, in order, as one transaction; resolves after the flush. */
   readonly commit: (items: readonly Item[]) => Promise<void>;
-  /** Called once, when a commit has failed: see {@link killOwnProcess}. */
+  /**
+   * Called once, when a commit has failed. The process must not continue after that; {@link killOwnProcess} explains
+   * why.
+   */
   readonly onFatal: (error: Error) => void;
   readonly monotonicMs: () => number;
   /** The maximum number of queued items. Further submissions are refused. */
@@ -82,8 +85,8 @@ export class GroupCommit<Item> {
 
   async #run(): Promise<void> {
     this.#scheduled = false;
-    // `splice` empties the queue array, which lets its items be freed early. If the array were replaced instead, the
-    // discarded array would keep its items alive until V8's next full garbage collection.
+    // Move the items out with `splice`, instead of replacing the queue with a new array. A discarded array would keep
+    // its items in memory until V8's next full garbage collection.
     this.#running = this.#queue.splice(0);
     const startedMs = this.options.monotonicMs();
     try {

@@ -40,15 +40,19 @@ export function rowOf(slot: number): number {
 }
 
 /**
- * Builds the database key of an index row. Each row covers a fixed range of log slots, and `row` is the index of that
- * range. Several writes can add a row for the same range, so `first` (the key of the first block written) keeps their
- * keys apart. Keys sort by `row`, then by `first`.
+ * Builds the database key of a row in the job history's index. Each row lists the jobs that were submitted in one fixed
+ * range of log slots, and `row` is the index of that range. Several writes can each add a row for the same range. To
+ * keep those rows apart, the key also contains `first`, the key of the first block of jobs in the write. Keys sort by
+ * `row`, then by `first`.
  */
 export function rowKey(row: number, first: Buffer): Buffer {
   return Buffer.concat([uint64Key(row), first]);
 }
 
-/** Builds the index rows for these blocks, keyed by row number. */
+/**
+ * Builds the index rows that map each job in these history blocks to its block. Each row covers one range of log slots,
+ * and the result is keyed by the index of that range.
+ */
 export function indexRows(blocks: readonly HistoryBlock[]): ReadonlyMap<number, Buffer> {
   const rows = new Map<number, number[]>();
   for (const { slot, part, jobs } of blocks) {
@@ -76,7 +80,7 @@ function encode(entries: readonly number[]): Buffer {
   return row;
 }
 
-/** Yields the blocks that this index row lists for the job, newest first. */
+/** Yields the keys of the history blocks that contain this job according to the index row, newest first. */
 export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
   const place = placeIn(job);
   for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
@@ -95,7 +99,10 @@ export function addNewest(jobs: Map<number, BlockKey>, row: Buffer): void {
   }
 }
 
-/** Lists the jobs that {@link addNewest} collected for one row number, newest first. */
+/**
+ * Lists the jobs in `jobs`, newest first, each with the storage block that holds its record. `jobs` is the map that
+ * {@link addNewest} filled. `row` is the index of the range of log slots in which those jobs were submitted.
+ */
 export function newestFirst(row: number, jobs: ReadonlyMap<number, BlockKey>): (JobPlace & { block: BlockKey })[] {
   return [...jobs]
     .sort(([left], [right]) => right - left)

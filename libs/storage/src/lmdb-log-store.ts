@@ -35,7 +35,10 @@ import { StorageError, storeClosed } from './storage-error.js';
 export interface OpenLogStoreOptions {
   /** The node's data directory. The log is stored in its subdirectory `log`. */
   readonly directory: string;
-  /** Supplies the identity to store in a new log. Not called for an existing log. Its `formatVersion` is ignored. */
+  /**
+   * Returns the identity to store in a new log. The function is not called for an existing log. The `formatVersion` in
+   * its result is ignored.
+   */
   readonly identityIfNew: () => LogIdentity;
   /** The initial size of LMDB's memory map, which grows automatically. Default 1 GiB. */
   readonly mapSizeBytes?: number;
@@ -45,8 +48,9 @@ export interface OpenLogStoreOptions {
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
   /**
-   * A lower bound for the node's restart number (its incarnation). Pass the wall time in milliseconds to keep the
-   * number above every value that peers have seen, even after the disk was replaced or rolled back. Default 1.
+   * A lower bound for the node's incarnation, a number that must increase with each restart. Pass the wall time in
+   * milliseconds. The incarnation then exceeds every value that peers have seen, even after the disk was replaced or
+   * rolled back. Default 1.
    */
   readonly leastIncarnation?: number;
 }
@@ -117,9 +121,15 @@ class LmdbLogStore implements LogStore {
    * being correct, so this is false if the log was found damaged at startup.
    */
   readonly #mayAppend: boolean;
-  /** The log's metadata record (the manifest). Each commit writes an updated copy, and then replaces this field. */
+  /**
+   * The record that holds the log's metadata. Each commit writes an updated copy to disk, and then stores that copy in
+   * this field.
+   */
   #manifest: Manifest;
-  /** The highest Paxos ballot promised. Like the next three fields, it includes writes that are not yet on disk. */
+  /**
+   * The highest Paxos ballot that this node has promised. This field and the three below it are updated before the
+   * corresponding write reaches the disk.
+   */
   #promised: Ballot;
   #chosenThroughSlot: Slot;
   #trimmedThroughSlot: Slot;
@@ -129,7 +139,10 @@ class LmdbLogStore implements LogStore {
    * The counts reveal a node whose disk was replaced with an older copy.
    */
   readonly #found: { readonly flushes: number; readonly heardFlushes: ReadonlyMap<string, number> };
-  /** Set by `recover`: all slots up to this one must be treated as deleted. The next commit saves that to disk. */
+  /**
+   * All log slots up to this one must be treated as deleted, as `recover` found at startup. The next commit records the
+   * deletion on disk.
+   */
   #recoveredTrim: Slot = 0;
   #isClosed = false;
 
@@ -160,8 +173,8 @@ class LmdbLogStore implements LogStore {
   }
 
   /**
-   * Saves to disk the node's incremented restart number, and which log slots were found damaged at startup. This must
-   * finish before the node sends its first message.
+   * Saves two things to disk: the number that identifies this start of the node (its incarnation), and the log slots
+   * that were found damaged at startup. This must finish before the node sends its first message.
    */
   async start(): Promise<void> {
     await this.#commits.submit(NOTHING);
@@ -302,8 +315,8 @@ class LmdbLogStore implements LogStore {
   /** Schedules another commit, to delete more of the obsolete entries. Each commit deletes only a limited number. */
   #collectMore(): void {
     this.#commits.submit(NOTHING).catch((error: unknown) => {
-      // A StorageError is safe to ignore here. If the commit was only refused, a later commit deletes the entries. If
-      // the commit itself failed, `onFatal` has already been called.
+      // A StorageError is safe to ignore here. If the commit was refused before it started, a later commit deletes the
+      // obsolete entries. If writing to disk failed, `onFatal` has already been called.
       if (!(error instanceof StorageError)) throw error;
     });
   }
@@ -325,7 +338,10 @@ interface Merged {
   readonly heard: Buffer | undefined;
 }
 
-/** Merges appends into one. Later writes replace earlier ones, and entries for already deleted slots are dropped. */
+/**
+ * Merges several pending `append` calls into one set of writes. A later write to a slot replaces an earlier one.
+ * Entries for slots that are already deleted are dropped.
+ */
 function merge(appends: readonly PendingAppend[], trimmedBefore: Slot): Merged {
   const entries = new Map<Slot, EncodedEntry>();
   let { promised, trimmedThroughSlot, peers, heard } = { ...NOTHING, trimmedThroughSlot: trimmedBefore };

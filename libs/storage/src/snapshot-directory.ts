@@ -29,7 +29,7 @@ export interface SnapshotDirectoryOptions {
 }
 
 export interface WantedSnapshot {
-  /** The snapshot's slot must be above this slot. */
+  /** Only a snapshot that was taken at a log slot higher than this one is acceptable. */
   readonly aboveSlot: Slot;
   /**
    * The id of a snapshot that the requesting peer has partly downloaded. If that snapshot still exists, it is served
@@ -82,8 +82,9 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Returns a snapshot to serve, creating one if none is suitable. The caller must close it. Returns undefined if the
-   * checkpoint is not above `aboveSlot`. Rejects like {@link writeSnapshot}.
+   * Returns a snapshot to send to a peer, and creates one if no existing snapshot is suitable. The caller must close
+   * the returned reader. Returns undefined if this node's checkpoint is at or below `aboveSlot`, and so is too old for
+   * the peer. Rejects with the same errors as {@link writeSnapshot}.
    */
   async latest({ aboveSlot, resumeId }: WantedSnapshot): Promise<SnapshotReader | undefined> {
     // Try twice. The first try may join a snapshot creation that another caller started earlier, and that snapshot may
@@ -106,9 +107,9 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Starts downloading `offer`, or resumes an earlier download of it, even from before a restart. If it was fully
-   * received already, all its chunks are reused. Any other incoming or received snapshot is deleted. Rejects with
-   * `snapshotDamaged` if the offer is invalid or from another cluster or group.
+   * Starts downloading the snapshot that a peer has offered. An earlier download of the same snapshot is resumed, even
+   * after a restart, and even if it was already complete. Any other downloaded or partly downloaded snapshot is
+   * deleted. Rejects with `snapshotDamaged` if the offer is invalid or comes from another cluster or group.
    */
   async receive(offer: SnapshotOffer): Promise<IncomingSnapshot> {
     if (this.#isClosed) throw storeClosed();
@@ -129,7 +130,10 @@ export class SnapshotDirectory {
     return this.#tryOpen(RECEIVED);
   }
 
-  /** Deletes the incoming or received snapshot, once it is installed or no longer needed. */
+  /**
+   * Deletes the snapshot that was fully or partly downloaded from a peer. Call this once the snapshot is installed or
+   * no longer needed.
+   */
   async discardIncoming(): Promise<void> {
     await this.#incoming?.close();
     this.#incoming = undefined;

@@ -4,7 +4,7 @@ export type TaskStoreFacts =
   | { readonly code: 'blobTooLarge'; readonly name: string; readonly maxBytes: number }
   | { readonly code: 'recordTooLarge'; readonly jobId: string; readonly bytes: number; readonly maxBytes: number }
   | { readonly code: 'invalidArgument'; readonly argument: string; readonly requirement: string }
-  /** The value stored under this name can't be read. Put it again or delete it. */
+  /** The value stored under this name is damaged and can't be read. To recover, store the value again or delete it. */
   | { readonly code: 'damaged'; readonly name: string }
   /** Too many bytes are waiting to be written. */
   | { readonly code: 'overloaded'; readonly maxQueuedBytes: number }

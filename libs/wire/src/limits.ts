@@ -30,7 +30,10 @@ export const STEPS_MAX = 10_000;
 export const NEEDS_MAX = 100_000;
 export const STEP_NAME_MAX_CHARACTERS = 64;
 export const ARRAY_MAX_SIZE = 1_000_000;
-/** A job may request at most this many resources, and may have at most this many constraints. */
+/**
+ * The most named resources that a job may request. The same limit applies to the number of the job's constraints on
+ * worker labels.
+ */
 export const DEMANDS_MAX = 16;
 export const GPUS_MAX = 1_024;
 
@@ -96,18 +99,21 @@ export const REDIRECTS_MAX = 20;
 /** The maximum jitter: the extra delay that a schedule may add to each scheduled run. */
 export const JITTER_MAX_MS = 86_400_000;
 
-/** The longest time for which attempts on a draining worker may run before they are evicted. */
+/**
+ * The longest deadline that may be set when a worker is drained (emptied of jobs). Attempts that still run at the
+ * deadline are stopped, and run again elsewhere.
+ */
 export const EVICT_AFTER_MAX_MS = 366 * 86_400_000;
 
 /**
- * The range and default of `lostAfterMs`, which is how long a worker may miss heartbeats before its attempts count as
- * lost.
+ * The lowest allowed `lostAfterMs`. That job setting is how long a worker may miss heartbeats before the job's attempt
+ * counts as lost.
  */
 export const LOST_AFTER_MIN_MS = 3_000;
 export const LOST_AFTER_MAX_MS = 86_400_000;
 export const LOST_AFTER_DEFAULT_MS = 10_000;
 
-/** The maximum and default grace period between SIGTERM and SIGKILL. */
+/** The longest grace period that a job may have between SIGTERM and SIGKILL. */
 export const KILL_GRACE_MAX_MS = 3_600_000;
 export const KILL_GRACE_DEFAULT_MS = 5_000;
 
@@ -116,11 +122,14 @@ export const TIMEOUT_MAX_MS = 2_147_483_647;
 
 /** A job's priority ranges from -PRIORITY_MAX to PRIORITY_MAX. */
 export const PRIORITY_MAX = 1_000;
-/** The maximum time by which a job may be delayed. It is also the highest timeout for waiting to start. */
+/**
+ * The longest time by which a job's start may be delayed. The same limit applies to the timeout after which a job that
+ * hasn't started expires.
+ */
 export const DELAY_MAX_MS = 366 * 86_400_000;
 export const LIMIT_KEY_MAX_CHARACTERS = 256;
 
-/** The limits and defaults of a retry policy. */
+/** The highest number of attempts that a retry policy may allow. */
 export const RETRY_ATTEMPTS_MAX = 1_000;
 export const RETRY_ATTEMPTS_DEFAULT = 3;
 export const BACKOFF_INITIAL_MAX_MS = 86_400_000;
@@ -133,18 +142,21 @@ export const NOT_RETRIED_ERRORS_MAX = 64;
 export const ERROR_TYPE_MAX_CHARACTERS = 128;
 
 /**
- * The limits for a job that is submitted because another job failed (`onFailure`). They are one lower than the normal
- * limits, because Synod adds a label, variable or header with the failed job's id.
+ * The most labels on an `onFailure` job, which is submitted when another job fails. Synod adds one label with the
+ * failed job's id, so this limit is one below the normal limit. The two limits below do the same for environment
+ * variables and headers.
  */
 export const ON_FAILURE_LABELS_MAX = LABELS_MAX - 1;
 export const ON_FAILURE_ENV_MAX = ENV_MAX - 1;
 export const ON_FAILURE_HEADERS_MAX = HTTP_HEADERS_MAX - 1;
 
-/** The bounds of an idempotency key's lifetime. */
+/** The shortest time for which a client may ask the cluster to remember an idempotency key. */
 export const KEY_LIFETIME_MIN_MS = 1_000;
 export const KEY_LIFETIME_MAX_MS = 7 * 86_400_000;
 
-/** The maximum values of a queue's settings. */
+/**
+ * The highest allowed value of a queue's `maxRunning` setting, which limits how many of the queue's jobs run at once.
+ */
 export const MAX_RUNNING_MAX = 1_000_000;
 export const MAX_RUNNING_PER_KEY_MAX = 10_000;
 export const RATE_TOKENS_MAX = 1_000_000;
@@ -158,26 +170,30 @@ export const LOST_ATTEMPTS_DEFAULT = 10;
 /** The maximum number of concurrent attempts on one worker. */
 export const CAPACITY_MAX = 10_000;
 /**
- * The maximum number of attempts that a worker lists when it connects. It lists those that are running or have
- * unacknowledged reports.
+ * The maximum number of attempts that a worker may list when it connects to a coordinator. The worker lists each
+ * attempt that is running, or whose report the cluster has not acknowledged yet.
  */
 export const HELD_MAX = 20_000;
-/** The maximum number of attempt reports in one message. */
+/** The maximum number of reports about attempts that a worker may send in one message. */
 export const REPORTS_MAX = 10_000;
 
-/** The range and default of how long a node stays registered without renewing its registration. */
+/**
+ * The shortest allowed lifetime (TTL) of a node's registration. A node that doesn't renew its registration within the
+ * lifetime is removed.
+ */
 export const NODE_TTL_MIN_MS = 1_000;
 export const NODE_TTL_MAX_MS = 3_600_000;
 export const NODE_TTL_DEFAULT_MS = 10_000;
 
 /** The maximum number of jobs in one page of ListJobs. */
 export const PAGE_MAX_JOBS = 1_000;
-/** The maximum number of jobs that one bulk action changes. */
+/** The maximum number of jobs that one bulk request, such as cancelling all jobs that match a filter, may change. */
 export const BULK_MAX_JOBS = 10_000;
 /** The maximum number of output lines in one response. */
 export const LINES_MAX = 10_000;
 /**
- * A log request with `ends_only` returns only the end of each output stream. This is how many bytes of each it gets.
+ * How many bytes of stdout, and of stderr, a log request returns if it sets `ends_only` to ask for just the end of the
+ * output.
  */
 export const LOG_END_BYTES = 128 * 1024;
 /** The `error_type` of an attempt that succeeded, but whose worker could not keep all of its output. */
@@ -199,7 +215,7 @@ export const VIOLATIONS_MAX = 20;
  */
 export const RECENT_LOSS_MS = 24 * 3_600_000;
 
-/** The maximum number of queues that one token can be restricted to. */
+/** The maximum number of queues that one access token can be restricted to. */
 export const TOKEN_MAX_QUEUES = 100;
 /** The maximum lifetime of an access token: ten years. */
 export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
@@ -208,8 +224,9 @@ export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
 export const SECRETS_MAX = 64;
 
 /**
- * A marker that makes a coordinator without support for secrets reject a job that has secrets. Clients add it to the
- * job's required worker labels. A newer coordinator removes it. An older one finds the label's name invalid, and
- * rejects the job. Without the marker, it would expose the secret values and run the job without its secret files.
+ * A label name that stops older coordinators from accepting a job with secrets. They don't support secrets, so they
+ * would expose the secret values and run the job without its secret files. Clients add this label to the job's required
+ * worker labels. An older coordinator finds the name invalid and rejects the job. A newer coordinator just removes the
+ * label.
  */
 export const NEEDS_SECRETS_LABEL = '!secrets';

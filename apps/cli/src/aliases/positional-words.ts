@@ -38,8 +38,8 @@ function optionsCalled(root: Command, flag: string): Option[] {
 }
 
 /**
- * Whether the `next` word is this option's value. If the value is optional, the word must start with a digit, because
- * every optional value in this CLI is a duration.
+ * Whether the `next` word on the command line is this option's value. For an option whose value is optional, the word
+ * counts only if it starts with a digit. That works because every optional value in this CLI is a duration.
  */
 function takes({ required, optional }: Option, next: string): boolean {
   return required || (optional && /^\d/.test(next));

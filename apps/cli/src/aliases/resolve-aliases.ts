@@ -32,7 +32,7 @@ function ownCommand(root: Command, words: readonly string[]): CommandMatch | und
   return commands.length > 0 || (registeredArguments.length === 0 && words.length > own.used) ? undefined : own;
 }
 
-/** Builds a match from the leading words, which may name a command or only a command group. */
+/** Finds the command, or group of commands such as `job`, that the first words of the command line name. */
 function firstWords(root: Command, words: readonly string[]): CommandMatch {
   const path = commandPath(root, words);
   return { canonical: path.join(' '), used: path.length, isSuggestion: false };

@@ -95,9 +95,9 @@ async function printChunk(
 }
 
 /**
- * Returns a notice that the job's output before this chunk is no longer stored. If the chunk's position is 0, the chunk
- * is the short excerpt from the end of the output that is saved with the job. The number of missing bytes is then
- * unknown.
+ * Returns a notice that the job's output before this chunk is no longer stored. The notice normally says how many bytes
+ * are missing. That number is unknown if the chunk's position is 0. Such a chunk is the short excerpt from the end of
+ * the output that is saved in the job's record.
  */
 export function goneText({ position, stream }: LogChunk): string {
   return position === 0

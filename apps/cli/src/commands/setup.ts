@@ -9,7 +9,8 @@ import { NAME_HELP } from '../tls/tls-subject.js';
 const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/synod-coordinator | synod login --config ${ADMIN_CONFIG}`;
 
 /**
- * Adds `synod setup`, which gets a certificate, writes the configuration and starts a service in one command per host.
+ * Adds the command `synod setup`, which is run once on each host. It gets a certificate for the host, writes the
+ * configuration and starts a service.
  */
 export function addSetupCommand(root: UsageCommand, session: CliSession): void {
   const setup = root

@@ -9,7 +9,10 @@ import { portsOf, type DevOptions, type PlannedProcess } from './plan.js';
 const CONSUL_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 20;
 
-/** Returns the path of the bundle that a process runs. @throws CliError `buildMissing` */
+/**
+ * Returns the path of the built script (`main.cjs`) that a process of `synod dev` runs. Throws CliError `buildMissing`
+ * if the script doesn't exist.
+ */
 export function mainOf({ app }: PlannedProcess, appsDir: string): string {
   const main = join(appsDir, app, 'main.cjs');
   if (existsSync(main)) return main;
@@ -17,8 +20,8 @@ export function mainOf({ app }: PlannedProcess, appsDir: string): string {
 }
 
 /**
- * Waits for the processes of a killed `synod dev` to exit. They do so on their own, but hold their ports and
- * directories until then. @throws CliError `leftovers` if some still run after `withinMs`
+ * Waits for the child processes of a killed `synod dev` to exit. They exit by themselves, but until then their ports
+ * and directories can't be reused. Throws CliError `leftovers` if any is still running after `withinMs`.
  */
 export async function awaitLeftovers(files: DevFiles, withinMs: number, signal: AbortSignal): Promise<void> {
   const giveUpAtMs = Date.now() + withinMs;
@@ -57,7 +60,10 @@ function bindProblem(port: number): Promise<string | undefined> {
   });
 }
 
-/** Checks that Consul is reachable, if it is the node store. @throws CliError `consulMissing` */
+/**
+ * Checks that Consul is reachable, if the options select Consul for service discovery. Throws CliError `consulMissing`
+ * if it is not.
+ */
 export async function checkConsul({ nodeStore, consul }: DevOptions): Promise<void> {
   if (nodeStore !== 'consul') return;
   const problem = await consulProblem(consul);

@@ -6,8 +6,8 @@ import type { Fields } from './fields.js';
 // The inverse of `tasks.ts`: serializes a job's task in the shortest job-file form that loses nothing.
 
 /**
- * Whether this version of the CLI understands the job's type of task. An unknown type, from a newer server, is decoded
- * as an `exec` task with an empty command, so that is what this function looks for.
+ * Whether this version of the CLI understands the type of the job's task. A newer server may send a type that this CLI
+ * doesn't know. Such a task is decoded as an `exec` task with an empty command.
  */
 export function isKnown({ exec, onFailure }: JobSpec): boolean {
   return exec?.command !== '' && (onFailure === undefined || isKnown(onFailure));

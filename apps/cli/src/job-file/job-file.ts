@@ -43,7 +43,10 @@ const JOB_KEYS: readonly string[] = [
   ...STEP_KEYS,
 ];
 
-/** The top-level keys of a job file that configure the workflow as a whole, if the file's `jobs` are workflow steps. */
+/**
+ * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
+ * a workflow.
+ */
 const WORKFLOW_KEYS: readonly string[] = [
   'name',
   'queue',
@@ -66,9 +69,9 @@ export interface JobFile {
   readonly schedules: readonly ScheduleOfFile[];
   readonly notifications: readonly NotificationOfFile[];
   readonly jobs: readonly JobSpec[];
-  /** The location of each job, such as `jobs.yaml:7: job 2`. */
+  /** Where each job is defined in the file, for error messages. An example is `jobs.yaml:7: job 2`. */
   readonly places: readonly FilePlace[];
-  /** The idempotency key for all jobs of the file together. */
+  /** One idempotency key that covers the submission of all jobs in the file. */
   readonly idempotencyKey: string | undefined;
   readonly idempotencyKeyLifetimeMs: number | undefined;
 }
@@ -160,8 +163,8 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
 }
 
 /**
- * Parses all of a job's fields except `exec`, `http` and `handler`. `name` becomes a label, unless the job is a
- * workflow step.
+ * Parses a job's options, which are all of its fields except the task (`exec`, `http` or `handler`). The field `name`
+ * is stored as a label on the job, except for workflow steps.
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, ...options } = job;
@@ -202,8 +205,8 @@ function refuseTooMany(count: number, name: string): void {
 }
 
 /**
- * Counts the jobs in a JSON file, or returns 0 for any other text. This lets an oversized generated file fail fast,
- * because the YAML parser would take seconds to read it.
+ * Counts the jobs in a JSON job file, or returns 0 if the text isn't JSON. The count lets the CLI reject a file with
+ * too many jobs quickly. The YAML parser would take seconds to read such a file.
  */
 function jobsInJson(text: string): number {
   try {

@@ -14,8 +14,8 @@ export function toYaml(value: unknown): string {
 }
 
 /**
- * Serializes a value as YAML that parses back to the same value. With the tag `binary`, bytes are written as
- * `!!binary`.
+ * Serializes a value as YAML that parses back to the same value. If `customTags` contains `binary`, bytes are written
+ * as YAML's `!!binary`.
  */
 export function yamlText(value: unknown, customTags: 'binary'[] = []): string {
   const document = new Document(value, { customTags, aliasDuplicateObjects: false });

@@ -101,7 +101,10 @@ export function addRulesFlags(command: Command): void {
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
 }
 
-/** Converts the timing flags to a schedule's timing. Returns undefined if neither `--cron` nor `--every` is given. */
+/**
+ * Converts `--cron` or `--every`, and their related flags, to the setting that says when a schedule is due. Returns
+ * undefined if neither flag is given.
+ */
 export function timingOf({
   cron,
   timeZone,
@@ -133,8 +136,9 @@ export function rulesOf(flags: RulesFlags) {
 }
 
 /**
- * Returns warnings for ambiguous `--from` and `--until` values. Such a value is read in this machine's time zone, but
- * the user may have meant the schedule's time zone. There is a warning only if the two readings differ.
+ * Returns warnings for `--from` and `--until` values whose time zone is ambiguous. The CLI interprets these values in
+ * this machine's time zone, but the user may have meant the schedule's time zone. A value gets a warning only if the
+ * two zones give different times.
  */
 export function doubtfulBounds({ timeZone, from, until }: TimingFlags & RulesFlags): readonly string[] {
   if (timeZone === undefined) return [];

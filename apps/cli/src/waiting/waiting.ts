@@ -35,7 +35,7 @@ async function reportStatus(
   let lastReported: string | undefined;
   for (let pauseMs = session.io.quietMs; ; pauseMs = Math.min(pauseMs * 2, LONGEST_PAUSE_MS)) {
     await pause(pauseMs, over);
-    // Ignore a failed poll: the session already reports outages, and the next poll may succeed.
+    // Ignore a failed poll. The CLI reports an unreachable cluster elsewhere, and the next poll may succeed.
     const text = await poll().catch(() => undefined);
     if (isOver) return;
     if (text !== undefined && text !== lastReported) session.note((lastReported = text));
@@ -43,8 +43,8 @@ async function reportStatus(
 }
 
 /**
- * Returns a status line for a job. Returns undefined if the job has finished, or if it is running and `isSeen` says
- * that the user already sees its output.
+ * Returns a line that describes a job's status to a waiting user. Returns undefined if the job has finished. Also
+ * returns undefined for a running job whose output the user is already watching (`isSeen`).
  */
 export async function jobStatusLine(
   { client }: CliSession,
@@ -57,7 +57,8 @@ export async function jobStatusLine(
 }
 
 /**
- * Resolves with the job once `ended` does. Meanwhile, shows the user the job's status and the progress that it reports.
+ * Waits for the promise `ended`, and resolves with the finished job. While waiting, shows the user the job's status and
+ * the progress that the job reports.
  */
 export async function jobEnd(session: CliSession, jobId: string, ended: Promise<Job>): Promise<Job> {
   const over = new AbortController();

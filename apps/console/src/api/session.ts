@@ -41,8 +41,8 @@ export async function signIn(token: string): Promise<void> {
 export async function signOut(): Promise<void> {
   await findCoordinator();
   await send(`${current.peek()}/v1/session`, { method: 'DELETE' });
-  // Record the coordinators where signing out failed, except those on the current host. Cookies are shared by all ports
-  // of a host, so the request above has already deleted their cookie.
+  // Sign out at the other coordinators, and record those where it failed. Ignore failures on the current coordinator's
+  // host. Cookies are shared by all ports of a host, so the request above has already deleted the cookie for that host.
   const { hostname } = new URL(current.peek());
   notSignedOutAt.value = (await atOthers({ method: 'DELETE' })).filter((it) => new URL(it).hostname !== hostname);
   tabs.postMessage(false);
@@ -54,7 +54,10 @@ function setSignedIn(isSignedIn: boolean): void {
   needsToken.value = !isSignedIn;
 }
 
-/** Sends a session request to all other coordinators, and returns the origins where it failed. */
+/**
+ * Sends a sign-in or sign-out request to every coordinator except the current one. Returns the origins of the
+ * coordinators at which the request failed.
+ */
 async function atOthers(init: RequestInit): Promise<string[]> {
   const others = otherOrigins();
   const stops = [AbortSignal.timeout(OTHERS_TIMEOUT_MS)];

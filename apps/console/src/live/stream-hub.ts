@@ -1,7 +1,8 @@
 import { topicReader, TOPICS, type Topic } from './topics.js';
 
 /**
- * How often a tab renews its subscription. A tab that misses three renewals is assumed to have crashed and is dropped.
+ * How often each browser tab renews its subscription to the shared event stream. A tab that misses three renewals is
+ * assumed to have crashed, and is unsubscribed.
  */
 export const RENEW_EVERY_MS = 20_000;
 const GATHER_MS = 100;
@@ -10,8 +11,8 @@ const RECONNECT_MS = 1_000;
 const SILENCE_MS = 40_000;
 
 /**
- * After a flood of events, the console asks for updates every 5 s instead of every 500 ms. This is how long it keeps
- * doing so.
+ * How long the console slows down its updates after the coordinator reports a flood of events. During this time, it
+ * asks for updates every 5 s instead of every 500 ms.
  */
 const FLOOD_MS = 15_000;
 
@@ -28,8 +29,8 @@ export class StreamHub {
   private floodAtMs = -Infinity;
 
   /**
-   * Adds a tab. The tab posts its coordinator's origin to subscribe, or an empty string to unsubscribe. It receives
-   * {@link StreamUpdate} messages.
+   * Connects a browser tab to the shared event stream. To subscribe, the tab posts the origin (scheme, host and port)
+   * of its coordinator. To unsubscribe, it posts an empty string. The tab receives {@link StreamUpdate} messages.
    */
   connect(port: MessagePort): void {
     port.onmessage = ({ data: origin }: MessageEvent<string>) => {
@@ -81,7 +82,10 @@ export class StreamHub {
   }
 }
 
-/** Reads server-sent events and reports their topics until the stream ends, fails or goes silent. */
+/**
+ * Reads server-sent events, and reports the topics (kinds of data) that each event says have changed. Stops when the
+ * stream ends, fails or goes silent.
+ */
 async function readEvents(
   url: string,
   stop: AbortController,

@@ -4,7 +4,10 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { methodAt } from '../api/access/permissions.js';
 import type { RpcName, Rpcs } from '../api/rpc.js';
 
-/** `callUnary` with timeouts that only a hang reaches, instead of the defaults of a few seconds. */
+/**
+ * Like `callUnary`, but with very long timeouts, so that a call in a test times out only if it hangs. The default
+ * timeouts are a few seconds.
+ */
 export const callPatiently: typeof callUnary = (client, method, request, options) =>
   callUnary(client, method, request, { deadlineMs: HANG_LIMIT_MS, connectTimeoutMs: HANG_LIMIT_MS, ...options });
 

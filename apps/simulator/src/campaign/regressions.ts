@@ -11,8 +11,8 @@ export interface RegressionSeed {
    */
   readonly planVersion: number;
   /**
-   * Describes the bug. If the seed no longer reproduces it (see `planVersion`), also names a hand-written test that
-   * does.
+   * A description of the bug. A seed can stop reproducing its bug when the scenario generator changes. In that case,
+   * this text also names a hand-written test that reproduces the bug.
    */
   readonly found: string;
 }

@@ -51,7 +51,7 @@ import type { MachineClock } from './process.js';
 import { SimulatedSnapshots } from './snapshots.js';
 import type { CallEnd, Streams } from './streams.js';
 
-/** Callbacks through which a run observes its coordinators. */
+/** Callbacks that tell the simulation what happens in its coordinators. */
 export interface CoordinatorObserver {
   event(name: string): void;
   /** The coordinator has loaded its state from a checkpoint or a snapshot. */
@@ -61,7 +61,7 @@ export interface CoordinatorObserver {
   applied(node: SimulatedCoordinator, applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void;
   serving(node: SimulatedCoordinator, ballot: Ballot): void;
   readRefused(node: SimulatedCoordinator): void;
-  /** The coordinator has exited by itself. `expected` is true if the cause was a failed flush. */
+  /** Called when the coordinator has exited by itself. `expected` is true if it exited because a disk flush failed. */
   died(node: SimulatedCoordinator, reason: string, expected: boolean): void;
 }
 
@@ -151,7 +151,7 @@ export class SimulatedCoordinator {
     process.kill();
     this.disk.crash();
     this.modules.streams.processDied(process, machineIsUp);
-    // The dead process can't affect anything any more. These calls only release its pending work.
+    // The killed process can no longer affect the simulation. These calls only clean up its pending work.
     parts?.kernel.stopLeaderTasks();
     parts?.replication.host.stop();
     this.parts = undefined;
@@ -258,7 +258,8 @@ export class SimulatedCoordinator {
   }
 
   /**
-   * Trims the log more often than production does, so that lagging members need a snapshot even in a short simulation.
+   * Deletes old log entries more often than production does. That way, a lagging member needs a snapshot even in a
+   * short simulation.
    */
   private trim(process: SimulatedProcess, { host }: Replication): void {
     process.every(TRIM_INTERVAL_MS, () => {

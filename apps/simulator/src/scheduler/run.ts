@@ -36,8 +36,8 @@ const HEALING_LIMIT_MS = 60_000;
 /** The delay before a simulated supervisor restarts a coordinator that exited. */
 const RESTART_MS = 400;
 /**
- * The invariants of the whole state are checked once per this many log slots. Runs with more than `USUAL_JOBS` jobs
- * check less often.
+ * The simulator checks the invariants of the whole state once per this many log slots. Simulations with more than
+ * `USUAL_JOBS` jobs check less often.
  */
 const INVARIANTS_EACH_SLOTS = 64;
 const USUAL_JOBS = 500;
@@ -225,7 +225,8 @@ export class SchedulerRun {
   }
 
   /**
-   * Waits for the cluster to converge. A slow queue may need minutes, so this gives up only when no progress is made.
+   * Waits until all jobs have finished and all replicas agree. A slow queue may need minutes, so the wait ends in
+   * failure only when the number of unfinished jobs stops falling.
    */
   private async converge(): Promise<boolean> {
     for (let open = Number.POSITIVE_INFINITY; this.checker.openJobs < open;) {

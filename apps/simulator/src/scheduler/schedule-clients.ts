@@ -8,8 +8,8 @@ export interface ScheduleClientModules {
   /** Resolves after this delay on the clients' clock. */
   readonly wait: (delayMs: number) => Promise<void>;
   /**
-   * Sends a request to the cluster. If `repeat` is set, it retries until it gets a response. An error whose reason is
-   * listed in `allowed` counts as a response.
+   * Sends a request to the cluster. If `repeat` is true, the request is retried until it gets a response. `allowed`
+   * lists the error reasons that count as a valid response.
    */
   readonly call: <Method extends ScheduleMethod>(
     method: Method,
@@ -21,8 +21,8 @@ export interface ScheduleClientModules {
 }
 
 /**
- * How long to wait until a timed-out request can no longer take effect. A coordinator gives up on such a request sooner
- * than this.
+ * How long a client waits to be sure that a timed-out request can no longer take effect. This is longer than a
+ * coordinator keeps working on a request.
  */
 const FORGOTTEN_MS = 4_000;
 
@@ -42,7 +42,7 @@ export class ScheduleClients {
       if (restless && !isStopped()) await this.change(random.pick(SCHEDULE_IDS));
     }
     // Finish by pausing all schedules. Wait first, because an earlier request that timed out could still arrive and
-    // resume one.
+    // resume a paused schedule.
     await wait(FORGOTTEN_MS);
     for (const scheduleId of SCHEDULE_IDS) await this.pause(scheduleId);
     this.quiet = true;

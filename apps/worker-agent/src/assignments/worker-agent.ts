@@ -25,7 +25,10 @@ export interface WorkerAgentOptions {
   readonly workerId: string;
   /** How many attempts may run at once. Further assignments wait until an attempt ends. */
   readonly capacity: number;
-  /** What this host allows. Default: everything except redirects into private networks. */
+  /**
+   * The restrictions on what jobs may do on this host. By default, the only restriction is that HTTP jobs may not
+   * follow redirects into private networks.
+   */
   readonly rules?: WorkerRules;
 }
 
@@ -35,20 +38,24 @@ export interface WorkerAgentModules {
   readonly files: AttemptFiles;
   readonly spool: AttemptSpool;
   /**
-   * The connection to the guard, the process that runs the jobs. Messages sent while it is disconnected are dropped.
-   * The agent makes up for them when a guard connects.
+   * The connection to the guard, the helper process that runs the jobs. Messages sent while the guard is disconnected
+   * are dropped. When a guard connects, the agent sends it whatever it still needs to know.
    */
   readonly guard: {
     isConnected(): boolean;
     send(message: AgentMessage): void;
-    /** Whether the guard has this feature. If the method is absent, all features are assumed. */
+    /**
+     * Whether the guard (the helper process that runs jobs) supports this feature. If this method is absent, the guard
+     * is assumed to support every feature.
+     */
     supports?(feature: GuardFeature): boolean;
   };
   /** Tracks whether this host can run jobs. If absent, the host counts as healthy. */
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
    * Tells the cluster why this host can't run jobs. An undefined `reason` means that the host has recovered. The
-   * message arrives before any attempt report that is sent later. Returns false if it can't be sent.
+   * cluster receives this message before any attempt report that is sent later. Returns false if the message can't be
+   * sent.
    */
   reportUnhealthy?(reason: string | undefined): boolean;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
@@ -57,18 +64,21 @@ export interface WorkerAgentModules {
    * new session, because the coordinator's Welcome message lists the attempts that are no longer valid.
    */
   onDoubt(): void;
-  /** Called when the outbox has reports to send. */
+  /** Called when there are new attempt reports to send to the coordinator. */
   onReports(): void;
   onEnded(): void;
 }
 
 export interface Assignment {
   readonly ref: AttemptRef;
-  /** Undefined if this agent is too old to decode the job spec. */
+  /** The job to run. Undefined if this agent is too old to decode the job's spec. */
   readonly spec: AssignedSpec | undefined;
 }
 
-/** An attempt starts only if this much of its lease is left. Otherwise it would be killed right after starting. */
+/**
+ * The least time that must remain of an attempt's lease for the attempt to start. An attempt is killed when its lease
+ * expires, so with less time it would be killed right after starting.
+ */
 const MIN_LEASE_LEFT_MS = 500;
 
 const OLD_GUARD = 'its guard is of an older release';
@@ -87,7 +97,10 @@ const STOPPING: StopOrder = { outcome: 'lost', message: 'its agent stopped', imm
 export class WorkerAgent {
   readonly outbox: ReportOutbox;
   readonly #held = new HeldAttempts();
-  /** Attempts not yet sent to the guard, in fencing token order. */
+  /**
+   * The attempts that have not been sent to the guard (the helper process that runs jobs) yet, in the order in which
+   * they were assigned.
+   */
   readonly #waiting = new Set<HeldAttempt>();
   #highestToken: FencingToken = { generation: 0, counter: 0 };
   readonly #lease = new WorkerLease();
@@ -134,12 +147,15 @@ export class WorkerAgent {
     return phase !== undefined && phase !== 'ended';
   }
 
-  /** The number of attempts that were sent to the guard and have not ended. */
+  /** The number of unfinished attempts that were sent to the guard, the helper process that runs jobs. */
   get running(): number {
     return this.#held.withGuard().length;
   }
 
-  /** The shortest lease among unfinished attempts: 0 if any has no lease, Infinity if there are no such attempts. */
+  /**
+   * The shortest lease among the unfinished attempts. A lease is how long an attempt may keep running without an
+   * acknowledged heartbeat. An attempt without a lease counts as 0. The result is Infinity if no attempt is unfinished.
+   */
   get shortestLeaseMs(): number {
     const active = this.#held.all().filter(({ phase }) => phase !== 'ended');
     return Math.min(...active.map(({ leaseMs }) => leaseMs));
@@ -195,7 +211,8 @@ export class WorkerAgent {
 
   /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
   cancelled(refs: readonly AttemptRef[], withoutGrace: readonly AttemptRef[] = []): void {
-    // Don't also send a graceful stop to attempts that are killed at once: its SIGTERM would give them time to act.
+    // Don't also send a graceful stop to the attempts that must be killed at once. A graceful stop sends SIGTERM, which
+    // would give their processes a chance to react.
     const atOnce = new Set(withoutGrace.map(({ fencingToken }) => tokenText(fencingToken)));
     for (const ref of withoutGrace) this.#cancel(ref, TERMINATED);
     for (const ref of refs) if (!atOnce.has(tokenText(ref.fencingToken))) this.#cancel(ref, CANCELLED);
@@ -208,7 +225,10 @@ export class WorkerAgent {
     else this.#stop(held, stop);
   }
 
-  /** Stops attempts that outlasted the worker's drain deadline, so that they run again elsewhere. */
+  /**
+   * Stops these attempts so that they can run again elsewhere. The cluster requests this when the worker is being
+   * drained (emptied of jobs) and the drain's deadline has passed.
+   */
   evicted(refs: readonly AttemptRef[]): void {
     for (const ref of refs) {
       const held = this.#held.find(ref);
@@ -227,16 +247,18 @@ export class WorkerAgent {
   }
 
   /**
-   * Whether to hand this unstarted attempt back to the cluster by reporting it as lost. A draining worker does that so
-   * that the job runs elsewhere. At-most-once attempts are kept, because the cluster would not retry them after a loss.
-   * They either run here, or are handed back when the agent closes its session cleanly.
+   * Whether to return this unstarted attempt to the cluster by reporting it as lost. A worker that is being drained
+   * does that so that the job runs elsewhere. An at-most-once attempt is not returned this way, because the cluster
+   * would not retry a lost one. Such an attempt either runs here, or is returned when the agent closes its session
+   * cleanly.
    */
   #givesBack({ atMostOnce }: HeldAttempt): boolean {
     return this.#draining && !atMostOnce;
   }
 
   /**
-   * Extends the lease after an acknowledged heartbeat. The lease counts from `sentAtMs`, when that heartbeat was sent.
+   * Called when the cluster acknowledges a heartbeat. Extends the lease, which is the time for which this worker may
+   * keep running its attempts. The new lease counts from `sentAtMs`, when the heartbeat was sent.
    */
   heard(sentAtMs: number): void {
     if (!this.#lease.heard(sentAtMs, this.modules.clock.monotonicMs())) return;
@@ -245,12 +267,14 @@ export class WorkerAgent {
   }
 
   /**
-   * Called when a guard process connects. Updates the agent's attempts from `snapshots`, the attempts that this guard
-   * knows. A started attempt that is missing from the list belonged to an earlier guard, which has died.
+   * Called when a guard (the helper process that runs jobs) connects. `snapshots` lists the attempts that this guard
+   * knows, and the agent updates its own attempts to match. If a started attempt is missing from the list, it was run
+   * by an earlier guard that has died.
    */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
-    // Attempts assigned while no guard was connected may need features that this guard lacks.
+    // Find the waiting attempts that this guard (the helper process that runs jobs) is too old to run. Attempts that
+    // were assigned while no guard was connected have not been checked yet.
     const unsupported = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
     for (const held of unsupported) this.#waiting.delete(held);
     for (const held of unsupported) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
@@ -278,9 +302,9 @@ export class WorkerAgent {
   }
 
   /**
-   * Stops taking work, and stops the running attempts. They get their grace period unless `immediate` is set. If the
-   * worker is draining, at-most-once attempts keep running. Attempts that haven't started are not touched, because the
-   * cluster takes them back when the agent closes its session cleanly.
+   * Stops accepting assignments, and stops the running attempts. If `immediate` is true, the attempts get no grace
+   * period. On a worker that is being drained, at-most-once attempts keep running. Attempts that haven't started are
+   * left alone: the cluster takes those back when the agent closes its session cleanly.
    */
   endAll(immediate: boolean): void {
     this.#stopping = true;
@@ -288,7 +312,10 @@ export class WorkerAgent {
     for (const held of this.#endable()) this.#stop(held, { ...stop, immediate });
   }
 
-  /** Called when the host becomes unable to run jobs, or recovers. */
+  /**
+   * Called when the host becomes unable to run jobs, with the reason in `problem`. Called with undefined when the host
+   * recovers.
+   */
   hostChanged(problem: string | undefined): void {
     this.#reportUnhealthy(problem);
     this.#startWaiting();
@@ -298,7 +325,7 @@ export class WorkerAgent {
     return this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
   }
 
-  /** Resolves when every assigned attempt has been sent to the guard. */
+  /** Resolves when every assigned attempt has been sent to the guard, the helper process that runs jobs. */
   untilAllOrdered(): Promise<void> {
     return this.#held.until(() => this.#waiting.size === 0);
   }
@@ -430,7 +457,8 @@ export class WorkerAgent {
     } else {
       const report = endReport(held.ref, ending, this.modules.files.tails(held.key));
       this.#report(held, report);
-      // Let the guard forget how the attempt ended only after the agent has stored the report on disk.
+      // Tell the guard (the helper process that runs jobs) to forget the attempt only after the report is on disk.
+      // Until then, the guard has the only record of how the attempt ended that survives an agent crash.
       void this.modules.spool.put(held.key, { ...spooled(held), report }).then((kept) => {
         if (kept) this.modules.guard.send({ type: 'forget', keys: [held.key] });
       });

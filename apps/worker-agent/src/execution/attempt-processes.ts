@@ -5,8 +5,9 @@ import type { ProcessSignals } from './attempt-host.js';
 const POLL_MS = 20;
 
 /**
- * How many polls pass between full scans of the host's processes, which take milliseconds. The polls in between only
- * check that one of the attempt's known process groups is alive, and scan if none is.
+ * The attempt's processes are polled, and every Nth poll scans all of the host's processes. This is N. A scan takes
+ * milliseconds, so the other polls only check that one of the attempt's known process groups is alive. They fall back
+ * to a scan if none is.
  */
 const POLLS_PER_SCAN = 5;
 
@@ -16,8 +17,8 @@ const POLLS_PER_SCAN = 5;
 const WIND_DOWN_MS = 100;
 
 /**
- * The age up to which an attempt's processes can be found with a cheaper scan. Process ids can't wrap around in this
- * time, so the scan needs to check only the ids that were issued after the command's own.
+ * For this long after a command starts, its processes can be found with a cheaper scan. Process ids can't wrap around
+ * that quickly, so the scan needs to check only the ids that were issued after the command's pid.
  */
 const YOUNG_MS = 10_000;
 
@@ -29,7 +30,7 @@ const YOUNG_MS = 10_000;
  * own session survives. If the attempt was ordered to stop, every process is stopped, including daemons.
  */
 export class AttemptProcesses {
-  /** The processes found by the latest scan. */
+  /** The attempt's processes, as found by the latest scan of the host's process table. */
   #members: readonly FamilyMember[] = [];
   #includesDaemons = false;
   #gone = false;
@@ -76,9 +77,9 @@ export class AttemptProcesses {
   }
 
   /**
-   * Call this when the command has exited and was reaped. It starts polling for the processes left in the command's
-   * Unix session. Once they are gone, the kernel may reuse the command's pid. So signals are sent only while the polls
-   * still find live processes.
+   * Call this when the command has exited and was reaped. It starts polling for the processes that remain in the
+   * command's Unix session. Signals are sent only while the polls find such processes. Once they are gone, the kernel
+   * may reuse the command's pid, and a signal could hit an unrelated process.
    */
   commandEnded(): void {
     if (this.#commandEnded) return;

@@ -53,12 +53,15 @@ const NOT_FOUND = 127;
 export interface LaunchModules {
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
-  /** Soft limit of open files for commands. Undefined keeps the guard's limit. */
+  /**
+   * The soft limit on open files (`ulimit -n`) for jobs' commands. If undefined, commands inherit the limit of this
+   * process.
+   */
   readonly openFiles: Promise<string | undefined>;
   readonly log: Logger;
 }
 
-/** Starts the command of an order as the leader of a session and process group of its own. */
+/** Starts a job's command in a new Unix session and process group, with the command as their leader. */
 export async function launch(
   given: StartOrder,
   files: AttemptDirectory,
@@ -121,7 +124,10 @@ export async function launch(
   }
 }
 
-/** Enforces `--allow-commands`. It also forbids `LD_*` variables, which could load other code. */
+/**
+ * Returns a refusal if the agent's `--allow-commands` option forbids the job's command. With that option, `LD_*`
+ * environment variables are forbidden too, because they could load other code into an allowed command.
+ */
 function refuseCommand(order: StartOrder, env: NodeJS.ProcessEnv, cwd: string): LaunchRefused | undefined {
   const { allowCommands: allowed, command } = order;
   if (allowed === undefined) return undefined;
@@ -185,7 +191,10 @@ function notExecutable(message: string): LaunchRefused {
 
 interface Output {
   readonly stdio: number | 'pipe';
-  /** The end of the pipe from which the command's output is read. Undefined if `spawn` is left to create the stream. */
+  /**
+   * The read end of the pipe that carries the command's output. Undefined if no pipe was prepared, in which case
+   * `spawn` creates the stream.
+   */
   readonly reader: Readable | undefined;
 }
 
@@ -221,8 +230,9 @@ function attemptEnvironment(
 }
 
 /**
- * Prepares the files through which a job reads earlier steps' results and writes its own. For a job that runs as
- * another user, they are placed next to its working directory, where that user can reach them.
+ * Prepares the files from which a job reads the results of earlier workflow steps, and the file to which it writes its
+ * own result. If the job runs as a different user than the agent, the files are placed next to the job's working
+ * directory, where that user can reach them.
  */
 async function resultFiles(
   { results }: StartOrder,
@@ -246,8 +256,9 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   try {
     return createUserWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
-    // The user's working directory could not be created. A job with its own `cwd` can still run, although it can't
-    // write a result file. A workflow step can't run, because it needs the files with earlier steps' results.
+    // The working directory for the job's user could not be created. A job that sets `cwd` can run without that
+    // directory, although it can't write a result file. A workflow step can't run, because the files with the earlier
+    // steps' results would be placed there.
     if (order.cwd !== '' && order.results === undefined) return files.work;
     // Wrap the error, or an ENOENT would be reported as "command not found".
     throw isShortage(cause)
@@ -263,7 +274,10 @@ function refuseCwd(cwd: string): LaunchRefused | undefined {
   return { kind: 'refused', outcome: 'failed', exitCode: NOT_EXECUTABLE, message: `working directory ${cwd} ${what}` };
 }
 
-/** Provides stdin as a file rather than a pipe: no process has to feed it, and `/dev/stdin` can be opened. */
+/**
+ * Provides the command's stdin as a file rather than a pipe. That way, no process has to keep writing to a pipe, and
+ * the command can open `/dev/stdin`.
+ */
 function openStdin(
   order: StartOrder,
   files: AttemptDirectory,

@@ -27,7 +27,10 @@ export const HANDED_DIRECTORY = 'handed';
 /** The default parent of temporary working directories. /tmp is avoided because it is often kept in memory. */
 const USUAL_PARENT = '/var/tmp';
 
-/** Creates a working directory that the user can reach, and returns its path. */
+/**
+ * Creates a working directory for an attempt that runs as a different user than the agent, in a place that this user
+ * can reach. Returns its path.
+ */
 export function createUserWorkDirectory(
   files: AttemptDirectory,
   user: { readonly uid: number; readonly gid: number },
@@ -57,8 +60,8 @@ export function reclaimWorkDirectory(files: AttemptDirectory): void {
     rmdirSync(outside);
     unlinkSync(join(files.root, LINK));
   } catch {
-    // The rename fails if the temporary directory is on another file system. The directory then stays where it is,
-    // closed to the job's user, until the attempt's files are pruned.
+    // The rename fails if the temporary directory is on another file system. The directory then stays where it is until
+    // the attempt's files are deleted. The `chmod` above has already locked the job's user out of it.
   }
 }
 

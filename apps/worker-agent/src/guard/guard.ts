@@ -23,14 +23,20 @@ export interface AgentLink {
   close(): void;
 }
 
-/** The report that the guard sends to a coordinator after its agent has died. */
+/**
+ * The last report that the guard (the helper process that runs jobs) sends directly to a coordinator after the worker
+ * agent has died.
+ */
 export interface FinalReport {
   readonly workerId: string;
   readonly incarnation: number;
   readonly target: ReportTarget;
   /** Attempts that were lost, typically killed because the agent died. */
   readonly ended: readonly AttemptSnapshot[];
-  /** Attempts that ran to an outcome, such as success or failure, which the agent had not stored before it died. */
+  /**
+   * The attempts that finished, for example with success or failure, but whose outcome the agent had not stored before
+   * it died.
+   */
   readonly results: readonly AttemptSnapshot[];
 }
 
@@ -44,14 +50,15 @@ export interface GuardOptions {
 }
 
 export interface GuardModules extends AttemptModules {
-  /** Sends the requests of `http` attempts. If absent, those attempts fail. */
+  /** Sends the HTTP requests of jobs with an `http` task. If this is absent, attempts of such jobs fail. */
   readonly requests?: Requester;
   /**
-   * A separate watchdog that kills attempts whose lease has expired, even while this guard process is frozen or dead.
+   * A separate watchdog that kills an attempt when its lease (its permission to keep running) expires. The watchdog
+   * works even while this guard process is frozen or dead.
    */
   readonly leases?: LeaseWatch;
   report(report: FinalReport, signal: AbortSignal): Promise<void>;
-  /** Called when the guard has nothing left to do. */
+  /** Called when this guard process has no work left and should exit. */
   exit(): void;
 }
 
@@ -85,7 +92,10 @@ const RETIRED: StopOrder = { outcome: 'lost', message: 'its agent stopped', imme
 export class Guard {
   readonly #attempts = new Map<string, GuardedWork>();
   #agent: Agent | undefined;
-  /** The last agent that was connected, for the final report. */
+  /**
+   * Identifies the agent that was connected most recently. If that agent dies, the guard reports to a coordinator in
+   * its name.
+   */
   #last: { workerId: string; incarnation: number } = { workerId: '', incarnation: 0 };
   #target: ReportTarget | undefined;
   #heardAtMs = Number.NEGATIVE_INFINITY;
@@ -178,8 +188,8 @@ export class Guard {
     const files = attemptDirectory(this.options.directory, order.key);
     const listener = {
       started: (process: AttemptProcess) => this.#started(process),
-      // The attempt's process was killed. The lease watchdog may have done that while this guard was frozen. Check for
-      // expired leases now, so that the attempt is then reported as lost.
+      // The attempt's process was killed, possibly by the watchdog because its lease expired while this guard process
+      // was frozen. Check for expired leases now, so that such an attempt is reported as lost.
       killed: () => this.#endLapsed(this.modules.clock.monotonicMs()),
       ended: (key: string, ending: AttemptEnding) => this.#ended(key, ending),
     };
@@ -190,8 +200,8 @@ export class Guard {
         : new GuardedRequest({ ...order, request }, files, this.modules, listener);
     this.#heard(heardAtMs);
     this.#attempts.set(order.key, attempt);
-    // If this guard was frozen, the new attempt's lease may have expired before its start order was read. Check now, so
-    // that such an attempt never starts.
+    // This guard process may have been frozen, so the new attempt's lease may have expired before the request to start
+    // it was read. Check the leases now, so that such an attempt never starts.
     this.#endLapsed(this.modules.clock.monotonicMs());
     for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
     void attempt.run();
@@ -227,8 +237,9 @@ export class Guard {
   }
 
   /**
-   * Returns the attempt's lease for the watchdog, which kills the attempt's process when the lease expires. Returns an
-   * empty list if the attempt has no lease, or is an HTTP request and so has no process.
+   * Returns the attempt's lease in the form that the watchdog needs to kill the attempt's process at expiry. The result
+   * is a list of at most one lease. It is empty for an attempt without a lease, and for an HTTP attempt, which has no
+   * process.
    */
   #leaseOf(attempt: GuardedWork): WatchedLease[] {
     const { key, leaseMs, request } = attempt.order;
@@ -237,7 +248,7 @@ export class Guard {
     return [{ untilMs: this.#heardAtMs + leaseMs, process: attempt.snapshot().process, root }];
   }
 
-  /** Kills attempts whose lease has lapsed, and sets a single timer for the next lease to lapse. */
+  /** Kills the attempts whose lease has expired. Then sets one timer, to check again when the next lease expires. */
   #endLapsed(nowMs: number): void {
     this.#lapse?.();
     let nextMs = Number.POSITIVE_INFINITY;

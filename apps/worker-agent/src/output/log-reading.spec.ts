@@ -58,7 +58,10 @@ afterEach(() => {
   cleanUp();
 });
 
-/** A log pusher for a finished job that printed `text`. `activeChecks` counts its calls of `isActive`. */
+/**
+ * Creates a `LogPusher`, which sends job output to a coordinator, for a finished job that printed `text`.
+ * `activeChecks` counts how often the pusher has called `isActive`.
+ */
 function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; activeChecks: number } {
   const directory = dataDirectory(temporaryFolder());
   const path = segmentPath(`${attemptDirectory(directory, attemptKey(jobId, 1)).root}/stdout`, 0);

@@ -30,7 +30,10 @@ export function cleanUp(): void {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
 }
 
-/** Bundles an entry as the build does, so that tests start it as a process of its own. */
+/**
+ * Bundles a source file with esbuild, as the real build does, so that a test can run it as a separate process. Returns
+ * the bundle's path.
+ */
 export function bundleEntry(entry: string, folder: string, name: string): string {
   const file = join(folder, name);
   execFileSync(
@@ -52,7 +55,10 @@ export function bundleEntry(entry: string, folder: string, name: string): string
   return file;
 }
 
-/** Starts a bundled entry, through the command `by` if given. Packages are resolved from the workspace. */
+/**
+ * Runs a bundled script in a new Node process. `options.by` is an optional command prefix that launches Node. The
+ * script's imports are resolved from the workspace's `node_modules`.
+ */
 export function startEntry(
   file: string,
   args: readonly string[],
@@ -89,7 +95,10 @@ export async function eventually<Value>(what: string, poll: () => Value | undefi
   }
 }
 
-/** What a scenario returns when its time limit passed before its set-up was complete. */
+/**
+ * A test scenario returns this value if its set-up was too slow to finish within the time limit. {@link withEnoughTime}
+ * then runs the scenario again with a longer limit.
+ */
 export const TOO_SLOW = Symbol('too slow');
 
 /**

@@ -3,7 +3,10 @@ import { masked, Masker } from './masker.js';
 
 const bytes = (...texts: string[]) => texts.map((text) => Buffer.from(text));
 
-/** The reference implementation, which tests every position for every value. */
+/**
+ * Masks secret values in the simplest way, by trying each value at each position of the text. The tests compare the
+ * real masker with this function.
+ */
 function naivelyMasked(text: string, values: readonly string[]): string {
   const letters = text.split('');
   for (let at = 0; at < text.length; at += 1) {

@@ -26,7 +26,10 @@ import { eventually } from '../platform/process.spec-support.js';
 
 type SessionCall = ServerDuplexStream<WireSessionRequest, WireSessionResponseInput>;
 
-/** Long enough that no lease lapses during a test, unless the test asks for a shorter one. */
+/**
+ * The default time after which an attempt without heartbeats counts as lost. It is long enough never to pass during a
+ * test.
+ */
 const LOST_AFTER_MS = 3_600_000;
 
 /** One session of an agent, as its coordinator sees it. */
@@ -37,7 +40,10 @@ export class FakeSession {
   goodbye = false;
   /** The reason that the agent gave for draining, or undefined if it isn't draining. */
   draining: string | undefined;
-  /** The agent's drain and ready messages and its lost attempts, in order of arrival. */
+  /**
+   * A record of what the agent sent, in order of arrival: announcements that it is draining or ready for jobs again,
+   * and reports of lost attempts.
+   */
   readonly events: string[] = [];
   over = false;
 
@@ -107,7 +113,10 @@ export class FakeSession {
   }
 }
 
-/** Fencing token number `counter` of generation 1. */
+/**
+ * Builds a fencing token for tests, as the decimal string that the API uses: generation 1 in the upper bits, and
+ * `counter` in the lower 48 bits.
+ */
 export function token(counter: number): string {
   return (2n ** 48n + BigInt(counter)).toString();
 }
@@ -127,8 +136,8 @@ export class FakeCoordinator {
   leader: { round: number; priority: number; nodeId: string } | undefined = { round: 5, priority: 1, nodeId: 'c1' };
   /**
    * The heartbeat interval that agents are told to use. An agent abandons a coordinator that hasn't answered for three
-   * intervals. So the default is long, and a stalled test process doesn't lose its sessions. Tests of leases set a
-   * short interval.
+   * intervals. The default is long, so that agents keep their sessions even if the test process stalls. Tests of lease
+   * expiry set a short interval.
    */
   heartbeatIntervalMs = HANG_LIMIT_MS;
   /**

@@ -20,8 +20,8 @@ function failed(message: string): WireAttemptEndInput {
 
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
-  // If the attempt was asked to stop for any reason but cancellation, such as a timeout, discard the handler's result.
-  // The cluster may already have given the job to another attempt.
+  // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
+  // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
   try {
     const bytes = encodeResult(result);
@@ -42,7 +42,8 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (!isError(error)) return failed(String(error));
   return {
     ...failed(error.message || error.name),
-    // A retry policy can list error names that must not be retried. It compares them with this field.
+    // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
+    // `notRetriedErrors`.
     errorType: error.name.slice(0, ERROR_TYPE_MAX_CHARACTERS),
     // The stack goes to stderr, as it would for a process that dies of an uncaught error.
     stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
@@ -55,8 +56,8 @@ function isError(value: unknown): value is Error {
 }
 
 /**
- * The size limit of a reported stack trace. It is below 4 KiB, because clients treat 4 KiB of reported output as a sign
- * that the output was truncated.
+ * The size limit of the stack trace that is reported as a failed attempt's stderr. The limit is below 4 KiB, because
+ * clients assume that reported output of 4 KiB was truncated.
  */
 const STACK_MAX_BYTES = 4_000;
 const MAX_CAUSES = 3;

@@ -1,6 +1,6 @@
 import type { AttemptLog } from './attempt-log.js';
 
-/** The oldest logs are evicted when either of these limits is exceeded. */
+/** The most logs of finished attempts to keep in memory. Above this count, the oldest logs are dropped. */
 const MAX_LOGS = 1_000;
 const MAX_BYTES = 4 * 1024 * 1024;
 

@@ -18,7 +18,10 @@ export const SWEEP_INTERVAL_MS = 250;
 
 /** A node store that keeps registrations in the coordinators' replicated log. */
 export interface EmbeddedNodeStore extends NodeStore {
-  /** Records renewals that another coordinator relayed. Only the leader acts on them. */
+  /**
+   * Records that these nodes renewed their registrations at another coordinator, which forwarded the renewals here.
+   * Only the leader acts on them.
+   */
   heard(renewals: readonly NodeRenewal[]): void;
 }
 
@@ -70,7 +73,7 @@ class EmbeddedDriver implements StoreDriver {
   }
 
   watching(): void {
-    // Nothing to do: the replicated state always holds the whole membership.
+    // Nothing to do: the replicated state always contains all registered nodes.
   }
 
   close(): Promise<void> {

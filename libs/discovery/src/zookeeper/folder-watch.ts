@@ -10,12 +10,15 @@ import { nodeFromData, parseRegistrationName } from './zookeeper-records.js';
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 2_000;
 /**
- * The delay before re-reading the folder, plus up to the same amount of jitter. A burst of changes then causes only one
- * read.
+ * The delay between a change in the ZooKeeper folder and reading the folder again. A random extra delay of up to the
+ * same length is added. Thanks to the delay, a burst of changes causes only one read.
  */
 const PAUSE_MS = 20;
 
-/** Watches the registrations in one ZooKeeper folder and publishes them to the membership. */
+/**
+ * Watches the node registrations in one ZooKeeper folder, and keeps this process's list of known nodes up to date with
+ * them.
+ */
 export class FolderWatch {
   /** The folder's entries by name. The value is undefined for an entry that is not a valid registration. */
   private known = new Map<string, NodeRecord | undefined>();

@@ -4,8 +4,8 @@ import type * as Records from './records.js';
 import type { Shape } from './shape.js';
 
 /**
- * A generator of random values for each declared data type (`Shape`). The map is filled when a test replaces `cells.js`
- * and `records.js` with the wrappers below.
+ * Maps each declared data type (a `Shape`) to a generator of random values of that type. A test fills this map by
+ * mocking the modules `cells.js` and `records.js` with `notedCells` and `notedRecords`.
  */
 const known = new WeakMap<object, fc.Arbitrary<unknown>>();
 

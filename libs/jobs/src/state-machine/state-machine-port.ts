@@ -15,7 +15,10 @@ import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 
-/** The effect of one log entry: one reply for each command in order, and all events in order. */
+/**
+ * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
+ * commands caused. Both lists are in order.
+ */
 export interface AppliedEntry {
   readonly slot: number;
   /** The state machine's clock: the highest command timestamp so far. */
@@ -61,23 +64,29 @@ export interface ReadyJob extends PlacementRequest {
 export interface JobsView {
   readonly appliedSlot: number;
   readonly timeMs: number;
-  /** The cluster's current feature level, which determines the commands that may be used. See `FEATURE_LEVELS`. */
+  /**
+   * The cluster's current feature level: a version number that determines which commands may be written to the log. See
+   * `FEATURE_LEVELS`.
+   */
   readonly featureLevel: number;
   /** The highest fencing token issued so far. */
   readonly lastFencingToken: FencingToken;
   /** The coordinators in the cluster, or undefined if the membership has not changed since the cluster was created. */
   readonly members: GroupMembers | undefined;
-  /** Set while a cluster that was restored from a backup is paused. It starts no jobs until an operator releases it. */
+  /**
+   * Set while the cluster is paused because it was restored from a backup. The cluster starts no jobs until an operator
+   * runs `synod cluster release`.
+   */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
   readonly notifications: NotificationsView;
   /**
-   * When the earliest timer is due, or undefined if there is none. The leader must then propose `advanceTime` to fire
-   * it.
+   * The time at which the state machine's earliest timer is due, or undefined if no timer is set. At that time, the
+   * leader must propose the command `advanceTime`, which fires the timer.
    */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;
-  /** Whether a submission was accepted under this idempotency key, and is still remembered. */
+  /** Whether the cluster still remembers a submission that it accepted with this idempotency key. */
   knowsKey(idempotencyKey: string): boolean;
   /**
    * Whether this job was accepted but doesn't exist yet. That happens because a large submission's jobs are created
@@ -90,7 +99,7 @@ export interface JobsView {
   findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs;
   counts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;
-  /** Sorted by workerId. */
+  /** Returns all known workers, sorted by `workerId`. */
   workers(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
   /**
@@ -99,9 +108,9 @@ export interface JobsView {
    * it may differ between replicas.
    */
   readonly workersRevision: number;
-  /** Attempts of this worker that have not ended, by rising fencing token. */
+  /** Returns this worker's unfinished attempts, in the order in which they were assigned (ascending fencing token). */
   activeAttempts(workerId: string): readonly ActiveAttempt[];
-  /** The attempt of this job that has not ended. */
+  /** Returns this job's unfinished attempt, or undefined if the job has none. */
   activeAttempt(jobId: JobId): ActiveAttempt | undefined;
   /**
    * Returns the extra input for an unfinished workflow step or array task, such as its index or earlier steps' results.
@@ -124,16 +133,23 @@ export interface JobsView {
    * position that it would have if it were ready. Undefined for jobs in any other state.
    */
   readyPlace(jobId: JobId): ReadyPlace | undefined;
-  /** The queue's oldest ready job. Only the queue's oldest 2,000 jobs are searched. */
+  /** Returns the queue's oldest job that is ready to run. Only the queue's oldest 2,000 jobs are searched. */
   oldestReady(queue: string): JobRecord | undefined;
   queue(queue: string): QueueRecord | undefined;
-  /** All queues that have settings or whose jobs are still in the state machine, sorted by name. */
+  /**
+   * Returns the queues, sorted by name. A queue is listed if it has settings, or has jobs that have not moved to the
+   * on-disk history.
+   */
   queues(): readonly QueueRecord[];
   /**
-   * The ready jobs, grouped by what they require of a worker. The group whose first job is next in line comes first.
+   * Yields the jobs that are ready to run, in groups that have the same requirements for a worker. The groups are
+   * ordered by their first jobs, so the group with the next job to assign comes first.
    */
   readyClasses(): IterableIterator<ReadyClass>;
-  /** The number of jobs in `readyClasses`. It excludes jobs blocked by the concurrency limit of their `limitKey`. */
+  /**
+   * The number of jobs that are ready to be assigned. A job is not counted while the concurrency limit for its
+   * `limitKey` blocks it.
+   */
   readyCount(): number;
   schedule(scheduleId: string): ScheduleRecord | undefined;
   /** The ids of all schedules, in no particular order. */
@@ -146,37 +162,52 @@ export interface JobsView {
   nodes(): readonly NodeRecord[];
 }
 
-/** A job's position among the ready jobs. It is expensive to compute, so it is meant for user queries only. */
+/**
+ * A job's position in the line of jobs that are ready to run. Computing the position is expensive, so use it only to
+ * answer users' queries.
+ */
 export interface ReadyPlace {
-  /** The number of assignable jobs of the same queue that are ahead of this job. */
+  /** The number of jobs in the same queue that are ready to be assigned and come before this job. */
   readonly jobsBefore: number;
-  /** The jobs of any queue that are ahead of this job, grouped by their requirements. Empty groups are left out. */
+  /**
+   * The ready jobs, from all queues, that will be assigned before this job. They are grouped by what they require of a
+   * worker. Empty groups are left out.
+   */
   readonly classesBefore: readonly ReadyBefore[];
-  /** Set if the limit on running jobs with the same `limitKey` blocks this job, or would once the job is ready. */
+  /**
+   * Describes how the concurrency limit for the job's `limitKey` blocks the job. Undefined if that limit doesn't block
+   * the job. A job that isn't ready yet is treated as if it were.
+   */
   readonly key: KeyPlace | undefined;
 }
 
 export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'> {
   readonly count: number;
-  /** The highest priority among these jobs. */
+  /** The highest priority among the ready jobs in this group. */
   readonly highestPriority: number;
 }
 
 export interface KeyPlace {
   readonly limitKey: string;
   readonly limit: number;
-  /** The number of active attempts with this key. */
+  /** The number of unfinished attempts of jobs that have this `limitKey`. */
   readonly active: number;
-  /** The number of ready jobs with this key that are ahead of the job. */
+  /** The number of ready jobs that have the same `limitKey` and will be assigned before this job. */
   readonly before: number;
-  /** The highest priority among the jobs counted in `before`, or undefined if there are none. */
+  /**
+   * The highest priority among the ready jobs that have the same `limitKey` and are ahead of this job. Undefined if
+   * there are no such jobs.
+   */
   readonly highestPriority: number | undefined;
   /**
-   * How many other `limitKey` values have a blocked job that is ahead of this job. This matters because one limit
-   * applies to every key in the queue: raising it for this job would unblock those jobs too.
+   * The number of other `limitKey` values that have a blocked job ahead of this job. All keys in a queue share one
+   * concurrency limit setting. So raising the limit to unblock this job would unblock those other jobs too.
    */
   readonly otherKeys: number;
-  /** The highest priority among the blocked jobs of the keys counted in `otherKeys`, or undefined if there are none. */
+  /**
+   * The highest priority among the jobs that are ahead of this job and blocked under a different `limitKey` (see
+   * `otherKeys`). Undefined if there are no such jobs.
+   */
   readonly othersHighestPriority: number | undefined;
 }
 
@@ -185,9 +216,12 @@ export interface ActiveAttempt extends AttemptRef {
   readonly spec: JobSpec;
   readonly started: boolean;
   readonly cancelRequested: boolean;
-  /** True if the worker is draining and must stop the attempt. The attempt's outcome will be `lost`. */
+  /**
+   * True if the attempt must stop because its worker is being drained (emptied of jobs). The attempt's outcome will be
+   * `lost`.
+   */
   readonly evicting: boolean;
-  /** Set if the cancellation allows no grace period. */
+  /** True if the attempt was cancelled and must stop immediately, without a grace period. */
   readonly terminated?: true;
   /** The schedule and the scheduled time that the job was submitted for, if any. */
   readonly firing?: Firing;
@@ -208,7 +242,7 @@ export interface JobFilter {
   readonly queue: string;
   /** Labels that the job must have, with exactly these values. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Lower-case text to find in the job's task, schedule id or label values. */
+  /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
   readonly schedule?: string;
@@ -216,15 +250,21 @@ export interface JobFilter {
   readonly worker?: string;
   /** Matches the children of this job. Child jobs are only listed if `parent` or `worker` is set. */
   readonly parent?: string;
-  /** Narrows `parent` to one block of 64 consecutive children. The value is the block's number, from `childGroupOf`. */
+  /**
+   * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
+   * returned by `childGroupOf`.
+   */
   readonly partGroup?: number;
-  /** Submitted at this time or later. */
+  /** Matches jobs that were submitted at this time or later. */
   readonly sinceMs?: number;
-  /** Submitted before this time. */
+  /** Matches jobs that were submitted before this time. */
   readonly untilMs?: number;
 }
 
-/** The replicated state machine. Pure: same entries, same state, same hash, on every machine. */
+/**
+ * The replicated state machine. It is deterministic: applying the same log entries gives the same state and the same
+ * state hash on every machine.
+ */
 export interface JobsStateMachine extends JobsView {
   /**
    * Applies one log entry. Slots must come once, in order and without gaps. An entry without commands is a no-op. If
@@ -235,14 +275,14 @@ export interface JobsStateMachine extends JobsView {
   /** Applies a log entry that changes the group's members. */
   applyMembers(slot: number, set: GroupMembers): AppliedEntry;
   /**
-   * Prepares this state for a new cluster that replaces the old one. The new log starts after slot `base`, which must
-   * be higher than any slot that the old cluster may have used. If the state comes from a backup, pass `restoredAtMs`.
-   * The new cluster then starts no jobs until an operator releases it.
+   * Prepares this state for a new cluster that replaces the old one. The new cluster's log starts after slot `base`,
+   * which must be higher than any slot that the old cluster may have used. If the state comes from a backup, pass
+   * `restoredAtMs`. The new cluster is then paused, and starts no jobs until an operator runs `synod cluster release`.
    */
   beginNewGroup(base: number, restoredAtMs?: number): void;
   /**
-   * Replaces this machine's state with that of `later`, which was restored from a newer snapshot. Don't use `later`
-   * afterwards.
+   * Replaces this state machine's state with the state of `later`, another state machine that was restored from a newer
+   * snapshot. Don't use `later` afterwards.
    */
   become(later: JobsStateMachine): void;
   /**
@@ -251,8 +291,9 @@ export interface JobsStateMachine extends JobsView {
    */
   stateHash(): string;
   /**
-   * Precomputes hashes and checkpoint data for about `rowCount` changed records, so that `stateHash` and `takeChanges`
-   * later return quickly. It never affects their results. Returns true when all changed records are done.
+   * Does part of the work of `stateHash` and `takeChanges` in advance, so that those calls later return quickly. Each
+   * call processes about `rowCount` changed records, and never affects any result. Returns true when no changed record
+   * is left to process.
    */
   prepareChanges(rowCount: number): boolean;
   /**
@@ -264,6 +305,9 @@ export interface JobsStateMachine extends JobsView {
   takeChanges(): readonly StateChange[];
   /** An upper bound on the number of records that `takeChanges` would return now. */
   readonly changedCount: number;
-  /** Returns a full checkpoint: all records of the state, in key order. Valid until the next apply. */
+  /**
+   * Yields all records of the state in key order, which together form a full checkpoint. The iterator is valid only
+   * until the next log entry is applied.
+   */
   records(): IterableIterator<StateRecord>;
 }

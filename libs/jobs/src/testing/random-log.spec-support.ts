@@ -49,8 +49,8 @@ export const COMMAND_KINDS = [
 ] as const;
 
 /**
- * Random numbers that select one command. When the command is generated, they pick among the jobs and workers that
- * exist at that moment.
+ * The random input from which one test command is generated. `kind` is the type of command. The numbers select its
+ * arguments, such as one of the jobs or workers that exist at that moment.
  */
 export interface Choice {
   readonly kind: (typeof COMMAND_KINDS)[number];
@@ -80,7 +80,10 @@ interface Session {
   acknowledgedBelow: number;
 }
 
-/** Turns choices into command envelopes, picking jobs and workers from the current state. */
+/**
+ * Generates random commands for the state machine from the random numbers in a `Choice`. The commands refer to jobs and
+ * workers that exist in the current state.
+ */
 export class CommandGenerator {
   private readonly sessions = new Map<string, Session>();
   private nowMs = START_MS;
@@ -92,14 +95,17 @@ export class CommandGenerator {
     private readonly retired: readonly JobRecord[] = [],
   ) {}
 
-  /** Builds an envelope for `body`, which defaults to the command that the choice selects. */
+  /**
+   * Wraps a command in an envelope, which carries its timestamp and client session. By default, the command is
+   * generated from the random numbers in `choice`.
+   */
   envelope(choice: Choice, body = this.command(choice)): CommandEnvelope {
     const { a, b, c, d } = choice;
     this.nowMs += (a + b) % 7 === 0 ? 150 : c % 20;
     return {
       groupId: TIGHT_OPTIONS.groupId as number,
       version: 1,
-      // Sometimes the clock of a new leader is behind.
+      // Sometimes set the timestamp back, to simulate a new leader whose clock is behind.
       stampMs: this.nowMs - (d % 11 === 0 ? 500 : 0),
       principal: b % 5 === 0 ? '' : 'alice',
       traceContext: '',

@@ -10,7 +10,10 @@ export class RoundRobin implements PlacementStrategy {
   /** The indexes of the workers that can run the job. */
   private workerIndexes: readonly number[] = [];
   private next = new Int32Array(0);
-  /** The position in the circular list just before the worker whose turn is next. */
+  /**
+   * The workers take turns in a circular linked list (`next`). This is the list position just before the worker whose
+   * turn is next.
+   */
   private at = 0;
   private left = 0;
 
@@ -37,8 +40,8 @@ export class RoundRobin implements PlacementStrategy {
         this.lastWorkerId = round.workers[workerIndex]?.workerId ?? '';
         return workerIndex;
       }
-      // This worker can't take a job, and that won't change during this planning pass. Remove it from the circular
-      // list.
+      // This worker can't take a job, and that won't change while the current batch of jobs is planned. Remove the
+      // worker from the circular list of workers that take turns.
       next[this.at] = next[index] as number;
       this.left -= 1;
     }

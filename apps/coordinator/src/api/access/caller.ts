@@ -9,13 +9,13 @@ export interface Caller extends CommandCaller {
   readonly method: string;
   /** The caller's name in job records and the audit log. Empty if the caller is unknown. */
   readonly principal: string;
-  /** The token that authorizes this call, if any. */
+  /** The access token that the caller presented for this call, if any. */
   readonly token: TokenRecord | undefined;
   /** The queues that the caller may see. Empty means all queues. */
   readonly queues: readonly string[];
   /**
-   * Whether the caller may forward calls on behalf of clients. True for a coordinator. Also true if the cluster's
-   * security settings give it no way to tell whether the caller is a coordinator.
+   * If true, the caller may forward calls on behalf of clients. Only coordinators are meant to do that. But if the
+   * cluster's security settings can't identify coordinators, this is true for every caller.
    */
   readonly mayRelay: boolean;
   /**

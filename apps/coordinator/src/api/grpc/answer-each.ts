@@ -10,7 +10,10 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
    */
   readonly maxInFlight: number;
   readonly requestsOf: (message: Message) => readonly Request[];
-  /** Called immediately for each request, in order. A rejection ends the stream with that error. */
+  /**
+   * Computes the answer to one request. It is called as soon as each request is read, in order. If the promise rejects,
+   * the stream ends with that error.
+   */
   readonly answer: (request: Request) => Promise<Answer>;
   /** Packs answers that became ready together into reply messages. */
   readonly repliesOf: (answers: readonly Answer[]) => readonly Reply[];
@@ -45,8 +48,8 @@ export async function answerEach<Message, Request, Answer, Reply>(
     wake();
   };
   const answered = (response: Answer): void => {
-    // Batch the answers. Commands in the same log entry are answered by consecutive microtasks, and `nextTick` delays
-    // the write until all of those have run.
+    // Delay the write, so that several answers go out in one message. Requests that were committed in the same log
+    // entry are answered in consecutive microtasks, and `nextTick` runs after all of those.
     if (ready.length === 0) process.nextTick(write);
     ready.push(response);
   };

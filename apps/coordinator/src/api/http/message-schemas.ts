@@ -22,7 +22,10 @@ const TOKEN: JsonSchema = { type: 'string', pattern: TOKEN_64, examples: ['28147
 /** The pattern of one map entry in a query string: `name=value`. */
 export const NAME_VALUE = '^[^=]+=';
 
-/** A description of each pattern, to complete the error message "must be …". */
+/**
+ * A readable description of each regular expression that the schemas use. A validation error shows the description
+ * after the words "must be".
+ */
 export const PATTERN_DESCRIPTIONS: Readonly<Record<string, string>> = {
   [UNSIGNED_64]: 'a whole number of 0 or more, as a string or a number',
   [SIGNED_64]: 'a whole number, as a string or a number',
@@ -62,7 +65,9 @@ export class MessageSchemas {
     return this.object(message, true, without);
   }
 
-  /** The schema of one field, as a parameter or a property. */
+  /**
+   * Returns the JSON schema of one field of a protobuf message, for use as an OpenAPI parameter or an object property.
+   */
   property(message: string, field: string, isRequest = true): JsonSchema {
     const found = messageShape(message).fields.find(({ name }) => name === field);
     if (found === undefined) throw new TypeError(`${message} has no ${field}`);
@@ -100,7 +105,8 @@ export class MessageSchemas {
     const about = described(path);
     if (field.isMap) return { type: 'object', ...about, additionalProperties: value };
     if (field.repeated) return { type: 'array', ...about, items: value };
-    // Draft 2020-12 allows keywords such as `description` next to a `$ref`.
+    // JSON Schema draft 2020-12 allows keywords such as `description` next to a `$ref`, so the two objects can simply
+    // be merged.
     return { ...value, ...(about.description === undefined ? {} : about) };
   }
 

@@ -29,7 +29,7 @@ import fastify from 'fastify';
 export interface HttpServerModules extends ProblemModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
-  /** The permission of each route, by `operationId`. */
+  /** The permission that a caller needs for each route, keyed by the route's OpenAPI `operationId`. */
   readonly permissions: Permissions;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
@@ -39,14 +39,20 @@ export interface HttpServerModules extends ProblemModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly security: RpcSecurity;
-  /** The host:port to listen on. It decides whether TLS is required and which `Host` headers are accepted. */
+  /**
+   * The host:port to listen on. The host also determines whether TLS is required, and which `Host` headers are
+   * accepted.
+   */
   readonly address: string;
-  /** Whether the state is still loading. During that time, only public routes such as health checks are served. */
+  /**
+   * Returns true while the coordinator is still loading its state. During that time, only routes that need no
+   * authentication, such as health checks, are served.
+   */
   readonly starting: () => boolean;
 }
 
 export interface HttpServer {
-  /** Lets tests inject requests without a connection. */
+  /** The Fastify instance. It is exposed so that tests can inject requests without opening a connection. */
   readonly app: FastifyInstance;
   readonly scheme: 'http' | 'https';
   /**
@@ -63,7 +69,7 @@ export interface HttpServer {
  * delayed.
  */
 const STREAM_HEADER = 'x-accel-buffering';
-/** Histogram bucket bounds, in seconds. */
+/** The bucket bounds of the histogram of request durations, in seconds. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 /** How long a client may take to send a request. */
 const REQUEST_TIMEOUT_MS = 30_000;
@@ -184,8 +190,8 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 /**
- * Matches an action suffix such as `:count` in `/v1/jobs:count`, for methods other than POST. For these methods, an
- * action may follow only a collection name, not an id.
+ * Matches the action suffix in the path of a request other than POST, such as `:count` in `/v1/jobs:count`. In these
+ * requests, an action may follow only a collection name such as `jobs`, and never an id.
  */
 const COLLECTION_ACTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
@@ -208,8 +214,8 @@ function addRoute(
   const check = checks.of(route);
   const permission = modules.permissions.get(route.operationId);
   const guard = modules.gate.guard(route.operationId, permission);
-  // During startup, only public routes are served. The other routes must wait, because the setting that says whether
-  // they need a token is not loaded yet.
+  // During startup, only routes that need no authentication (public routes) are served. The other routes can't be
+  // served yet, because the setting that says whether tokens are required is not loaded.
   const isPublic = permission?.public === true;
   const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
@@ -241,8 +247,8 @@ function addRoute(
     },
     handler: async (request, reply) => {
       const call = admitted.get(request);
-      // No `call` means that `onRequest` refused this request. Fastify still runs the handler in that case if the
-      // client has disconnected.
+      // `call` is undefined if the `onRequest` hook refused this request. Fastify normally skips the handler then, but
+      // still runs it if the client has disconnected.
       if (call === undefined) return reply;
       try {
         const given = check({
@@ -264,8 +270,8 @@ function addRoute(
 }
 
 /**
- * Sends an error response. If a stream has already started, destroys the connection so that the client doesn't take the
- * stream for complete.
+ * Sends an error response. If a streaming response has already begun, destroys the connection instead. Otherwise the
+ * client would mistake the partial stream for a complete one.
  */
 function fail(
   reply: FastifyReply,

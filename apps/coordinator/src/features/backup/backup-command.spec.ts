@@ -101,7 +101,7 @@ async function ended(pid: number): Promise<void> {
   while (isRunning(pid)) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A zombie process counts as not running. */
+/** Whether the process is running. A zombie process counts as not running. */
 function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);

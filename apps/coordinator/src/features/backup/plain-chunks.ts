@@ -6,8 +6,8 @@ import type { BackupChunk } from './backup-file.js';
 
 /**
  * Prepares a chunk of data for an unencrypted backup, which must not contain secrets. Secret values are removed from
- * finished jobs. If unfinished jobs or schedules have secrets, this throws `BACKUP_KEY_NEEDED` instead, because they
- * couldn't run after a restore without them.
+ * finished jobs. Unfinished jobs and schedules need their secrets to run after a restore. So if one of those has a
+ * secret, this function throws `BACKUP_KEY_NEEDED`.
  */
 export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (chunk.kind === 'header') return chunk;
@@ -15,7 +15,7 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (!hasMarks(data)) return chunk;
   if (chunk.kind === 'history')
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
-  // Accept the chunk if only audit log records are marked as having secrets. Those records hold old versions of
+  // Accept the chunk if its only records with secret fields belong to the audit log. Those records hold old versions of
   // schedules, whose secret values are already masked.
   if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
     return chunk;

@@ -33,7 +33,8 @@ export async function releaseCluster(
   }
   const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
   const { failedJobs, schedules } = expectReply(reply, 'released');
-  // The command above has already failed the at-most-once jobs that may have run, so `readyJobs` excludes them.
+  // The `release` command has just marked as failed the at-most-once jobs that the original cluster may have run. So
+  // the count of ready jobs no longer includes those jobs.
   return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };
 }
 
@@ -45,8 +46,8 @@ export function wireHold(hold: Hold | undefined): WireHoldInput | null {
 }
 
 /**
- * Counts the at-most-once jobs that had not started when the backup was taken. The original cluster may have run them
- * afterwards, so the restored cluster must not. `synod cluster release` marks them as failed.
+ * Counts the at-most-once jobs that had not started when the backup was taken. The original cluster may have run those
+ * jobs afterwards, so the restored cluster must not run them. `synod cluster release` marks them as failed.
  */
 async function countMaybeStarted(
   view: ReleaseModules['view'],

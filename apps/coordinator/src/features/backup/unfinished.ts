@@ -15,7 +15,10 @@ import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
 
 const MARKER_FILE = 'unfinished.json';
-/** The files and folders in the data directory of a coordinator that belongs to a group. */
+/**
+ * The files and folders that a coordinator keeps in its data directory. If any of them exists, a backup can't be
+ * restored into that directory.
+ */
 const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
 /**
  * The files and folders in a data directory that are valid only for one consensus group. The archive of finished jobs
@@ -23,7 +26,10 @@ const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast']
  */
 const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
 
-/** Runs a restore so that it takes effect completely or not at all. Throws UsageError unless the directory is empty. */
+/**
+ * Runs `work`, which restores a backup into `directory`, so that it takes effect completely or not at all. Throws
+ * UsageError if the directory is not empty.
+ */
 export function restoreAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   return runAtomically(directory, { what: 'restore' }, work);
 }
@@ -37,8 +43,8 @@ export function checkEmpty(directory: string): void {
 }
 
 /**
- * Runs a recovery so that it takes effect completely or not at all. The former group's files are moved aside and kept,
- * in case the recovery was a mistake.
+ * Runs `work`, which rebuilds a consensus group from this coordinator's data, so that it takes effect completely or not
+ * at all. The old group's files are moved to a separate folder and kept, in case the recovery was a mistake.
  */
 export function recoverAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   let number = 1;
@@ -118,7 +124,9 @@ async function undo(directory: string, marker: Unfinished): Promise<void> {
   await rm(aside, { recursive: true });
 }
 
-/** Moves a group's files from one directory to another, replacing files of the same name. */
+/**
+ * Moves the files of a consensus group (`GROUP_FILES`) from one directory to another, replacing files of the same name.
+ */
 async function moveGroup(from: string, to: string): Promise<void> {
   for (const name of GROUP_FILES.filter((it) => existsSync(join(from, it)))) {
     await rm(join(to, name), { recursive: true, force: true });

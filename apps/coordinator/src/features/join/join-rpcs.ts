@@ -20,7 +20,7 @@ import type { Signer } from './signer.js';
 export interface JoinRpcModules {
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'invite' | 'join'>;
-  /** Undefined if this coordinator has no CA key (`--tls-ca-key`). */
+  /** Signs certificates for joining hosts. Undefined if this coordinator has no CA key (`--tls-ca-key`). */
   readonly signer: Signer | undefined;
   readonly peerIds: () => readonly NodeId[];
   readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
@@ -82,14 +82,17 @@ function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest,
     const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
     return callUnary(transport.clusterClient(other), 'inviteMember', request, options);
   };
-  // Pass `false` for "already relayed", so that this call may be forwarded to the leader even if it was forwarded here.
-  // It may have come here because this coordinator has the CA key, but only the leader can issue the token that admits
-  // a new member.
+  // Only the leader can issue the token that admits a new member. This call may already have been forwarded here,
+  // because this coordinator has the CA key. Pass `false` for "already forwarded" anyway, so that the call can be
+  // forwarded once more, to the leader.
   const inviteToGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
   return inviteWithCertificate({ clock, signer, others, ask, inviteToGroup }, request);
 }
 
-/** A joining coordinator may call any member, which passes the request on to the leader. */
+/**
+ * Handles a new coordinator's request to join the cluster. Any member may receive the request, and passes it on to the
+ * leader.
+ */
 function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, call: CallContext): Promise<MemberSet> {
   const { member, token } = request;
   if (member === null) throw invalidArgument([{ field: 'member', description: 'is required' }]);

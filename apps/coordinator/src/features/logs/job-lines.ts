@@ -9,8 +9,8 @@ import { openStreams } from './stream-sources.js';
 
 const MAX_RESPONSE_BYTES = 2 ** 20;
 /**
- * When output is read backwards, pages must be buffered so that they can be sent oldest first. This is the most pages
- * to buffer.
+ * The most pages of job output to hold in memory for one request. Pages that are read backwards from the end must be
+ * held, so that they can be sent oldest first.
  */
 const MAX_BUFFERED_PAGES = 64;
 
@@ -19,8 +19,8 @@ interface StreamLine extends Line {
 }
 
 /**
- * Reads one page of a job's output lines. The cost depends on the number of lines, not on their position or the
- * output's size.
+ * Reads one page of a job's output lines. The cost depends only on how many lines are read. It doesn't depend on the
+ * total size of the output, or on where in the output the lines are.
  */
 export async function readJobLines(
   logs: Pick<JobLogs, 'read'>,
@@ -78,8 +78,8 @@ export async function* linesAsText(
       stderr,
       more,
     } = await readJobLines(logs, job, { ...query, place, count: Math.min(count, LINES_MAX) }, signal);
-    // A very long line arrives in fragments, which are joined without newlines. A search may return only some of the
-    // fragments, so then each gets its own line.
+    // A very long line arrives in fragments, which are normally joined without newlines. A search may match only some
+    // of the fragments, so search results show each fragment on a separate line.
     const text = Buffer.from(
       lines.map((line) => (line.partial && query.search === '' ? line.text : `${line.text}\n`)).join(''),
     );
@@ -102,7 +102,10 @@ export async function* linesAsText(
 
 const LAST_LINE = { backwards: true, search: '', count: 1 };
 
-/** Merges the streams by timestamp, in reading order. Within a millisecond, stdout comes before stderr. */
+/**
+ * Merges the lines of stdout and stderr by timestamp, in the direction in which they are being read. Within one
+ * millisecond, stdout counts as earlier than stderr.
+ */
 async function mergedLines(
   readers: Record<StreamName, StreamLines>,
   wanted: readonly StreamName[],
@@ -114,8 +117,8 @@ async function mergedLines(
     for (const stream of wanted) {
       const line = await readers[stream].peek();
       if (line !== undefined) heads.push({ ...line, stream });
-      // This stream has more lines, but its reader has scanned as much as one request allows. End the page here,
-      // because the unread lines may belong before the other stream's next line.
+      // End the page here. This stream has more lines, but its reader has used up the amount that one request may scan.
+      // Continuing with only the other stream could return lines out of order.
       else if (readers[stream].hasMore) return lines;
     }
     const next = heads.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0)).at(backwards ? -1 : 0);

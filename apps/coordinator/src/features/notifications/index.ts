@@ -12,7 +12,7 @@ export interface NotificationsOptions {
   readonly propose: ProposeFor;
   /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
-  /** The URL of the console that messages link to, or undefined if there is no console. */
+  /** Returns the URL of the web console, for links in notifications. Returns undefined if no console is served. */
   readonly consoleUrl: () => string | undefined;
   /**
    * True if scheduled backups are written without encryption. Secret notification URLs must not end up in such backups.

@@ -23,13 +23,17 @@ export interface ForwardingModules {
   readonly leader: () => NodeId | undefined;
   readonly proposals: LeaderProposals;
   /**
-   * Prepares a linearizable read: has a quorum confirm that this node still leads, and resolves with the last applied
-   * log slot. `promise` names the ballot that the follower asking for the read has promised in Paxos.
+   * Prepares a linearizable read that a follower forwarded. It has a quorum confirm that this node still leads, and
+   * then resolves with the last applied log slot. `promise` holds the Paxos ballot that the follower has promised,
+   * which can count as the follower's confirmation.
    */
   readonly read: (promise: HeldPromise | undefined) => Promise<number>;
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
-  /** Records a member's state hashes, and returns the hashes that a majority agrees on. */
+  /**
+   * Records the hashes that a member computed of its replicated state at some log slots. Returns the hashes that a
+   * majority of members agrees on.
+   */
   readonly compareStates: (nodeId: NodeId, hashes: readonly { slot: number; hash: string }[]) => readonly StateAt[];
   /** The leader's heartbeat information for one worker, or for all online workers if `workerId` is undefined. */
   readonly workersHeard: (workerId: string | undefined) => readonly WorkerHeard[];
@@ -54,8 +58,8 @@ export async function answerForwarded(
   try {
     const appliedSlot = await modules.read(promiseOf(request));
     if (!heartbeats) return { requestId, readIndexed: { appliedSlot: String(appliedSlot) } };
-    // This node may have lost and regained leadership during the await. The quorum confirmed only the old ballot, so
-    // refuse if the ballot has changed.
+    // Refuse if this node's ballot changed during the await, which happens when it loses and regains leadership. The
+    // quorum confirmed the leadership only for the old ballot.
     if (!equalBallots(modules.ballot(), before)) return { requestId, error: notLeading(modules) };
     return { requestId, heartbeatsConfirmed: { heartbeats: heartbeats.heartbeats, leader: ballotToWire(before) } };
   } catch {
@@ -63,7 +67,10 @@ export async function answerForwarded(
   }
 }
 
-/** The Paxos promise that the follower sent with its request. Followers of older versions send none. */
+/**
+ * Returns the Paxos ballot that the follower says it has promised, from the follower's forwarded request. Returns
+ * undefined for followers of older versions, which don't send it.
+ */
 function promiseOf({ promise }: WireForwardRequest): HeldPromise | undefined {
   if (!promise) return undefined;
   const { nodeId, storageId, ballot } = promise;

@@ -19,9 +19,12 @@ export interface PeersOptions {
   readonly needsTokens: () => boolean;
 }
 
-/** Helpers for other features whose RPCs are called by coordinators. */
+/** Helpers for features that serve RPCs which coordinators call on each other. */
 export interface Peers {
-  /** Throws unless the caller is a member of this group, and has the same data directory as when it became one. */
+  /**
+   * Throws if the calling coordinator is not a member of this consensus group, or if its data directory has been
+   * replaced since it joined.
+   */
   readonly checkMember: (asker: Parameters<typeof checkMember>[1], call: CallContext) => void;
   /** Describes this group to a coordinator that isn't a member yet. */
   readonly groupIdentity: (members: MemberSet) => WireGroupIdentityInput;

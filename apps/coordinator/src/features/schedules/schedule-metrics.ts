@@ -3,7 +3,7 @@ import type { JobsView, ScheduleRecord } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import { ScheduleTimes } from './schedule-times.js';
 
-/** The most schedules that each metric reports. */
+/** The most schedules to export metrics for. Each schedule adds one time series to every schedule metric. */
 const MAX_SCHEDULES = 1_000;
 
 export function addScheduleMetrics(

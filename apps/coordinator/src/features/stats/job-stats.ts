@@ -37,7 +37,10 @@ interface Minute {
 export class JobStats {
   private minutes = new Map<number, Minute>();
   private queueTallies = 0;
-  /** The pending task of counting jobs that ended before this coordinator loaded its state. Undefined once done. */
+  /**
+   * Set while the statistics still lack the jobs that ended before this coordinator loaded its state. `isStarted` is
+   * true once those jobs are being read from the job history.
+   */
   private earlier: { isStarted: boolean } | undefined;
   private earlierThroughMs = 0;
 
@@ -56,8 +59,9 @@ export class JobStats {
   }
 
   /**
-   * Reads from the history the jobs that ended before the state was loaded, and adds them to the statistics. Does
-   * nothing if an earlier call has already started this, or if the history is incomplete. Never rejects.
+   * Adds to the statistics the jobs that ended before this coordinator loaded its state. Those jobs are read from the
+   * job history. Does nothing if an earlier call has started the reading, or if parts of the history are missing. Never
+   * rejects.
    */
   async readEarlier(): Promise<void> {
     const { earlier } = this;
@@ -120,7 +124,10 @@ export class JobStats {
     tally.add(job);
   }
 
-  /** Creates the record for a minute and drops expired minutes. Returns undefined if the minute is too old to keep. */
+  /**
+   * Creates the statistics record for one minute, and drops the records that have expired. Returns undefined if the
+   * requested minute is itself too old to keep.
+   */
   private open(number: number): Minute | undefined {
     const oldest = this.modules.clock.wallMs() / MINUTE_MS - KEPT_MINUTES;
     if (number < oldest) return undefined;

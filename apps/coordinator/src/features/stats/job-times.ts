@@ -1,6 +1,9 @@
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
-/** Ready jobs are grouped by queue and requirements. `headWaitsMs` examines at most this many groups. */
+/**
+ * The most groups of ready jobs that `headWaitsMs` examines to find each queue's longest wait. A group is the ready
+ * jobs that share a queue and the same requirements for a worker.
+ */
 const MAX_CLASSES = 10_000;
 
 /** Returns the jobs that ended in a log entry. Call this right after the entry is applied. */
@@ -35,7 +38,10 @@ export function durationMs({ attempts }: JobRecord): number | undefined {
   return Math.max(0, last.finishedAtMs - last.startedAtMs);
 }
 
-/** How long a ready job has been waiting since it became due or its last attempt ended. */
+/**
+ * Returns how long a ready job has been waiting for a worker. The wait counts from when the job was first allowed to
+ * run, or from the end of its last attempt.
+ */
 export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   if (job === undefined) return 0;
   return Math.max(0, nowMs - Math.max(dueAtMs(job), job.attempts.at(-1)?.finishedAtMs ?? 0));

@@ -15,8 +15,8 @@ export interface StatsRpcModules extends Pick<RpcContext, 'reads'> {
 }
 
 /**
- * How long a request waits for the history to be read. After that it gets a partial answer, and reading continues in
- * the background.
+ * How long a statistics request waits for older jobs to be read from the job history. After that, the request gets
+ * partial statistics, and the reading continues in the background.
  */
 const HISTORY_WAIT_MS = 200;
 

@@ -3,8 +3,9 @@ import type { AppliedEntry, JobId, JobRecord, JobsView } from '@synod/jobs';
 
 const BATCH_SIZE = 200;
 /**
- * The most ids of unsent jobs to keep in memory, for example while the external task store is unreachable. Above this
- * count the ids are discarded, and the finished jobs are later found by scanning the replicated state.
+ * The most job ids to keep in memory for finished jobs that still have to be copied to the external task store. Such
+ * ids pile up while the store is unreachable. Above this limit, the ids are discarded, and the jobs are later found by
+ * scanning the replicated state.
  */
 const MAX_TRACKED = 20_000;
 
@@ -37,7 +38,10 @@ export class RetainedJobs {
     this.unsent = undefined;
   }
 
-  /** Removes a batch of jobs from the unsent set and returns their current records. */
+  /**
+   * Returns the current records of the next batch of jobs to copy to the external task store, and stops tracking those
+   * jobs as unsent.
+   */
   take(): readonly JobRecord[] {
     const { view } = this;
     const unsent = (this.unsent ??= new Set(

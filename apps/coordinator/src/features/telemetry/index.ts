@@ -10,7 +10,7 @@ export interface TelemetryOptions {
   readonly otlpEndpoint: string | undefined;
 }
 
-/** Metrics and traces of finished jobs. Only the leader reports them, so each job counts once. */
+/** Reports metrics and traces for finished jobs. Only the leader reports them, so that each job is counted once. */
 export function telemetryFeature(kernel: Kernel, { stats, otlpEndpoint }: TelemetryOptions) {
   const { identity, stampClock, timers, logger } = kernel;
   const traces =

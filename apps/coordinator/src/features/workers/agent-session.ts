@@ -29,7 +29,10 @@ export interface SessionStream {
 export interface AgentSessionModules {
   readonly coordinatorId: string;
   readonly clusterId: string;
-  /** The value from which this cluster's slots and fencing tokens count up. A restored cluster has a higher base. */
+  /**
+   * The number from which this cluster's log slots and fencing tokens count up. A cluster that was restored from a
+   * backup starts from a higher number than the original.
+   */
   readonly base: number;
   readonly view: JobsView;
   readonly logger: Logger;
@@ -45,21 +48,27 @@ export interface AgentSessionModules {
    * cluster, or a restored cluster that replaced this one.
    */
   readonly foundOutdated: (workerId: string, found: OutdatedCluster) => void;
-  /** Called when a session opens. It becomes the worker's current session, and any older one is ended. */
+  /**
+   * Called when a worker's session opens. The callback makes it the worker's current session, and ends any older
+   * session of that worker.
+   */
   readonly opened: (session: AgentSession) => void;
 }
 
 /**
- * How long opening a session may take. The worker waits slightly longer than this for the session to open, so it is
- * still listening when the timeout error is sent.
+ * How long the coordinator may take to open a worker's session. The worker's own timeout is slightly longer, so the
+ * worker is still listening when the coordinator sends its timeout error.
  */
 const OPEN_TIMEOUT_MS = 4_500;
 const CLOSE_TIMEOUT_MS = 5_000;
-/** If reports are not applied within this time, the session ends and the worker resends them in a new session. */
+/**
+ * How long a worker's reports about its attempts may take to be applied to the replicated state. After that, the
+ * session ends, and the worker resends the reports in a new session.
+ */
 const REPORT_TIMEOUT_MS = 30_000;
 /**
- * The most unread messages queued for a worker. At the limit its session ends. The worker then opens a new session,
- * whose Welcome message brings it up to date.
+ * The most messages that may be queued for a worker that isn't reading them. At this limit, the worker's session is
+ * ended. The worker then opens a new session, and the first message of that session brings the worker up to date.
  */
 const MAX_UNSENT_MESSAGES = 1_024;
 /**
@@ -123,7 +132,10 @@ export class AgentSession {
     this.write({ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace } });
   }
 
-  /** Asks a draining worker to stop attempts so that they can run elsewhere. */
+  /**
+   * Asks the worker to stop these attempts so that they can run elsewhere. Used when the worker is being drained
+   * (emptied of jobs).
+   */
   evict(attempts: readonly AttemptRef[]): void {
     if (attempts.length > 0) this.write({ evictions: { attempts: attempts.map(attemptRefToWire) } });
   }
@@ -133,8 +145,8 @@ export class AgentSession {
   }
 
   /**
-   * Called when a log entry has marked this worker as offline. Unless the worker is shutting down, the session ends
-   * with an error, which makes the worker open a new one.
+   * Called when a log entry has marked this worker as offline. Ends the session with an error, which makes the worker
+   * open a new session. Does nothing if the worker is shutting down.
    */
   workerClosed(): void {
     if (this.state === 'closing') return;
@@ -157,9 +169,9 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
-    // `base` is the number from which a cluster's slots count up, and restoring a backup raises it. If the worker has
-    // seen a higher base, a restored cluster has replaced this one, and the worker would refuse our jobs. Reject the
-    // worker now, before its session opens and it is assigned jobs.
+    // Reject a worker that has already worked for a restored cluster that replaced this one, because the worker would
+    // refuse our jobs. Do so before the session opens and jobs are assigned. To detect the case, compare `base`, the
+    // number from which a cluster's log slots count up. A restored cluster always has a higher `base`.
     if (Number(hello.servedBase) > this.modules.base) {
       this.modules.foundOutdated(worker.workerId, 'leftBehind');
       throw clusterOutdated();
@@ -177,7 +189,10 @@ export class AgentSession {
     this.welcome(worker, held);
   }
 
-  /** Whether the worker has a fencing token from this cluster that is newer than any token this replica knows. */
+  /**
+   * Whether the worker has received a fencing token from this cluster that is newer than every token this coordinator
+   * knows of. If so, this coordinator's state is behind.
+   */
   private knowsLaterToken({ servedClusterId, servedToken }: WireHello): boolean {
     const { clusterId, view } = this.modules;
     if (servedClusterId !== clusterId) return false;
@@ -185,18 +200,17 @@ export class AgentSession {
   }
 
   /**
-   * Detects coordinators that were started from outdated copies of their disks. It first lets this replica catch up. If
-   * the worker still has a newer fencing token than the cluster ever issued, the cluster has lost state, and this
-   * throws.
-   *
-   * Call it before the session opens. An open session is assigned jobs with new tokens, which would soon exceed the
-   * worker's token and hide the problem.
+   * Throws if the cluster has lost state because its coordinators were started from outdated copies of their disks. The
+   * check first waits for this replica to catch up. If the worker then still has a newer fencing token than the cluster
+   * knows of, state was lost. Call this before the session opens. Afterwards the cluster would issue new tokens, which
+   * would soon exceed the worker's token and hide the loss.
    */
   private async refuseOldCopies(hello: WireHello, { workerId, incarnation }: WorkerDescription): Promise<void> {
     await this.modules.readPoint();
     if (!this.knowsLaterToken(hello)) return;
     this.modules.foundOutdated(workerId, 'oldCopies');
-    // The outdated state may still list this worker as online, so mark it as offline before rejecting it.
+    // The cluster's outdated state may still list this worker as online. Mark the worker as offline before rejecting
+    // it.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
     throw failedPrecondition('CLUSTER_OUTDATED', OLD_COPIES);
   }
@@ -283,8 +297,8 @@ export class AgentSession {
   }
 
   /**
-   * Handles the worker's own request to drain or resume. The request lasts only until the worker process restarts, and
-   * an operator's setting takes precedence.
+   * Handles a worker's own request to stop receiving jobs (`draining`) or to receive them again (`active`). The setting
+   * lasts only until the worker process restarts. A setting made by an operator takes precedence.
    */
   private async schedule(scheduling: 'active' | 'draining', reason: string): Promise<void> {
     const worker = this.description;
@@ -305,7 +319,10 @@ export class AgentSession {
     this.end();
   }
 
-  /** Reads the state without TypeScript's narrowing, because the state may have changed during an await. */
+  /**
+   * Returns the session's state. Call this after an await: the state may have changed, but TypeScript would still
+   * narrow `this.state` to its earlier value.
+   */
   private stateNow(): SessionState {
     return this.state;
   }
@@ -320,7 +337,7 @@ function keyOf(ref: AttemptRef): string {
   return `${ref.jobId}/${String(ref.attempt)}/${String(ref.fencingToken.generation)}.${String(ref.fencingToken.counter)}`;
 }
 
-/** proto-loader sets the unused fields of a oneof to undefined or null. */
+/** Whether a field of a protobuf oneof is set. proto-loader represents the unset fields as undefined or null. */
 function isSet<T>(field: T | null | undefined): field is T {
   return field !== undefined && field !== null;
 }

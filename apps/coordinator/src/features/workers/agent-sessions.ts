@@ -23,14 +23,14 @@ export class AgentSessions {
   constructor(private readonly modules: AgentSessionsModules) {}
 
   /**
-   * Set if a worker has seen a newer cluster state than this cluster has, which proves that this cluster is outdated.
-   * Holds the details.
+   * Describes how this cluster was found to be outdated, or undefined if it wasn't. The cluster is outdated if a worker
+   * has seen a newer state than the cluster has.
    */
   get outdated(): OutdatedCluster | undefined {
     return this.outdatedCluster;
   }
 
-  /** Records that this cluster is outdated. Returns true the first time. */
+  /** Records that a worker has seen a newer state than this cluster has. Returns true only for the first such call. */
   noteOutdated(found: OutdatedCluster): boolean {
     const isFirst = this.outdatedCluster === undefined;
     this.outdatedCluster ??= found;
@@ -127,8 +127,8 @@ export class AgentSessions {
   }
 
   /**
-   * Queues an assignment to be sent to its worker, unless the same log entry has already ended the attempt. Assignments
-   * are queued in fencing token order, because the events arrive in that order.
+   * Queues the message that tells a worker about its new attempt. Does nothing if the log entry that assigned the
+   * attempt has also ended it. The events arrive in fencing token order, so the messages are queued in that order too.
    */
   private assigned(event: Extract<JobEvent, { type: 'attemptAssigned' }>, messages: Messages): void {
     const session = this.sessions.get(event.workerId);
@@ -157,7 +157,7 @@ export class AgentSessions {
   }
 }
 
-/** The messages that one log entry produces, grouped by session. */
+/** The messages to workers that result from one log entry, grouped by the worker's session. */
 interface Messages {
   readonly assigned: Map<AgentSession, ActiveAttempt[]>;
   readonly cancelled: Map<AgentSession, CancelledAttempt[]>;

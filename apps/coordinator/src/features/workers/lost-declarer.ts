@@ -11,11 +11,17 @@ export interface LostDeclarerModules {
    * leader.
    */
   readonly confirm: () => Promise<unknown>;
-  /** Proposes a command, but only while this node's current term as leader lasts. It is never resent or forwarded. */
+  /**
+   * Proposes a command under this node's current leadership only. The command is never resent, and never forwarded to
+   * another leader.
+   */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-/** The most attempts that one command declares lost. Each takes about 100 bytes, and a log entry holds 4 MiB. */
+/**
+ * The most attempts that one command may mark as lost. Each attempt adds about 100 bytes to the command, which must fit
+ * in a log entry of 4 MiB.
+ */
 const MAX_ATTEMPTS_PER_COMMAND = 5_000;
 /** The most commands that one check for lost workers proposes. Any remaining losses are declared by the next check. */
 const MAX_COMMANDS = 500;
@@ -37,7 +43,10 @@ export class LostDeclarer {
 
   constructor(private readonly modules: LostDeclarerModules) {}
 
-  /** Declares any lost attempts and workers. Does nothing while a previous declaration is still in flight. */
+  /**
+   * Finds attempts and workers whose heartbeats have been missing for too long, and proposes commands that mark them as
+   * lost. Does nothing while the commands of an earlier call are still pending.
+   */
   async check(stillLeading: () => boolean): Promise<void> {
     const { liveness, view, logger } = this.modules;
     if (this.busy || isEmpty(liveness.findLost(view))) return;

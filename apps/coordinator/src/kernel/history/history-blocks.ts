@@ -10,8 +10,9 @@ const MAX_JOBS = 1_000;
 const MAX_BYTES = 512 * 1024;
 
 /**
- * Splits the jobs that one log entry moved to the history into blocks of limited size. The blocks are numbered from
- * `firstPart`. A job above the size limit gets a block of its own.
+ * Splits finished jobs into blocks of limited size for the on-disk job history. The jobs are those that the log entry
+ * at `slot` removed from the replicated state. The blocks are numbered from `firstPart`. A job that exceeds the size
+ * limit gets its own block.
  */
 export function toBlocks(slot: number, records: readonly JobRecord[], firstPart = 0): readonly HistoryBlock[] {
   const blocks: HistoryBlock[] = [];
@@ -30,8 +31,8 @@ export function toBlocks(slot: number, records: readonly JobRecord[], firstPart 
 }
 
 /**
- * Adds the metadata that the store indexes: the ids of the block's jobs, their latest finish time and their search
- * terms.
+ * Returns a block of finished jobs together with the metadata that the history store indexes: the jobs' ids, their
+ * latest finish time and their search terms.
  */
 export function describeBlock(block: BlockRecords, records: readonly JobRecord[]): HistoryBlock {
   const jobs: number[] = [];

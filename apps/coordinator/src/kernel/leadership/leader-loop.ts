@@ -63,8 +63,8 @@ export class LeaderLoop {
   }
 
   /**
-   * Makes the loop run again within `waitMs`, or by default right after the current turn of the event loop. Does
-   * nothing if a run is in progress or already scheduled by then, so it is cheap to call often.
+   * Makes the loop run again within `waitMs`. By default, it runs right after the current turn of the event loop.
+   * Calling this often is cheap: it does nothing if a run is in progress, or is already scheduled within that time.
    */
   wake(waitMs = 0): void {
     if (!this.leading || this.busy) return;

@@ -11,8 +11,8 @@ export interface GoverningSet {
   readonly voters: ReadonlySet<NodeId>;
   readonly quorum: number;
   /**
-   * The voters that know that this member set is in force, because their disks record that all slots up to `slot` are
-   * chosen.
+   * The voters that know that this member set is in force. A voter knows that once its disk records that all log slots
+   * up to `slot` are chosen.
    */
   readonly knownBy: Set<NodeId>;
 }
@@ -31,13 +31,13 @@ export interface Span {
  */
 export class GoverningSets {
   /**
-   * The member sets that the group still depends on, oldest first. The first is the newest set for which a quorum of
-   * its voters has recorded on disk that the set is chosen. All newer sets follow.
+   * The member sets that the group still depends on, oldest first. A set stays in this list until a newer set has taken
+   * over. A newer set takes over once a quorum of its voters has recorded on disk that it was chosen.
    */
   private needed: GoverningSet[] = [];
-  /** Every chosen set, in version order. */
+  /** Every member set that Paxos has chosen, in version order. */
   readonly all: GoverningSet[] = [];
-  /** Sets that a leader was asked to propose and that may still be chosen. */
+  /** The member sets that a leader was asked to propose, and that Paxos may still choose. */
   private awaited: GoverningSet[] = [];
 
   /** `startsAfter` is the log slot just before the group's first entry. */
@@ -52,7 +52,7 @@ export class GoverningSets {
     return this.all.at(-1) as GoverningSet;
   }
 
-  /** Returns the set that votes on this slot. All lower slots must already be chosen. */
+  /** Returns the member set that votes on this log slot. All lower slots must already be chosen. */
   at(slot: Slot): GoverningSet {
     let index = this.all.length - 1;
     while (index > 0 && (this.all[index] as GoverningSet).slot >= slot) index -= 1;
@@ -60,7 +60,8 @@ export class GoverningSets {
   }
 
   /**
-   * Records that a membership entry was chosen. The entry is ignored unless its version directly follows the latest.
+   * Records that Paxos chose a log entry with this member set. The set is ignored unless its version is exactly one
+   * above the latest chosen version.
    */
   reach(set: MemberSet, slot: Slot): void {
     if (set.version !== this.latest.version + 1) return;
@@ -68,7 +69,7 @@ export class GoverningSets {
     this.awaited = this.awaited.filter(({ version }) => version > set.version);
   }
 
-  /** Notes that a node has durably recorded that everything through `chosenThroughSlot` is chosen. */
+  /** Called when a node has recorded on disk that all log slots up to `chosenThroughSlot` are chosen. */
   note(nodeId: NodeId, chosenThroughSlot: Slot): void {
     for (let index = this.needed.length - 1; index > 0; index -= 1) {
       const set = this.needed[index] as GoverningSet;
@@ -81,7 +82,8 @@ export class GoverningSets {
   }
 
   /**
-   * Records that this member set was proposed. It may be chosen at any time, until a set with its version is chosen.
+   * Records that this member set was proposed. From now on, Paxos may choose the set at any time. That possibility ends
+   * once any set with the same version is chosen.
    */
   await(set: MemberSet): void {
     const awaited = governing(set, Infinity);
@@ -89,7 +91,10 @@ export class GoverningSets {
     if (set.version > this.latest.version && !isKnown) this.awaited.push(awaited);
   }
 
-  /** The member sets that must each keep a healthy majority: those the group still depends on, and proposed ones. */
+  /**
+   * The member sets in which a majority must stay healthy for the group to work. These are the current set, older sets
+   * that it has not fully taken over from, and proposed sets.
+   */
   get inUse(): readonly GoverningSet[] {
     return [...this.needed, ...this.awaited];
   }
@@ -100,8 +105,9 @@ export class GoverningSets {
   }
 
   /**
-   * Splits a range of log slots into parts, by which member set must keep copies of the slots. Normally that is the set
-   * that voted on them. Once the group no longer depends on that set, a later set is responsible.
+   * Splits a range of log slots into parts, and names for each part the member set that must keep copies of its
+   * entries. Normally that is the set that voted on the slots. After a newer set has fully taken over from that set,
+   * the newer set is responsible instead.
    */
   spans(fromSlot: Slot, throughSlot: Slot): Span[] {
     return this.needed

@@ -2,7 +2,9 @@ import type { AcceptedEntry, Entry, Message, NodeId, Slot, SlotEntry } from '@sy
 import type { MessageCodec } from '@synod/testkit';
 import { latin1 } from './key-value.js';
 
-/** The messages with which hosts transfer snapshots. They are separate from the core's messages. */
+/**
+ * The messages with which simulated hosts transfer snapshots. The consensus library doesn't send or see these messages.
+ */
 export type SnapshotBody =
   /**
    * Requests chunk number `nextChunk` of the snapshot that was taken at `slot`. If the peer doesn't have that snapshot,
@@ -39,13 +41,19 @@ export type Packet =
       readonly body: SnapshotBody;
     };
 
-/** Encodes core messages as JSON. The bytes of each command become a string with one character per byte. */
+/**
+ * Encodes the consensus library's messages as JSON. The bytes of each command become a string with one character per
+ * byte.
+ */
 export const jsonCodec: MessageCodec<Message> = {
   encode: (message) => JSON.stringify(withEntries(message, packEntry)),
   decode: (encoded) => withEntries(JSON.parse(String(encoded)) as Message, unpackEntry),
 };
 
-/** Returns a codec for packets that uses `codec` for core messages and JSON for snapshot messages. */
+/**
+ * Returns a codec for simulated network packets. It encodes the consensus library's messages with `codec`, and snapshot
+ * transfer messages as JSON.
+ */
 export function packetCodec(codec: MessageCodec<Message>): MessageCodec<Packet> {
   return {
     encode: (packet) => (packet.kind === 'core' ? codec.encode(packet.message) : `s${JSON.stringify(packet)}`),
@@ -74,7 +82,10 @@ function changed<T extends { readonly entry: Entry }>(held: T, change: (entry: E
   return held.entry.kind !== 'commands' ? held : { ...held, entry: change(held.entry) };
 }
 
-/** Converts an entry's commands to strings. The cast is safe because packed entries never leave this codec. */
+/**
+ * Converts the commands of a log entry from bytes to strings, for JSON encoding. The result isn't a valid `Entry`, but
+ * the cast is safe because only this codec sees it.
+ */
 function packEntry(entry: Entry): Entry {
   if (entry.kind !== 'commands') return entry;
   return { kind: 'commands', commands: entry.commands.map(latin1) as unknown as Uint8Array[] };

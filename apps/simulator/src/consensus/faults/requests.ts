@@ -35,8 +35,8 @@ export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {
 };
 
 /**
- * Sends a message that the host must reject: from another cluster or group, from a non-member, with another format
- * version or recipient, or from a member's name with the wrong storage id.
+ * Sends a forged message that the receiving host must reject. The message has one wrong header field: the cluster, the
+ * group, the sender, the format version, the recipient, or the id of the sender's data directory.
  */
 function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
   const { random, network, events } = context;
@@ -59,7 +59,8 @@ function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
   // Forge an unknown sender only in runs without membership changes. In other runs, a lagging node rightly accepts
   // unknown senders, because they may be members that it hasn't heard of yet.
   if (!changesMembers(context.plan.injections)) lies.push({ ...honest, from: 'stranger' });
-  // A node can detect a false storage id only if it knows the real one.
+  // Forge the id of the sender's data directory (`storageId`) only if the recipient knows the real id. Otherwise the
+  // recipient couldn't detect the forgery.
   if (posed !== to && to.knowsDiskOf(posed)) {
     lies.push({ ...honest, storageId: 'another-disk' }, { ...honest, storageId: 'another-disk' });
   }

@@ -27,7 +27,10 @@ export class ReleasedCheckpoint {
   private readonly sessions = new Map<string, SessionRow>();
   private readonly replies: { readonly nodeId: string; readonly sequence: number; readonly values: Fields }[] = [];
 
-  /** Adds an old record. Returns the new records that are now complete. */
+  /**
+   * Adds one record of a checkpoint in the 0.1 format. Returns the records in the current format that are complete as a
+   * result.
+   */
   add({ key, value }: StateRecord): readonly StateRecord[] {
     const { pages } = this;
     const values = fieldsOf(value);
@@ -65,8 +68,8 @@ export class ReleasedCheckpoint {
   }
 
   /**
-   * Call it after all old-format records have been added. Returns the new-format records that `add` has not returned
-   * yet.
+   * Finishes the conversion. Call this after all records in the 0.1 format have been passed to `add`. Returns the
+   * converted records that `add` has not returned yet.
    */
   finish(): readonly StateRecord[] {
     this.replies.sort((left, right) => left.sequence - right.sequence);
@@ -80,8 +83,8 @@ export class ReleasedCheckpoint {
 }
 
 /**
- * Groups converted rows into pages, which are the records of the current checkpoint format. Each page holds rows of one
- * kind.
+ * Collects converted items, such as jobs or workers, into pages. A page is one record of the current checkpoint format,
+ * and holds several items of the same kind.
  */
 class Pages {
   private readonly open = new Map<RowKind<Row, unknown>, unknown[]>();

@@ -7,7 +7,10 @@ const HOUR = 3_600_000;
 /** The first log slot of the restored group. It is higher than every slot that the group used before the restore. */
 const BASE = 1_000_000;
 
-/** A group with a job in each state, restored from a backup an hour later. */
+/**
+ * Builds a state machine that has one job in each state, as if restored from a backup an hour after the backup was
+ * taken.
+ */
 function restored() {
   const driver = new Driver();
   driver.raiseLevel();

@@ -31,8 +31,9 @@ export const fencingToken = record({
 });
 /**
  * A number that identifies one assignment of a job to a worker. Each assignment gets a higher token than all earlier
- * ones, so other systems can reject writes from an outdated attempt. On the wire it is one 64-bit number: generation *
- * 2^48 + counter. Restoring a backup raises the generation.
+ * ones, so other systems can reject writes from an outdated attempt. A token has two parts: a `counter`, and a
+ * `generation` that rises when a backup is restored. The API sends both as one 64-bit number: generation * 2^48 +
+ * counter.
  */
 export type FencingToken = ValueOf<typeof fencingToken>;
 
@@ -40,12 +41,16 @@ const ulimitName = word('as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'
 export type UlimitName = ValueOf<typeof ulimitName>;
 
 const ulimit = record({ name: ulimitName, soft: integer, hard: integer });
-/** A resource limit of POSIX, in the kernel's own unit (bytes, seconds, a count); -1 is unlimited. */
+/**
+ * A POSIX resource limit (ulimit) for a command. Values are in the kernel's unit for that resource: bytes, seconds or a
+ * count. -1 means unlimited.
+ */
 export type Ulimit = ValueOf<typeof ulimit>;
 
 const limitsPolicy = word('require', 'prefer');
 /**
- * What happens if the host can't enforce a cgroup limit: `require` fails the attempt, `prefer` runs it with a warning.
+ * Says what happens if the host can't enforce a cgroup limit. With `require`, the attempt fails. With `prefer`, the
+ * attempt runs anyway, with a warning.
  */
 export type LimitsPolicy = ValueOf<typeof limitsPolicy>;
 
@@ -55,7 +60,7 @@ const execLimits = record({
   /** The process's ulimits, sorted by name, without duplicates. */
   ulimits: list(ulimit),
   memoryMaxBytes: count,
-  /** Percent of one processor: 150 means one and a half processors. */
+  /** The command's CPU limit, in percent of one processor: 150 means one and a half processors. */
   cpuMaxPercent: count,
   pidsMax: count,
   policy: limitsPolicy,
@@ -68,16 +73,18 @@ const execTask = record({
   command: text,
   args: texts,
   env: labels,
-  /** Working directory; empty means the attempt's own directory. */
+  /**
+   * The command's working directory. If empty, the command runs in a directory that the agent creates for the attempt.
+   */
   cwd: text,
   stdin: base64,
-  /** User to run as; empty: the agent decides. */
+  /** The operating system user that runs the command. If empty, the worker agent chooses the user. */
   user: text,
   /** Resource limits for the process. If absent, the process inherits the agent's limits. */
   limits: optional(execLimits),
   /**
-   * Maps environment variables to the names of the secret files on the agent that supply their values. From feature
-   * level 7, like `secretEnv` and `secretStdin`.
+   * Maps the name of an environment variable to the name of a secret file on the worker. The worker reads the
+   * variable's value from that file. Available since feature level 7.
    */
   secrets: added(labels),
   /**
@@ -108,8 +115,8 @@ const httpTask = record({
   /** The most redirects to follow. With 0, a redirect is treated like any other response. */
   maxRedirects: count,
   /**
-   * Maps HTTP headers to the names of the secret files on the agent that supply their values. From feature level 7,
-   * like `secretHeaders` and `secretBody`.
+   * Maps the name of an HTTP header to the name of a secret file on the worker. The worker reads the header's value
+   * from that file. Available since feature level 7.
    */
   secrets: added(labels),
   /** The headers whose values are secret, so API responses hide them. If present, the list is sorted and not empty. */
@@ -123,7 +130,7 @@ const handlerTask = record({
   kind: only('handler'),
   handler: text,
   payload: base64,
-  /** Set if the payload is secret, so API responses hide it. From feature level 7. */
+  /** True if the payload is secret, so API responses hide it. Available since feature level 7. */
   secretPayload: added(secretMark(only(true))),
 });
 /** A task that calls a function, which a worker has registered under a name. */
@@ -132,7 +139,7 @@ export type HandlerTask = ValueOf<typeof handlerTask>;
 const WORKER_TASKS = { exec: execTask, handler: handlerTask, http: httpTask };
 
 const executionMode = word('oneLiveHolder', 'atLeastOnce', 'atMostOnce');
-/** What happens to an attempt whose worker can't be reached. */
+/** Decides what happens to a job's running attempt when the cluster can't reach the attempt's worker. */
 export type ExecutionMode = ValueOf<typeof executionMode>;
 
 const backoffKind = word('fixed', 'linear', 'exponential');
@@ -143,8 +150,8 @@ const retryPolicy = record({
   maxAttempts: count,
   backoff: backoffKind,
   /**
-   * The wait after the first failure. With each further failure, `linear` adds this amount and `exponential` doubles
-   * the wait.
+   * The delay before the first retry. After each further failure, the backoff kind `linear` adds this amount to the
+   * delay, and `exponential` doubles the delay.
    */
   initialMs: count,
   /** The upper limit for the wait between attempts. */
@@ -156,7 +163,10 @@ const retryPolicy = record({
   jitterPercent: count,
   /** Exit codes that fail the job without a retry, in ascending order. */
   notRetriedExitCodes: list(integer),
-  /** Error types (`AttemptEnd.errorType`, or `timedOut`) that fail the job without a retry. Sorted. */
+  /**
+   * An attempt that ends with one of these error types fails the job without a retry. Each entry is a value of
+   * `AttemptEnd.errorType`, or `timedOut` for a timeout. The list is sorted.
+   */
   notRetriedErrors: texts,
 });
 /**
@@ -173,29 +183,37 @@ const releasedSpec = record({
   workerLabels: labels,
   placement: placementPolicy,
   /**
-   * Used by the `consistentHash` and `boundedHash` policies: jobs with the same key go to the same worker while it has
-   * room.
+   * Jobs with the same placement key go to the same worker, provided that the worker has room. Only the placement
+   * policies `consistentHash` and `boundedHash` use the key.
    */
   placementKey: text,
   mode: executionMode,
-  /** How long the worker may be unreachable before the attempt counts as lost. 3 s to 24 h. */
+  /** How long the worker may be unreachable before the job's attempt counts as lost. The range is 3 s to 24 h. */
   lostAfterMs: count,
   /** How long an attempt may run before it is killed. 0 means no limit. */
   startToCloseTimeoutMs: count,
-  /** Time between SIGTERM and SIGKILL. */
+  /**
+   * When an attempt is stopped, its processes get SIGTERM first. This is how long they have to exit before they get
+   * SIGKILL.
+   */
   killGraceMs: count,
-  /** The job fails after this many lost attempts. 1 to 1,000. */
+  /**
+   * The job fails after this many of its attempts were lost, for example because their worker became unreachable. The
+   * range is 1 to 1,000.
+   */
   maxLostAttempts: count,
-  /** Parameters of the placement policy. If absent, the policy's defaults apply. */
+  /**
+   * Tuning parameters for the placement policy, which chooses the job's worker. If absent, the policy's defaults apply.
+   */
   placementOptions: optional(placementOptions),
   /**
-   * Set if the job explicitly asks for the placement policy `leastLoaded`. Without this flag, `leastLoaded` is only a
-   * default, which the queue's policy replaces.
+   * True if the submitter explicitly chose the placement policy `leastLoaded`. Otherwise `leastLoaded` is only the
+   * default, and a policy that is set on the job's queue overrides it.
    */
   ownPlacement: optional(only(true)),
   /** Jobs with a higher priority are assigned first. -1,000 to 1,000, default 0. */
   priority: optional(integer),
-  /** How long the job waits after its submission. Cannot be combined with `runAtMs`. */
+  /** How long after its submission the job may start at the earliest. Cannot be combined with `runAtMs`. */
   delayMs: optional(count),
   /** The job waits until this time. A time in the past means no wait. */
   runAtMs: optional(integer),
@@ -206,22 +224,28 @@ const releasedSpec = record({
    * job's delay if it has one.
    */
   scheduleToStartTimeoutMs: optional(count),
-  /** Without a retry policy, the first failed attempt fails the job. */
+  /** When and how often to retry the job. If absent, the first failed attempt fails the job. */
   retry: optional(retryPolicy),
-  /** Groups jobs for a concurrency limit: at most `maxRunningPerKey` jobs of a queue with the same key run at once. */
+  /**
+   * A key that groups jobs for a concurrency limit. Among a queue's jobs with the same key, only as many run at once as
+   * the queue's `maxRunningPerKey` setting allows.
+   */
   limitKey: optional(text),
 });
 
-/** The fields of a job spec that were added with feature level 8. */
+/** The fields of a job spec that are available only since feature level 8. */
 const laterFields = {
   array: added(arraySpec),
-  /** Makes the job a broadcast: it runs one child job on each worker that meets its requirements when it starts. */
+  /**
+   * If true, the job is a broadcast. When a broadcast starts, it creates one child job for each worker that meets the
+   * job's requirements.
+   */
   broadcast: added(only(true)),
-  /** The resources that an attempt reserves on its worker. If present, it has at least one entry. */
+  /** The amount of each named resource that an attempt reserves on its worker. If present, the map is not empty. */
   resources: added(amounts),
   /** Constraints on worker labels, in the syntax of `parseConstraint`. If present, the list is not empty. */
   constraints: added(texts),
-  /** Accepts the job even if no known worker could run it. */
+  /** If true, the job is accepted even when no known worker could run it. The job then waits for a suitable worker. */
   waitForWorker: added(flag),
 };
 
@@ -240,8 +264,8 @@ const step = record({
   /** The condition under which the step runs, in the syntax of `parseCondition`. */
   when: optional(text),
   /**
-   * Points to a list in an earlier step's result; this step then runs once per element. The syntax is that of
-   * `parseResultPath`. Cannot be combined with `items`.
+   * Makes this workflow step run once for each element of a list in an earlier step's result. The value is the path to
+   * that list, in the syntax of `parseResultPath`. Cannot be combined with `items`.
    */
   forEach: optional(text),
   items: optional(texts),
@@ -249,7 +273,10 @@ const step = record({
 export type Step = ValueOf<typeof step>;
 
 const workflowTask = record({ kind: only('workflow'), steps: hashedOnce(list(step)) });
-/** A workflow: one or more steps whose dependencies have no cycle. From feature level 8. */
+/**
+ * A task that consists of one or more steps. Steps may depend on each other, but not in a cycle. Available since
+ * feature level 8.
+ */
 export type WorkflowTask = ValueOf<typeof workflowTask>;
 
 const task = choice('kind', { ...WORKER_TASKS, workflow: workflowTask });
@@ -266,7 +293,7 @@ export const jobSpec = record({
 export type JobSpec = ValueOf<typeof jobSpec>;
 
 const waitReason = word('delay', 'backOff', 'overlap');
-/** What a waiting job waits for. */
+/** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
 export const jobState = word('waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired');
@@ -283,7 +310,7 @@ export type AttemptState = ValueOf<typeof attemptState>;
 
 export const attemptEnd = record({
   outcome: attemptOutcome,
-  /** Exit status of an exec task; undefined when a signal ended it or it never ran. */
+  /** The exit status of the job's command. Undefined if a signal ended the command, or if no command ran. */
   exitCode: orUndefined(integer),
   /** Signal that ended the process, such as `SIGKILL`; empty when none. */
   signal: text,
@@ -294,7 +321,10 @@ export const attemptEnd = record({
   /** The last bytes that the command wrote to stdout. */
   stdoutTail: base64,
   stderrTail: base64,
-  /** The error type of a failed attempt, matched against `notRetriedErrors`. Absent if the worker reports none. */
+  /**
+   * The type of error with which the attempt failed. The job is not retried if its retry policy lists this type in
+   * `notRetriedErrors`. Absent if the worker reported no type.
+   */
   errorType: optional(text),
 });
 /** How an attempt ended, as its worker saw it. */
@@ -302,7 +332,10 @@ export type AttemptEnd = ValueOf<typeof attemptEnd>;
 
 export const FIRING_ORIGINS = ['timer', 'trigger', 'backfill'] as const;
 export const firingOrigin = word(...FIRING_ORIGINS);
-/** Why a schedule ran: its timer, a manual trigger, or a backfill of past times. */
+/**
+ * What caused a schedule to submit a job: the schedule's timer, a manual trigger, or a user's request to make up for
+ * past scheduled times (a backfill).
+ */
 export type FiringOrigin = ValueOf<typeof firingOrigin>;
 
 const firing = record({ scheduleId: text, nominalMs: integer, origin: firingOrigin });
@@ -329,9 +362,12 @@ const attemptRecord = record({
   startedAtMs: orUndefined(integer),
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
-  /** Set once the worker has been asked to stop this attempt because the worker is being drained. */
+  /**
+   * True once the worker has been asked to stop this attempt. That happens when the worker is being drained (emptied of
+   * jobs).
+   */
   evicting: optional(only(true)),
-  /** The indexes (from 0) of the worker's GPUs that the attempt holds. From feature level 8, like `choice`. */
+  /** The indexes (from 0) of the worker's GPUs that are reserved for this attempt. Available since feature level 8. */
   gpus: added(list(count)),
   choice: added(workerChoice),
 });
@@ -341,7 +377,10 @@ export const jobRecord = record({
   jobId: text,
   spec: jobSpec,
   state: jobState,
-  /** Increases with each change to the job. An assignment that was planned for an older revision is refused. */
+  /**
+   * A version number that increases with each change to the job. An assignment to a worker is refused if it was planned
+   * for an older version of the job.
+   */
   revision: count,
   submittedAtMs: count,
   finishedAtMs: orUndefined(count),
@@ -350,30 +389,39 @@ export const jobRecord = record({
   lostAttempts: count,
   /** How many attempts were stopped because their worker was drained. They don't count towards `maxLostAttempts`. */
   drainedAttempts: count,
-  /** The authenticated submitter. Empty without authentication. */
+  /** The name of the authenticated caller who submitted the job. Empty if the caller was not authenticated. */
   principal: text,
   /** The last attempts, oldest first; at most 16 are kept. */
   attempts: list(attemptRecord),
-  /** Failed or timed-out attempts that the retry policy has counted since the last manual retry. Absent means 0. */
+  /**
+   * The number of failed or timed-out attempts that count towards the retry policy's limit. A manual retry resets the
+   * number. Absent means 0.
+   */
   failedAttempts: optional(count),
-  /** Set while the job is waiting. */
+  /** The reason why the job is waiting. Set only while the job is in the state `waiting`. */
   waitReason: optional(waitReason),
   /**
-   * When the job's wait ends. 0 if the job is waiting for earlier runs of its schedule to finish (`waitReason` is
-   * `overlap`).
+   * The time until which the job stays in the state `waiting`. The value is 0 if the job is instead waiting for earlier
+   * jobs of its schedule to finish (`waitReason` is `overlap`).
    */
   waitsUntilMs: optional(count),
-  /** When the job was last retried manually. After a manual retry, its start deadlines no longer apply. */
+  /**
+   * When the job was last retried manually. After a manual retry, the job no longer expires for failing to start in
+   * time.
+   */
   retriedAtMs: optional(count),
-  /** Set if a schedule submitted the job. */
+  /** The scheduled run that submitted this job. Absent if no schedule submitted the job. */
   firing: optional(firing),
-  /** Set once the job has been asked to stop without a grace period. */
+  /** True once the job has been asked to stop immediately, without a grace period. */
   terminated: optional(only(true)),
-  /** Set if the submitter reported where the job comes from. From feature level 7. */
+  /** Where the job comes from, if the submitter reported that. Available since feature level 7. */
   source: added(jobSource),
-  /** For a child job of a workflow or an array: its position within the parent. From feature level 8, like `parts`. */
+  /**
+   * For a child job of a workflow or an array: the child's position within its parent job. Available since feature
+   * level 8.
+   */
   part: added(childPlace),
-  /** The progress of the child jobs. Set for a workflow, an array or a broadcast. */
+  /** The progress of this job's child jobs. Set only for jobs that have children: workflows, arrays and broadcasts. */
   parts: added(childrenRecord),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */

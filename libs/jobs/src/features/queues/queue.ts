@@ -5,9 +5,9 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 const rateLimit = record({
-  /** The number of starts allowed per `perMs`. 1 to 1,000,000. */
+  /** How many jobs may start in each period of `perMs` milliseconds. The range is 1 to 1,000,000. */
   tokens: count,
-  /** The length of the period. 1 to 86,400,000. */
+  /** The period of the rate limit: `tokens` jobs may start per this many milliseconds. The range is 1 to 86,400,000. */
   perMs: count,
   /** The most jobs that may start at once after an idle period (the token bucket's capacity). 1 to 1,000,000. */
   burst: count,
@@ -19,16 +19,19 @@ const rateLimit = record({
 export type RateLimit = ValueOf<typeof rateLimit>;
 
 export const queueSettings = record({
-  /** The most attempts that may be active at once. 0 means no limit. */
+  /** The most jobs of this queue that may be assigned to workers at once. 0 means no limit. */
   maxRunning: count,
-  /** The most attempts with the same `limitKey` that may be active at once. 0 means no limit. */
+  /** The most jobs of this queue with the same `limitKey` that may be assigned to workers at once. 0 means no limit. */
   maxRunningPerKey: count,
   rate: orUndefined(rateLimit),
-  /** The placement for jobs that specify none, including jobs already in the queue. Undefined means `leastLoaded`. */
+  /**
+   * How workers are chosen for jobs that don't specify a placement policy. A change also affects jobs that are already
+   * in the queue. Undefined means the policy `leastLoaded`.
+   */
   placement: orUndefined(placement),
   /**
-   * How long a worker may miss heartbeats before its attempt counts as lost, for jobs that don't set their own value. 0
-   * means the cluster's default.
+   * How long a worker may miss heartbeats before its attempts of this queue's jobs count as lost. A job's own
+   * `lostAfterMs` overrides this value. 0 means that the cluster's default applies.
    */
   lostAfterMs: count,
 });
@@ -54,11 +57,17 @@ export interface QueueRecord {
   readonly revision: number;
   /** The queue's jobs, counted by job state. Finished jobs that have moved to the on-disk history are not counted. */
   readonly counts: Readonly<Record<JobState, number>>;
-  /** The number of ready jobs that must wait because `maxRunningPerKey` is reached for their `limitKey`. */
+  /**
+   * The number of ready jobs that must wait because too many jobs with the same `limitKey` are running. The limit is
+   * the queue's `maxRunningPerKey` setting.
+   */
   readonly waitingForKey: number;
-  /** How many starts the rate limit allows at the state machine's current time. Undefined without a rate limit. */
+  /** How many more jobs the queue's rate limit allows to start right now. Undefined if the queue has no rate limit. */
   readonly tokens: number | undefined;
-  /** When the rate limit next allows a job to start. Set only while `tokens` is 0. */
+  /**
+   * The time at which the queue's rate limit next allows a job to start. Set only while the limit allows no start
+   * (`tokens` is 0).
+   */
   readonly nextTokenMs: number | undefined;
 }
 

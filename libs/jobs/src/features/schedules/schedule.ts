@@ -5,30 +5,35 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const overlapPolicy = word(
-  /** The new run is skipped. */
+  /** The new run is skipped if an earlier job of the schedule is still unfinished. */
   'skip',
   /**
    * The new job starts when the schedule's earlier jobs have finished. At most one job waits; further runs are skipped.
    */
   'bufferOne',
-  /** All new jobs wait, and start one after another. */
+  /** Each new job waits until the schedule's earlier jobs have finished, so the jobs run one after another. */
   'bufferAll',
-  /** The schedule's earlier jobs are cancelled with their grace period. The new job starts when they have finished. */
+  /**
+   * The schedule's unfinished earlier jobs are cancelled, and get their usual grace period to stop. The new job starts
+   * when those jobs have ended.
+   */
   'cancelOther',
-  /** Like `cancelOther`, but without a grace period. */
+  /**
+   * The schedule's unfinished earlier jobs are killed without a grace period. The new job starts when they have ended.
+   */
   'terminateOther',
-  /** The new job starts immediately, alongside the schedule's earlier jobs. */
+  /** The new job starts immediately, even if earlier jobs of the schedule are still running. */
   'allowAll',
 );
 /** What happens when a schedule is due while one of its earlier jobs is unfinished. */
 export type OverlapPolicy = ValueOf<typeof overlapPolicy>;
 
 const catchUpPolicy = word(
-  /** No overdue run is started. */
+  /** Skips all overdue runs: a scheduled run that could not start on time never starts. */
   'none',
-  /** Only the newest overdue run is started. If an on-time run is due as well, no overdue run is started. */
+  /** An overdue run is started only if no newer run of the schedule is due. Otherwise it is skipped. */
   'latest',
-  /** All overdue runs are started. */
+  /** Every scheduled run that could not start on time is started late. */
   'all',
   /** Runs that are overdue by at most `catchUpWindowMs` are started. Older runs are recorded as missed. */
   'window',
@@ -38,13 +43,17 @@ export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
 const firingRules = record({
   /**
-   * When the schedule is due. The state machine never parses this text. The leader computes the scheduled times from it
-   * and writes only those to the log, so calendars and time zone data are not part of the replicated state.
+   * The text that says when the schedule is due, such as a cron expression. The state machine never parses this text.
+   * The leader computes the scheduled times, and writes only those times to the log. That keeps calendars and time zone
+   * data out of the replicated state.
    */
   timing: text,
   overlap: overlapPolicy,
   catchUp: catchUpPolicy,
-  /** For the `window` catch-up policy: how overdue a run may be and still start. 0 for other policies. */
+  /**
+   * How long after its scheduled time a run may still be started. Used only by the catch-up policy `window`, and 0 for
+   * the other policies.
+   */
   catchUpWindowMs: count,
   /**
    * The longest random delay (jitter) added to a run, 0 to 24 h. The actual delay is derived from a hash of the
@@ -58,13 +67,13 @@ const firingRules = record({
 });
 
 /**
- * A deadline for success, in milliseconds after a run was due. If none of the schedule's jobs has succeeded by then,
- * the schedule counts as late. Available from feature level 8.
+ * The deadline for one of the schedule's jobs to succeed, in milliseconds after a run was due. If no job has succeeded
+ * by then, the schedule counts as late. Available since feature level 8.
  */
 const lateMs = added(count);
 
 export const scheduleRules = record({ ...firingRules.fields, lateMs });
-/** A schedule's definition without its job. */
+/** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
 export const scheduleSpec = record({
@@ -88,21 +97,27 @@ export type FiringOutcome = ValueOf<typeof firingOutcome>;
 export const FIRING_REASONS = [
   /** The run was due, and its job was created without having to wait for other jobs. */
   'due',
-  /** The job waits for the schedule's active jobs to finish. */
+  /** The run's job was created, but has to wait until the schedule's earlier jobs have finished. */
   'waitsForOthers',
-  /** The schedule's other jobs were cancelled, and the new job waits for them to stop. */
+  /** The run cancelled the schedule's earlier jobs. The run's own job waits until those jobs have stopped. */
   'endsOthers',
   'overlap',
   'bufferFull',
   'tooManyJobs',
-  /** The run was overdue, and the catch-up policy is `none`. */
+  /**
+   * The run was skipped because it was overdue, and the schedule is set not to start overdue runs (catch-up policy
+   * `none`).
+   */
   'late',
-  /** The run was overdue, and a newer run takes its place. */
+  /** The run was skipped because it was overdue, and a newer run of the schedule replaced it. */
   'superseded',
   'outsideWindow',
   'paused',
   'redefined',
-  /** The run was due while the cluster was paused after being restored from a backup. */
+  /**
+   * The run was dropped because it was due while the cluster was paused. A cluster is paused after it is restored from
+   * a backup.
+   */
   'restored',
 ] as const;
 export const firingReason = word(...FIRING_REASONS);
@@ -113,15 +128,15 @@ export const firingDecision = record({
   outcome: firingOutcome,
   reason: firingReason,
   /**
-   * `fromMs` and `throughMs` are the scheduled times of the first and last run that this entry describes. If the
-   * outcome is `notTaken` (runs were dropped), they instead bound a period, which excludes `fromMs` and includes
-   * `throughMs`.
+   * The period that this entry of the schedule's history covers. Normally, `fromMs` and `throughMs` are the scheduled
+   * times of the entry's first and last run. For the outcome `notTaken`, the entry covers all runs that were dropped
+   * after `fromMs`, up to and including `throughMs`.
    */
   fromMs: integer,
   throughMs: integer,
   /**
-   * The number of scheduled runs that this entry describes. It is 0 for the outcome `notTaken`, because dropped runs
-   * are not counted.
+   * The number of scheduled runs that this entry of the schedule's history describes. Runs that were dropped, for
+   * example while the schedule was paused, are not counted. So the number is 0 for the outcome `notTaken`.
    */
   count,
   /** The id of the job that the run created. Set only if the outcome is `fired` or `caughtUp`. */
@@ -138,17 +153,17 @@ export const scheduleResults = record({
   lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
   lastSuccessMs: optional(count),
   /**
-   * When the schedule's timing or its `lateMs` deadline last changed. Runs that were due before this time are ignored
-   * when deciding whether the schedule is late.
+   * When the schedule's timing (its cron expression or interval) or its `lateMs` deadline last changed. The schedule
+   * counts as late if a run has no success within `lateMs`. That check ignores runs that were due before this time.
    */
   measuredFromMs: optional(count),
 });
-/** A summary of how a schedule's jobs have ended. Recorded only from feature level 8 on. */
+/** A summary of how a schedule's jobs have ended. Available since feature level 8. */
 export type ScheduleResults = ValueOf<typeof scheduleResults>;
 
 /**
- * Returns the time from which lateness is measured. The schedule becomes late if a run is due after this time and no
- * job succeeds within `lateMs`.
+ * Returns the time from which a schedule is checked for lateness. The schedule counts as late if a run is due after
+ * this time, and no job succeeds within the schedule's `lateMs` deadline.
  */
 export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord, 'createdAtMs' | 'results'>): number {
   return Math.max(createdAtMs, results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
@@ -158,8 +173,8 @@ export interface ScheduleRecord {
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
   /**
-   * A version number that changes when the schedule is redefined, paused or resumed, but not when it runs. A number is
-   * never reused for the same schedule id.
+   * A version number that changes when the schedule is redefined, paused or resumed. Running the schedule doesn't
+   * change the number. A schedule id never gets the same number twice.
    */
   readonly revision: number;
   readonly paused: boolean;
@@ -183,11 +198,11 @@ export type CountedOutcome = Exclude<FiringOutcome, 'notTaken'>;
 /** Unfinished jobs of a schedule, in order of id. */
 export interface ScheduleJobs {
   /**
-   * The jobs that don't have to wait for the schedule's earlier jobs. They may be running, ready, delayed or waiting
-   * for a retry.
+   * The schedule's unfinished jobs that are not queued behind its earlier jobs. Such a job may be running, ready,
+   * delayed or waiting for a retry.
    */
   readonly active: readonly JobId[];
-  /** The jobs that wait for the active jobs to finish. */
+  /** The schedule's jobs that can't start until its earlier jobs, listed in `active`, have finished. */
   readonly waiting: readonly JobId[];
 }
 
@@ -200,7 +215,9 @@ export const MAX_KEPT_DECISIONS = 50;
  */
 export const MAX_WAITING_FIRINGS = 1_000;
 
-/** The most scheduled runs in one command. The limit keeps the command quick to apply. */
+/**
+ * The most scheduled runs that one command in the replicated log may carry. The limit keeps the command quick to apply.
+ */
 export const MAX_FIRINGS_PER_COMMAND = 1_000;
 
 /**

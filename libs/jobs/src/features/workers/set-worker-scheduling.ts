@@ -6,8 +6,9 @@ import { ACTIVE_SCHEDULING } from './worker-entry.js';
 import type { SchedulingEntry, WorkerEntry } from './worker-entry.js';
 
 /**
- * Cordons, drains or reactivates a worker. An operator's request always applies. A worker's own request applies only if
- * it comes from the worker's latest process, and no operator has cordoned or drained the worker.
+ * Sets whether a worker receives new jobs. An operator's request always applies. A worker's request about itself
+ * applies only under two conditions: it comes from the worker's latest process, and no operator has stopped the worker
+ * from receiving jobs.
  */
 export function setWorkerScheduling(state: JobsState, entry: EntryContext, command: SetWorkerScheduling): StoredReply {
   const { workerId, incarnation } = command;

@@ -7,7 +7,10 @@ const STATES = ['waiting', 'ready', 'running', 'succeeded', 'failed', 'cancelled
  */
 export type PartState = (typeof STATES)[number];
 
-/** One letter for each of `STATES`. The letters are stored on disk. */
+/**
+ * The letter that encodes each child job state, in the order of `STATES`. The letters are stored on disk, so they must
+ * not change.
+ */
 const LETTERS = 'wqrsfck';
 const CHUNK_SIZE = 4_096;
 

@@ -19,7 +19,10 @@ export function decideStep(parts: ChildrenEntry, index: number): StepDecision {
   return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
 }
 
-/** Returns the total length of the earlier steps' results that this step's `when` and `forEach` settings refer to. */
+/**
+ * Estimates the cost of deciding whether a workflow step runs. The estimate is the total length of the earlier steps'
+ * results that the step's `when` and `forEach` settings refer to.
+ */
 export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   const { when, forEach } = parts.steps[index] as Step;
   const lengthOf = (path: ResultPath | undefined): number =>
@@ -28,8 +31,8 @@ export function readUnitsOf(parts: ChildrenEntry, index: number): number {
 }
 
 /**
- * Decides from the outcomes of a step's dependencies whether the step is cancelled or skipped. If both apply, it is
- * cancelled. Returns undefined if the dependencies allow the step to run.
+ * Decides whether a workflow step must be cancelled or skipped because of how the steps that it depends on ended.
+ * Cancelling takes precedence over skipping. Returns undefined if the step may run.
  */
 function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
   let skipped: NotRun | undefined;

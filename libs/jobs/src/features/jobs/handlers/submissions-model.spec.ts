@@ -45,13 +45,16 @@ interface KnownKey {
   readonly untilMs: number;
 }
 
-/** Runs steps on the state machine and checks the expected rules after each step. */
+/**
+ * Applies random test actions to the state machine, and checks after each action that the state machine behaved as
+ * expected.
+ */
 class Comparison {
   readonly driver = new Driver({ idempotencyKeyLifetimeMs: DEFAULT_LIFETIME_MS });
   readonly seen = new Set<string>();
   private readonly keys = new Map<string, KnownKey>();
   private readonly jobIds: string[] = [];
-  /** For each job with an `onFailure`, how many times the job has finally failed. */
+  /** For each job that has an `onFailure` job, how many times it has reached the state `failed`. */
   private readonly failures = new Map<string, number>();
 
   constructor(private readonly level: number) {
@@ -86,7 +89,10 @@ class Comparison {
     }
   }
 
-  /** Checks that each final failure submitted exactly one `onFailure` job, and that no other job submitted one. */
+  /**
+   * Checks that a job submitted exactly one `onFailure` job each time it reached the state `failed`, and that no other
+   * `onFailure` jobs exist.
+   */
   checkFollowers(): void {
     const followers = new Map<string, number>();
     for (const { spec } of this.driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000)) {
@@ -107,8 +113,8 @@ class Comparison {
     const before = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length;
     const reply = driver.command({ type: 'submitJobs', specs, idempotencyKey: key, ...lifetime });
     const made = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length - before;
-    // What a repeated submission must match to count as the same one for its idempotency key. Below feature level 4,
-    // only the number of jobs is compared.
+    // `asked` summarizes the submission. A later submission with the same idempotency key counts as a repeat only if
+    // its summary is equal. Below feature level 4, only the number of jobs is compared.
     const asked = this.level < 4 ? `${jobs.length}` : JSON.stringify([jobs, followed]);
     const known = this.keys.get(key);
     if (known !== undefined && driver.nowMs < known.untilMs) {

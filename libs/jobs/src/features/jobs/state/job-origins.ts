@@ -1,11 +1,11 @@
 import type { Firing, JobSource } from '../job.js';
 import type { ChildPlace } from '../../workflows/records.js';
 
-/** Where a job comes from. Jobs with the same origin share one object. */
+/** Says who or what submitted a job. To save memory, jobs with identical values share one such object. */
 export interface JobOrigin {
-  /** The authenticated submitter. Empty without authentication. */
+  /** The name of the authenticated caller who submitted the job. Empty if the caller was not authenticated. */
   readonly principal: string;
-  /** The origin that the submitter reported, if any. */
+  /** The user, host and job file that the job comes from, if the submitting client reported them. */
   readonly source: JobSource | undefined;
   /** The schedule and scheduled time, if a schedule submitted the job. */
   readonly firing: Firing | undefined;
