@@ -1,6 +1,8 @@
-// node tools/servers.mjs NAME: prints the path of a real server for the tests: redis-server, memcached or zookeeper
-// (whose argument is its configuration file). It tries the PATH and the cache, and then downloads the server from the
-// system's package archive without installing it. If all that fails, it prints the reason on stderr and exits with
+// Usage: node tools/servers.mjs NAME
+// Prints the path of a server program for the tests. NAME is redis-server, memcached or zookeeper. The zookeeper
+// program takes its configuration file as its argument.
+// The script looks in the PATH and in its cache. If the server is in neither, the script downloads it from the system's
+// package archive without installing it. If that fails too, the script prints the reason on stderr and exits with
 // status 3.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -67,8 +69,8 @@ export const SERVER_NAMES = Object.keys(SERVERS);
 export function findServer(name) {
   const { needs, test = [] } = SERVERS[name];
   const inPath = programInPath(name);
-  // Use the program in the PATH if it works. Skip this for a server that `needs` a runtime (ZooKeeper needs Java),
-  // because no standard program is called `zookeeper`.
+  // Prefer a working server program from the PATH. Don't do so for a server that `needs` a runtime: that is ZooKeeper,
+  // which runs on Java and has no standard program named `zookeeper`.
   if (inPath !== undefined && needs === undefined && runs(inPath, test)) return { path: inPath };
   if (needs !== undefined && programInPath(needs) === undefined)
     return { reason: `${name} needs ${needs}, which is not in the PATH` };
@@ -96,7 +98,10 @@ export function runs(path, args) {
   return spawnSync(path, args, { stdio: 'ignore', timeout: 30_000 }).status === 0;
 }
 
-/** Downloads all servers at once, because most of the time goes into fetching the package lists. */
+/**
+ * Downloads all test servers together. Most of the time goes into fetching the system's package lists, which then
+ * happens only once.
+ */
 function fetchServers() {
   const work = mkdtempSync(join(tmpdir(), 'synod-servers-'));
   mkdirSync(join(CACHE, '..'), { recursive: true });

@@ -1,5 +1,6 @@
 /**
- * Splits `total` into chunks of `size`, of which the last may be smaller, and runs `work` on them, `atOnce` at a time.
+ * Splits `total` items into chunks of `size` items, and calls `work` for each chunk. The last chunk may be smaller. At
+ * most `atOnce` calls run concurrently.
  */
 export async function inChunks(
   total: number,

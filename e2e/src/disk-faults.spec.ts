@@ -24,7 +24,7 @@ const withMount = noMount === undefined ? it : it.skip;
 
 describe('cluster (3 coordinators) under load, and one disk', () => {
   let cluster: LocalCluster;
-  /** The small disk that holds c1's data, in the tests that need one. */
+  /** A small disk that holds the data of coordinator c1, so that a test can fill it up. Undefined in other tests. */
   let disk: SmallDisk | undefined;
 
   async function start(onSmallDisk = false): Promise<LoadUnderTest> {
@@ -138,8 +138,8 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await load.servesAgain();
       const clientOfC1 = new SynodClient({ addresses: [cluster.addressOf('c1')] });
       const spec = { exec: { command: 'true' } };
-      // The client retries for one second and then throws the last error from c1. On a busy machine c1 may not answer
-      // at all within that second, so repeat until it does.
+      // Repeat the submission until coordinator c1 answers it. Each submission retries for one second and then throws
+      // c1's last error. On a busy machine, c1 may not answer at all within that second.
       const outcome = await until('an answer from c1', async () => {
         const result = await clientOfC1.submit(spec, { deadlineMs: 1_000 }).catch((error: unknown) => error);
         if (result instanceof SynodClientError && result.facts.reason !== 'DISK_FULL') throw result;

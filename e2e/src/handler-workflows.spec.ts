@@ -111,11 +111,11 @@ it('handlers get results and items, and the compiler knows them', async () => {
     .step('find', find.job())
     .step('sizes', measure.job(), { forEach: 'find.files' })
     .step('sum', sum.job(), { needs: ['sizes'], when: 'find.rows > 0' });
-  // @ts-expect-error -- no such step
+  // @ts-expect-error -- the workflow has no step named `size`
   flow.step('x', sum.job(), { needs: ['size'] });
-  // @ts-expect-error -- no such field
+  // @ts-expect-error -- the result of the step `find` has no field `lines`
   flow.step('x', sum.job(), { when: 'find.lines > 0' });
-  // @ts-expect-error -- no list
+  // @ts-expect-error -- `forEach` needs a list, but `find.rows` is a number
   flow.step('x', sum.job(), { forEach: 'find.rows' });
   await startWorker({
     handlers: [

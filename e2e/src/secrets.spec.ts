@@ -14,7 +14,9 @@ const SCRIPT = 'echo $A $B; echo $A $B | tr a-z A-Z';
 const PRINTED = `${MASK} ${MASK}\n${`${OF_FILE} ${MARKED}`.toUpperCase()}\n`;
 const exec = { command: 'sh', args: ['-c', SCRIPT], secrets: { A: 'db' }, env: { B: MARKED }, secretEnv: ['B'] };
 const JSON_BODY = { headers: { 'content-type': 'application/json' } };
-/** A long lease, so that no attempt is lost on a busy machine. */
+/**
+ * Job options with a long heartbeat timeout, so that a busy test machine doesn't cause an attempt to be declared lost.
+ */
 const patient = { lostAfterMs: 600_000 };
 
 describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {

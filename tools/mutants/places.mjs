@@ -2,9 +2,9 @@
 // places are expected to catch the bug. The simulations without faults are expected to miss it.
 
 /**
- * A simulation runs random seeds in order until one fails. `share` is the fraction of the configured number of seeds
- * that it runs. A seed of the scheduler simulation takes ten times as long as a consensus seed, so its share is a
- * tenth.
+ * The simulations in which a mutant (a deliberate bug) can be tested. Each runs one random seed after another until a
+ * seed fails. `share` is the fraction of the configured number of seeds that the simulation runs. Slower simulations
+ * get a smaller share: a scheduler seed takes ten times as long as a consensus seed.
  */
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
 export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', share: 0.1 });
@@ -14,7 +14,10 @@ export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', 
 export const FAULT_FREE_SIMULATOR = Object.freeze({ kind: 'faultFreeSimulator', world: 'consensus', share: 1 });
 export const FAULT_FREE_SCHEDULER = Object.freeze({ kind: 'faultFreeSimulator', world: 'scheduler', share: 0.3 });
 
-/** Selects a project's spec files by patterns for their paths under src/. Without a pattern it selects all. */
+/**
+ * Selects spec files of a project. Each of `files` is a pattern for paths under the project's src/. Without a pattern,
+ * all of the project's spec files are selected.
+ */
 export function tests(project, ...files) {
   return Object.freeze({ kind: 'tests', project, files: files.length > 0 ? files : [''] });
 }
@@ -25,8 +28,8 @@ export function testsNamed(project, names, ...files) {
 }
 
 /**
- * Returns the name under which reports list the simulation or tests that caught a mutant. Scenarios written as text
- * files get a different name than unit tests.
+ * Returns the label that reports show for the simulation or tests that caught a mutant (a deliberate bug). Tests are
+ * labelled `scenario` if they come from a `scenarios.spec.ts` file, and `unit` otherwise.
  */
 export function placeName(place, failure) {
   if (place.kind !== 'tests') return place.world === 'consensus' ? 'simulator' : `simulator (${place.world})`;

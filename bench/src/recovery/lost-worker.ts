@@ -18,9 +18,15 @@ const VICTIM = 'w1';
 const JOBS = 6;
 const SHORTEST_LEASE_MS = 3_000;
 const DEFAULT_LEASE_MS = 10_000;
-/** Synod promises that a job runs on another worker within this time after its lease expires. */
+/**
+ * The time within which Synod promises to run a job on another worker, counted from when the lost worker's heartbeat
+ * timeout expires.
+ */
 const MOVE_MS = 2_000;
-/** The extra time allowed if the leader is lost at the same moment as the worker. */
+/**
+ * The extra time allowed for moving a lost worker's jobs if the leader fails at the same moment. It covers the election
+ * of a new leader.
+ */
 const ELECTION_MS = 2_000;
 const KILLED_AGENT_MS = 5_000;
 const FOLLOWER_HANGS_MS = 5_000;
@@ -80,7 +86,8 @@ function signalLosses(cluster: LocalCluster): Loss[] {
 }
 
 function networkLosses(network: NamespaceNetwork): Loss[] {
-  // Leave the file server reachable. If the isolated worker's job wrongly keeps running, its writes show up there.
+  // Cut the worker off from every host except the file server. If the worker's job wrongly keeps running, the benchmark
+  // then sees its writes on the file server.
   const allButFiles = network.hosts.filter((host) => host !== 'files');
   const cutOffAgent = (): void => isolate(network, VICTIM, allButFiles);
   const repair = (): void => network.healAll();
@@ -129,7 +136,10 @@ async function measureLosses(cluster: LocalCluster, jobs: FencedJobs, losses: re
   return rows;
 }
 
-/** Freezes each follower in turn. Agents must switch to another coordinator before even the shortest lease expires. */
+/**
+ * Measures the effect of freezing each follower coordinator in turn. An agent connected to the frozen follower must
+ * switch to another coordinator before its jobs' heartbeat timeout expires.
+ */
 async function measureHangingFollowers(cluster: LocalCluster): Promise<Row> {
   const gate = new Gate(cluster.directory);
   const spec = { exec: gate.task, lostAfterMs: SHORTEST_LEASE_MS };
@@ -149,8 +159,8 @@ async function measureHangingFollowers(cluster: LocalCluster): Promise<Row> {
 }
 
 /**
- * Runs `measure` on a cluster of three coordinators and two agents, with a file server that checks fencing tokens. They
- * use loopback unless a network is given.
+ * Runs `measure` on a cluster of three coordinators and two agents, with a file server that checks fencing tokens. All
+ * processes run on `network`, or on the loopback interface if `network` is undefined.
  */
 async function withCluster(
   network: NamespaceNetwork | undefined,

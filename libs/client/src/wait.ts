@@ -15,11 +15,14 @@ import { isFinal } from './types.js';
  */
 const SHORT_WAIT_MS = 500;
 /**
- * The maximum number of long-poll requests for jobs at one time. Further waits use the event stream instead, because
- * thousands of open polls would delay the client's other calls.
+ * The maximum number of long-poll requests that may wait for jobs at the same time. Any additional job is awaited
+ * through the event stream instead, because thousands of open requests would delay the client's other calls.
  */
 const MAX_CONCURRENT_SHORT_WAITS = 32;
-/** The maximum number of concurrent job fetches, apart from long polls. */
+/**
+ * The maximum number of concurrent requests that fetch a job. Long-poll requests have their own limit and don't count
+ * here.
+ */
 const MAX_CONCURRENT_FETCHES = 64;
 
 export interface WaitOptions {
@@ -107,8 +110,9 @@ export class JobWaits {
   }
 
   /**
-   * Waits on the event stream until the job finishes. If the job turns out to be a child job, such as a workflow step,
-   * returns it unfinished, and the caller polls it instead.
+   * Waits on the event stream until the job finishes, and returns the job. The stream can't be used for a child job,
+   * such as a workflow step. A child job is therefore returned at once, even if unfinished, and the caller must poll
+   * it.
    */
   private async end(jobId: string, signal: AbortSignal): Promise<Job> {
     let leave: (() => void) | undefined;

@@ -52,7 +52,10 @@ export class Acceptor {
     return this.promisedBallot;
   }
 
-  /** The highest promised ballot known to be flushed. Only this value may be revealed to peers without waiting. */
+  /**
+   * The highest promised ballot that is known to be flushed to disk. Peers may be told this ballot at once, whereas a
+   * newer promise must be flushed first.
+   */
   get durablePromised(): Ballot {
     if (this.promiseIsDurable) this.durableBallot = this.promisedBallot;
     return this.durableBallot;
@@ -82,9 +85,9 @@ export class Acceptor {
   }
 
   /**
-   * Every slot up to this one is known to be chosen. That holds even if this node no longer has their values because it
-   * lost its checkpoint. Replies to a prepare include this number, so that a new leader doesn't mistake those slots for
-   * empty and fill them with no-ops (pitfall P4).
+   * The highest slot up to which all slots are known to be chosen. This node may no longer have the values of those
+   * slots, if it lost its checkpoint. Replies to a Paxos prepare include this number. Otherwise a new leader could
+   * mistake those slots for empty and fill them with no-ops (pitfall P4).
    */
   get knownChosenSlot(): Slot {
     return Math.max(this.chosenThrough, this.trimmed);
@@ -103,7 +106,10 @@ export class Acceptor {
     return this.installing;
   }
 
-  /** Raises the promise. The new ballot may be revealed to peers only after it is flushed. */
+  /**
+   * Promises to ignore ballots below `ballot`, and writes the promise to the log. Peers may be told of the promise only
+   * after that write is flushed.
+   */
   promise(ballot: Ballot): void {
     const rises = compareBallots(ballot, this.promisedBallot) > 0;
     assert(rises, 'I1 promised never falls', () => `${formatBallot(this.promisedBallot)} to ${formatBallot(ballot)}`);
@@ -113,8 +119,8 @@ export class Acceptor {
   }
 
   /**
-   * Phase 1b. Replies, in chunks, with the entries accepted above the last slot known to be chosen. The reply waits
-   * until the promise and the entries are flushed.
+   * Handles a Paxos prepare message (phase 1b). The reply lists the entries that this node has accepted beyond the last
+   * slot known to be chosen. It is sent in chunks, after the promise and the entries are flushed to disk.
    */
   onPrepare(from: NodeId, { ballot }: PrepareBody): void {
     const order = compareBallots(ballot, this.promisedBallot);
@@ -143,7 +149,10 @@ export class Acceptor {
     });
   }
 
-  /** Phase 2b. Returns false if the message was refused because its ballot is below the promise. */
+  /**
+   * Handles a Paxos accept message (phase 2b). Returns false if the message was refused because this node has promised
+   * a higher ballot.
+   */
   onAccept(from: NodeId, { ballot, entries }: AcceptBody): boolean {
     const order = compareBallots(ballot, this.promisedBallot);
     if (order < 0) {
@@ -176,11 +185,11 @@ export class Acceptor {
   }
 
   /**
-   * Accepts one entry at the promised ballot, and writes it to the log unless it is already stored at that ballot.
+   * Accepts one entry at the promised ballot. Writes the entry to the log, unless it is already stored at that ballot.
    *
-   * If the slot was already trimmed from the log, the entry is accepted without being written. That is safe because a
-   * trimmed slot is chosen, so the entry must equal the chosen value (invariant I4). It is useful because the leader
-   * may not know that the slot is chosen, and may need this vote.
+   * An entry for a slot that was already deleted (trimmed) from the log is accepted without being written. The leader
+   * may not know yet that the slot is chosen, and may need this vote. Skipping the write is safe: only chosen slots are
+   * trimmed, so the entry must equal the chosen value (invariant I4).
    */
   accept(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes = entrySizeBytes(entry)): void {
     assert(equalBallots(ballot, this.promisedBallot), 'I2 accepted ballot <= promised', () => {
@@ -197,9 +206,11 @@ export class Acceptor {
   }
 
   /**
-   * Stores a chosen entry that was fetched from a peer. `slot` must be the first slot not yet known to be chosen. The
-   * entry is recorded as accepted at this node's promised ballot. That keeps invariants I2 and I3, because the promised
-   * ballot is at least the ballot that chose the entry (see `FetchedBody.ballot`).
+   * Stores a chosen entry that was fetched from a peer. `slot` must be the first slot not yet known to be chosen.
+   *
+   * The entry is recorded as accepted at this node's promised ballot. That ballot is at least as high as the ballot
+   * that chose the entry (see `FetchedBody.ballot`). Paxos allows a chosen value to be accepted again at any such
+   * ballot, so invariants I2 and I3 still hold.
    */
   takeChosen(slot: Slot, entry: Entry): void {
     assert(slot === this.chosenThrough + 1, 'chosen slots are taken in order', () => String(slot));
@@ -212,7 +223,10 @@ export class Acceptor {
     this.markChosen(slot);
   }
 
-  /** Overwrites the damaged record of a chosen entry. Like `takeChosen`, it writes at the promised ballot. */
+  /**
+   * Repairs a damaged log record by writing the slot's chosen entry again. The entry is recorded as accepted at this
+   * node's promised ballot.
+   */
   rewriteChosen(slot: Slot, entry: Entry): void {
     assert(slot > this.trimmed && slot <= this.chosenThrough, 'only what is chosen is repaired', () => String(slot));
     const held = this.log.get(slot);
@@ -221,9 +235,9 @@ export class Acceptor {
   }
 
   /**
-   * Handles a leader's announcement that all slots up to `throughSlot` are chosen. Marks a slot as chosen only if its
-   * local entry was accepted at that leader's `ballot`, because an entry from an older ballot may hold a different
-   * value (pitfall P6). Returns false if some slot's value must be fetched from a peer.
+   * Handles a leader's announcement that all slots up to `throughSlot` are chosen. A local entry from an older ballot
+   * may hold a different value than the chosen one (pitfall P6). So a slot is marked as chosen only if its local entry
+   * was accepted at the leader's `ballot`. Returns false if some slot's value must be fetched from a peer.
    */
   learn(ballot: Ballot, throughSlot: Slot): boolean {
     while (this.chosenThrough < throughSlot) {
@@ -234,7 +248,10 @@ export class Acceptor {
     return true;
   }
 
-  /** Marks the next slot as chosen. The caller guarantees that the local entry is the chosen value. */
+  /**
+   * Marks `slot`, the first slot not yet known to be chosen, as chosen. The caller guarantees that this node's entry in
+   * the slot is the value that Paxos chose.
+   */
   markChosen(slot: Slot): void {
     const held = this.log.get(slot);
     assert(slot === this.chosenThrough + 1 && held !== undefined, 'I5 chosen in order, value at hand');
@@ -261,8 +278,9 @@ export class Acceptor {
   }
 
   /**
-   * Records that a checkpoint of all slots up to `slot` is on disk. Also writes to the log that those slots are chosen.
-   * Without that record, the next startup would discard the log entries up to `slot` (see `closeGap`).
+   * Records that a checkpoint of the state up to `slot` is on disk. Also writes a log record that marks the slots up to
+   * `slot` as chosen. Without that mark, the next startup would distrust those log entries and delete them (see
+   * `closeGap`).
    */
   checkpointFlushed(slot: Slot): void {
     assert(
@@ -275,9 +293,11 @@ export class Acceptor {
   }
 
   /**
-   * Deletes log entries up to `throughSlot`, but only those that the checkpoint includes (invariant I7). Does nothing
-   * while a snapshot is replacing the checkpoint. A crash at that time could destroy the checkpoint, and the log would
-   * then be the only local copy of the data.
+   * Deletes the log entries up to `throughSlot`, but never an entry that the checkpoint doesn't include yet (invariant
+   * I7).
+   *
+   * Does nothing while a snapshot is replacing the checkpoint. A crash at that time could destroy the checkpoint, which
+   * would leave the log as the only local copy of the data.
    */
   trim(throughSlot: Slot): void {
     const { counters, mayWrite } = this.env;
@@ -288,7 +308,10 @@ export class Acceptor {
     this.log.trimThrough(through);
   }
 
-  /** Pauses applying entries until `finishInstall`. Promises and accepts continue. */
+  /**
+   * Stops applying log entries while a peer's snapshot at `slot` is installed, until `finishInstall` is called. The
+   * acceptor still answers Paxos prepare and accept messages in the meantime.
+   */
   beginInstall(slot: Slot): void {
     const fits = slot > this.chosenThrough && slot >= this.trimmed && this.installing === undefined;
     assert(fits, 'P10 a snapshot closes the gap that it was fetched for', () => `${slot} at ${this.chosenThrough}`);
@@ -296,9 +319,10 @@ export class Acceptor {
   }
 
   /**
-   * Called once a peer's snapshot at `slot` has replaced the state machine and the checkpoint. If the local entries up
-   * to `slot` are not all known to be chosen, deletes them, because they may differ from the chosen values (pitfalls P6
-   * and P10). The promised ballot and the entries above `slot` are kept.
+   * Called once a peer's snapshot at `slot` has replaced the state machine and the checkpoint. A local log entry that
+   * is not known to be chosen may differ from the value that the snapshot includes (pitfalls P6 and P10). If there is
+   * such an entry up to `slot`, all entries up to `slot` are deleted. The promised ballot and the later entries are
+   * kept.
    */
   finishInstall(slot: Slot): void {
     assert(slot === this.installing, 'snapshotInstalled answers installSnapshot', () => String(slot));
@@ -311,7 +335,8 @@ export class Acceptor {
       this.log.restartAbove(slot);
       for (const unknown of [...this.unknownSlots]) if (unknown <= slot) this.unknownSlots.delete(unknown);
       this.env.outbox.hintChosenThrough(slot);
-      // The log may already be trimmed up to exactly `slot`, if the snapshot replaces a checkpoint that was lost.
+      // Trim the log up to the snapshot's slot. If the snapshot replaces a lost checkpoint, the log may be trimmed that
+      // far already.
       if (slot > this.trimmed) this.markTrimmed(slot);
       return;
     }
@@ -319,7 +344,8 @@ export class Acceptor {
   }
 
   /**
-   * Writes a pending log trim to disk. A trim stays pending if it was decided at startup or while the disk was full.
+   * Writes to disk that the log's old entries were deleted (trimmed), if that is not written yet. The write is
+   * postponed when the trim happens at startup or while the disk is full.
    */
   writeTrim(): void {
     if (this.trimIsWritten || !this.env.mayWrite) return;
@@ -327,22 +353,26 @@ export class Acceptor {
     this.env.outbox.write({ kind: 'trimmed', throughSlot: this.trimmed });
   }
 
-  /** Sends the current promise, once it is flushed, to a node that used an older ballot. */
+  /**
+   * Rejects a message with an outdated `ballot`, by telling its sender the higher ballot that this node has promised.
+   * The reply waits until that promise is flushed.
+   */
   refuse(to: NodeId, ballot: Ballot): void {
     this.env.outbox.sendAfterFlush(to, { type: 'nacked', ballot, promised: this.promisedBallot });
   }
 
   /**
-   * Whether to skip the entry for `slot` for now, to bound memory use. That is the case if the slot is too far past the
-   * last chosen slot, or if unapplied entries already take too many bytes. A skipped entry is fetched later. The first
-   * unchosen slot is never skipped, except while a snapshot is being installed.
+   * Returns true if the entry for `slot` should be ignored for now, to limit memory use. An ignored entry is fetched
+   * later. There are two limits: how far the slot may be past the last chosen slot, and how many bytes the unapplied
+   * entries may take.
    */
   private isBeyondHorizon(slot: Slot): boolean {
     const { maxOpenSlots, maxOpenBytes } = this.env.options;
     if (slot > this.knownChosenSlot + ACCEPT_HORIZON_WINDOWS * maxOpenSlots) return true;
     if (this.log.unappliedBytes < ACCEPT_HORIZON_WINDOWS * maxOpenBytes) return false;
-    // The first unchosen slot is normally exempt from the byte limit, because applying it frees memory. But nothing is
-    // applied while a snapshot is being installed.
+    // The unapplied entries have reached their byte limit. Still take the entry for the first unchosen slot, because
+    // applying it will free memory. That doesn't help while a snapshot is being installed, since nothing is applied
+    // then.
     return this.installing !== undefined || slot > this.chosenThrough + 1;
   }
 
@@ -351,8 +381,9 @@ export class Acceptor {
   }
 
   /**
-   * At startup, deletes the log entries up to the checkpoint unless the log marks all of them as chosen. Entries
-   * without that mark may differ from the chosen values. See `DurableState.logChosenThroughSlot`.
+   * Called at startup to delete log entries that may hold wrong values. A checkpoint that came from a peer's snapshot
+   * can cover slots that the local log never marked as chosen. The local entries in those slots may differ from the
+   * chosen values. In that case, all entries up to the checkpoint are deleted. See `DurableState.logChosenThroughSlot`.
    */
   private closeGap(durable: DurableState): void {
     const unknown = this.chosenThrough > this.checkpoint ? this.chosenThrough : this.trimmed;
@@ -392,7 +423,10 @@ export class Acceptor {
   }
 }
 
-/** Splits entries into chunks of bounded size. Every chunk has at least one entry; no entries give one empty chunk. */
+/**
+ * Splits the entries into chunks of about `maxBytes` at most. An entry that is larger gets a chunk of its own. An empty
+ * list yields one empty chunk.
+ */
 function chunksOf(entries: readonly HeldEntry[], maxBytes: number): AcceptedEntry[][] {
   const chunks: AcceptedEntry[][] = [[]];
   let bytes = 0;

@@ -9,8 +9,8 @@ const OPTIONS: Partial<JobsOptions> = { generation: 1 };
 const ALL = { states: [], queue: '' };
 
 /**
- * The state after applying the golden commands: a job, a worker, a node, an idempotency key, and one reply of each
- * kind.
+ * Builds a state machine from a fixed set of commands. Its state holds a job, a worker, a node, an idempotency key, and
+ * one stored command reply of each kind.
  */
 function goldenMachine() {
   const machine = createJobsStateMachine(OPTIONS);

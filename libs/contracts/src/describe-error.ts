@@ -390,13 +390,16 @@ function noLeader(retryAfterMs: number, unfit: Readonly<Record<string, string>>)
     'UNAVAILABLE',
     'NO_LEADER',
     `No coordinator leads at the moment${because}: try again, and see \`synod cluster status\`.`,
-    // List all unfit members in one metadata value. Users choose the member ids, so an id may not be a valid metadata
-    // key.
+    // Put all members that are too unhealthy to lead into one metadata value, as `id=reason` pairs. One metadata key
+    // per member wouldn't work, because member ids may contain characters that keys don't allow.
     { retryAfterMs, metadata: reasons === '' ? {} : { unfit: members.map((id) => `${id}=${unfit[id]}`).join(',') } },
   );
 }
 
-/** The problem and remedy for each reason why a coordinator can't lead. Unknown reasons are shown as they are. */
+/**
+ * Maps each reason code for why a coordinator can't lead to a text that states the problem and its remedy. A code that
+ * is missing here is shown to the user unchanged.
+ */
 const UNFIT_TEXTS: Readonly<Record<string, string>> = {
   disk: 'its disk is too slow or fails, look at the disk',
   diskFull: 'its disk is full, free some space',

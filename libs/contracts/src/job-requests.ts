@@ -35,8 +35,8 @@ import { specBytes, specBytesBound } from './spec-bytes.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
-// Validates JobService requests and converts them to commands and queries. Each function throws `invalidRequest` with
-// all violations.
+// The functions in this file validate JobService requests and convert them to commands and queries. For an invalid
+// request, each throws one `invalidRequest` error that lists all invalid fields.
 
 export function submitJobFromWire(
   request: Omit<WireSubmitJobRequest, keyof GivenSource> & GivenSource,
@@ -78,14 +78,17 @@ export class SubmissionReader {
   /** The number of job specs received. Specs beyond the limit per submission are counted here, but not parsed. */
   private count = 0;
   /**
-   * The exact encoded size of the first `measured` job specs. The remaining specs have only been estimated, and
-   * `boundBytes` is an upper bound on their size.
+   * The exact encoded size in bytes of the job specs that have been measured so far. `measured` is the number of those
+   * specs, and `boundBytes` is an upper bound on the size of the others.
    */
   private sizeBytes = 0;
   private measured = 0;
   private boundBytes = 0;
   private lastBoundBytes = 0;
-  /** The submission's idempotency key. Any chunk of the submission may set it, and likewise the next three fields. */
+  /**
+   * The submission's idempotency key. A submission can arrive in several chunks. Any chunk may set this field,
+   * `idempotencyKeyLifetimeMs`, `submitter` or `file`.
+   */
   idempotencyKey = '';
   idempotencyKeyLifetimeMs = '0';
   submitter = '';
@@ -168,7 +171,10 @@ function readKey(
   return { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs };
 }
 
-/** The stored size of the specs, including separators. Consecutive identical specs are encoded only once. */
+/**
+ * Returns how many bytes the job specs take when stored, including separators. To save time, a run of identical specs
+ * is encoded only once.
+ */
 function bytesOf(specs: readonly JobSpec[]): number {
   let sum = 0;
   let bytes = 0;
@@ -205,7 +211,10 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   return { type: 'changeJob', jobId, ifRevision, ...change };
 }
 
-/** Returns the submit command without its specs, which the caller copies from the original job. */
+/**
+ * Converts a request to resubmit a job into a submit command. The command lacks its job specs, which the caller copies
+ * from the original job.
+ */
 export function resubmitJobFromWire(request: WireResubmitJobRequest): Omit<SubmitJobs, 'specs'> {
   const violations = new Violations();
   const submission = {
@@ -249,9 +258,9 @@ export interface ListJobsQuery {
   /** If true, each job is reduced to the fields that a table shows. */
   readonly summary: boolean;
   /**
-   * Where the page starts: only jobs with ids below this one are listed, newest first. If undefined, the list starts at
-   * the newest job. When the children of one job are listed (`filter.parent`), this is instead the index of the child
-   * to continue from.
+   * Where the page starts. Normally it is a job id, and only jobs with lower ids are listed, newest first. When listing
+   * the children of one job (`filter.parent`), it is the index of the child to continue from. Undefined for the first
+   * page.
    */
   readonly beforeJobId: string | undefined;
 }
@@ -285,13 +294,13 @@ export function pageTokenToWire(lastJobId: string | undefined): string {
 }
 
 export interface WatchEventsQuery {
-  /** Streams events after this position. Undefined streams only new events. */
+  /** The position in the event stream after which to start. If undefined, only new events are streamed. */
   readonly after: EventPosition | undefined;
-  /** An empty set matches all jobs. */
+  /** The ids of the jobs whose events are streamed. An empty set means all jobs. */
   readonly jobIds: ReadonlySet<string>;
-  /** An empty set matches all event types. */
+  /** The event types to stream. An empty set means all types. */
   readonly types: ReadonlySet<string>;
-  /** If absent, events of all queues match. The same holds for `schedule` and `parent`. */
+  /** If set, only events of this queue are streamed. `schedule` and `parent` filter in the same way. */
   readonly queue?: string;
   readonly schedule?: string;
   readonly parent?: string;
@@ -307,7 +316,7 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
   jobIds.forEach((jobId, index) => violations.text('', `job_ids[${index}]`, jobId, JOB_ID_RULE));
   const types = violations.list('', 'types', request.types, WATCH_MAX_TYPES);
   types.forEach((type, index) => {
-    // An unknown type (a typo, or one from a newer version) would never match, and the caller would wait forever.
+    // Reject an unknown event type, such as a typo. No event would ever match it, so the caller would wait forever.
     if (!EVENT_TYPES.includes(type as string))
       violations.add(
         '',
@@ -339,8 +348,8 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
 export interface JobLogsQuery {
   readonly jobId: string;
   /**
-   * The number of the attempt whose output is read. If undefined, the latest attempt is read, and with `follow` all
-   * later attempts too.
+   * The number of the attempt whose output is read. If undefined, the latest attempt is read. With `follow`, undefined
+   * also includes all later attempts.
    */
   readonly attempt: number | undefined;
   readonly follow: boolean;

@@ -4,8 +4,8 @@ import type { WallTimes } from './wall-times.js';
 import type { ZoneClock, ZoneSegment } from './zone-clock.js';
 
 /**
- * The most periods of constant UTC offset that the search for the next run examines. It only guards against an endless
- * loop: no time zone changes its clock this often between two runs of a schedule.
+ * The maximum number of clock changes (such as for daylight saving) that the search for the next run looks past. The
+ * limit only guards against an endless loop: no time zone changes its clock this often between two runs.
  */
 const MAX_SEGMENTS = 1_000;
 const MINUTE_MS = 60_000;
@@ -58,8 +58,9 @@ export class CronTimes implements NominalTimes {
   }
 
   /**
-   * Whether a run is due at `atMs` to make up for a run that was skipped when the clock jumped forward. This applies
-   * only if the given period of constant UTC offset starts with such a jump.
+   * Returns true if a replacement run is due at `atMs`. A replacement run makes up for a run whose time was skipped
+   * when the clock jumped forward for daylight saving. The first argument is the period of constant UTC offset that
+   * begins with the jump.
    */
   private isMadeUpFor({ startMs, offsetMs, previousOffsetMs }: ZoneSegment, atMs: number): boolean {
     const skippedFromMs = startMs + previousOffsetMs;
@@ -80,8 +81,8 @@ export class CronTimes implements NominalTimes {
   }
 
   /**
-   * Counts the minutes in this range of wall-clock time in which the expression matches at least once. Minutes are
-   * counted instead of runs to imitate Debian's cron, which has no seconds.
+   * Counts the minutes between the two local times in which the cron expression matches at least once. It counts
+   * minutes rather than matches to imitate Debian's cron, which runs a job at most once a minute.
    */
   private minutesDue(fromWallMs: number, toWallMs: number): number {
     let minutes = 0;

@@ -14,8 +14,8 @@ const MAX_KEPT_CLOCKS = 256;
 const clocks = new Map<string, ZoneClock>();
 
 /**
- * Validates a timing and returns an object that computes its scheduled times. Throws a {@link CronError} that says what
- * is wrong.
+ * Validates a schedule's cron expression or interval, and returns an object that computes the schedule's run times.
+ * Throws a {@link CronError} that says what is wrong.
  */
 export function nominalTimes(timing: Timing): NominalTimes {
   if (timing.kind === 'every') {
@@ -78,7 +78,10 @@ export function formatTiming(timing: Timing): string {
     : JSON.stringify({ cron: timing.expression, timeZone: timing.timeZone, dst: timing.dst });
 }
 
-/** Parses the output of {@link formatTiming}. Throws `timingUnreadable`. */
+/**
+ * Parses a schedule's cron expression or interval from the text that {@link formatTiming} wrote. Throws
+ * `timingUnreadable`.
+ */
 export function parseTiming(text: string): Timing {
   let fields: Readonly<Record<string, unknown>> | null;
   try {

@@ -2,14 +2,17 @@ import type { Deadline, Metadata } from '@grpc/grpc-js';
 import type { Identity } from '@synod/base';
 import { callerIdentity } from './caller.js';
 
-/** The members common to all grpc-js server calls. */
+/** The properties and methods that all kinds of grpc-js server call have in common. */
 interface AnyServerCall {
   readonly cancelled: boolean;
   readonly metadata: Metadata;
   getPeer(): string;
   getDeadline(): Deadline;
   once(event: 'cancelled', listener: () => void): unknown;
-  /** The caller's identity. Set only on calls that don't come from grpc-js. */
+  /**
+   * The identity in the caller's TLS certificate. Not set on grpc-js calls, whose certificate is read by
+   * `callerIdentity` instead.
+   */
   readonly identity?: Identity | undefined;
 }
 
@@ -70,7 +73,10 @@ export class CallContext {
     return this.#call.metadata;
   }
 
-  /** Ends the call with this error, as if the handler had thrown it. For stream handlers that have already returned. */
+  /**
+   * Ends the call with this error, as if the handler had thrown it. A streaming handler uses this to fail its stream
+   * after the handler function has returned.
+   */
   fail(error: unknown): void {
     this.#fail(error);
   }

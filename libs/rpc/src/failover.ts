@@ -29,8 +29,9 @@ export class AddressRotation {
   }
 
   /**
-   * Moves on to the next address, unless another caller has already moved away from `failed`. Several calls that fail
-   * together therefore advance only one step. Returns the address to use now.
+   * Reports that a call to the address `failed` has failed, and returns the address to try next. The rotation advances
+   * only if `failed` is still the current address. So when several calls to one address fail together, it advances only
+   * once.
    */
   leave(failed: string): string {
     return this.current() === failed ? this.next() : this.current();
@@ -69,9 +70,9 @@ export interface FailoverAttempt {
 }
 
 /**
- * Calls `fn` with the current address, and after each retryable error with the next address. At the deadline it rejects
- * with the last error. Within a round over all addresses there is no delay; between rounds it backs off (see {@link
- * backoffMs}). `fn` must be safe to repeat, because a failed call may have taken effect.
+ * Calls `fn` with the current address. After each retryable error, calls it again with the next address. It waits only
+ * after all addresses have failed, before it starts the next round (see {@link backoffMs}). At the deadline, it rejects
+ * with the last error. `fn` must be safe to repeat, because a failed call may have taken effect.
  */
 export async function withFailover<T>(
   rotation: AddressRotation,

@@ -9,8 +9,9 @@ import { incomplete, tlsFilesOf } from './tls-files.js';
 import type { TlsFiles, TlsMaterial } from './tls-files.js';
 
 /**
- * The security settings of every server and channel. Naming any TLS file enables TLS, and a server with a CA requires
- * client certificates (mutual TLS). Without TLS, only loopback addresses are allowed unless `insecure` is set.
+ * The security settings for all servers and outgoing connections. Setting any TLS file enables TLS. A server that has a
+ * CA file also requires client certificates (mutual TLS). Without TLS, addresses other than loopback require
+ * `insecure`.
  */
 export interface RpcSecurity {
   /** Paths of this process's certificate and key, as PEM files. */
@@ -21,13 +22,15 @@ export interface RpcSecurity {
    * trust the system's CAs.
    */
   readonly tlsCaFile?: string | undefined;
-  /** Allows non-loopback addresses without TLS. Anyone who can reach them may do anything. */
+  /**
+   * If true, non-loopback addresses may be used without TLS. Anyone who can reach such an address may then do anything.
+   */
   readonly insecure: boolean;
   /** The file with the shared secret that authenticates the cluster's processes without TLS. */
   readonly clusterKeyFile?: string | undefined;
   /**
-   * Accepts callers and servers that can't prove their name and role in the cluster, even though this process can prove
-   * its own.
+   * If true, this process accepts callers and servers that can't prove which of the cluster's processes they are. By
+   * default, a process that can prove its own identity requires the same of the others.
    */
   readonly allowUnidentified?: boolean | undefined;
   /** The bearer token that a user or program sends with each call. */
@@ -54,8 +57,8 @@ function serverFiles(security: RpcSecurity): TlsFiles {
   const files = tlsFilesOf(security);
   const { ca, own } = files.material;
   if (own === undefined) throw incomplete('tlsCertFile');
-  // A certificate that carries a Synod identity, such as a coordinator's, means mutual TLS. The server then needs a CA
-  // to verify its callers' certificates.
+  // If this server's certificate identifies it as a Synod process, such as a coordinator, then the cluster uses mutual
+  // TLS. The server then needs a CA file to verify its callers' certificates.
   if (own.identity !== undefined && ca === undefined) throw incomplete('tlsCaFile');
   return files;
 }
@@ -75,7 +78,10 @@ export interface HttpsCredentials {
   readonly rejectUnauthorized: boolean;
 }
 
-/** Like {@link serverCredentials}, for an HTTP server. Returns undefined if TLS isn't used. */
+/**
+ * Returns the TLS settings for an HTTP server at this address, or undefined if TLS isn't used. Throws the same errors
+ * as {@link serverCredentials}.
+ */
 export function httpsCredentials(address: string, security: RpcSecurity): HttpsCredentials | undefined {
   if (!usesTls(security)) {
     refuseInsecure(address, security, 'serve');
@@ -113,9 +119,10 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
     const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
-    // A strict check refuses a server whose certificate names no role (such as coordinator). It applies only if this
-    // process's own certificate names a role other than `client`. Clients are exempt because, during an upgrade, they
-    // may get certificates with roles before the servers do.
+    // Decide whether to refuse a server whose certificate doesn't say what kind of process it belongs to, such as a
+    // coordinator. Such a server is refused if this process's own certificate identifies it as one of the cluster's
+    // processes. Clients don't refuse it, because during an upgrade they may get the new kind of certificate before the
+    // servers do.
     const strict = credentials(own !== undefined && own.role !== 'client');
     channels.set(files, (cached = { strict, lenient: credentials(false) }));
   }
@@ -123,9 +130,9 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
 }
 
 /**
- * Checks that a server's certificate matches the host name and names a server role (coordinator or registry). This
- * stops an agent or client from posing as a server with its own certificate. A certificate that names no role is
- * refused only if `strict` is set.
+ * Checks that a server's certificate matches the host name and was issued to a coordinator or a registry. This stops an
+ * agent or client from using its own certificate to pose as a server. Some certificates don't say what kind of process
+ * they were issued to. Those are refused only if `strict` is true.
  */
 function checkServer(host: string, cert: PeerCertificate, strict: boolean): Error | undefined {
   const wrongHost = checkServerIdentity(host, cert);

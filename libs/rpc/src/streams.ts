@@ -13,7 +13,7 @@ export interface OutgoingStream<Message> {
   off(event: string, listener: (...args: unknown[]) => void): unknown;
 }
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- what goes the other way doesn't matter
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the stream's outgoing message type is irrelevant
 type Any = any;
 
 /** The readable side of any grpc-js stream. */

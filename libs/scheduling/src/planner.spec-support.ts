@@ -18,7 +18,7 @@ export const everyone = () => true;
 /** A test cluster backed by the real state machine, so that plans are validated just as they are in production. */
 export class Cluster {
   readonly machine = createJobsStateMachine();
-  /** Finished jobs that are no longer in the state. */
+  /** The records of finished jobs that the state machine has already removed, by job id. */
   private readonly retired = new Map<string, JobRecord>();
   private sequence = 0;
   private nowMs = 1_000;
@@ -75,7 +75,7 @@ export class Cluster {
     return reply.type === 'jobsSubmitted' ? reply.jobIds : [];
   }
 
-  /** Applies a plan and returns the number of refused assignments. */
+  /** Applies the planner's assignments to the state machine, and returns how many of them were refused. */
   assign(assignments: readonly ProposedAssignment[]): number {
     const reply = this.command({ type: 'assignJobs', assignments });
     return reply.type === 'jobsAssigned' ? reply.refusals.filter((refusal) => refusal !== undefined).length : -1;

@@ -198,7 +198,7 @@ test('a chunk that is damaged, out of order or no chunk is refused, and wanted s
   const refused = (reason: string) => ({ facts: { code: 'chunkRefused', reason } });
   await expect(incoming.add(0, damaged, chunk.checksum)).rejects.toMatchObject(refused('checksum'));
   await expect(incoming.add(1, chunk.data, chunk.checksum)).rejects.toMatchObject(refused('order'));
-  // CRC-32 of "abc", from zlib.
+  // 0x352441c2 is the correct CRC-32 of "abc", so this chunk passes the checksum test and is refused for its content.
   await expect(incoming.add(0, Buffer.from('abc'), 0x352441c2)).rejects.toMatchObject(refused('content'));
   expect(incoming.nextChunk).toBe(0);
   expect(await incoming.add(0, chunk.data, chunk.checksum)).toBe(true);

@@ -42,7 +42,10 @@ export function readUint64(bytes: Buffer, offset = 0): number {
   return bytes.readUInt32BE(offset) * TWO_TO_32 + bytes.readUInt32BE(offset + 4);
 }
 
-/** Encodes a name as a UTF-8 key. Zero bytes are refused, because they terminate the name in chunk keys. */
+/**
+ * Encodes a name as a UTF-8 database key. The name must not contain a zero byte, because `chunkKey` uses a zero byte to
+ * separate the name from the chunk's index.
+ */
 export function nameKey(name: string, argument: string, maxBytes: number): Buffer {
   const bytes = Buffer.from(name);
   if (bytes.length === 0 || bytes.length > maxBytes || bytes.includes(0)) {

@@ -14,8 +14,8 @@ export function refuseDataFile([word = '', ...others]: readonly string[]): void 
 }
 
 /**
- * Whether the path is a local file that is neither executable nor a script. An unreadable path doesn't count, because
- * it may be a program on a worker.
+ * Returns true if the path is a local file that is neither executable nor a script. Returns false for a path that can't
+ * be read here, because it may name a program that exists on a worker.
  */
 function isDataFile(path: string): boolean {
   try {

@@ -4,7 +4,9 @@ import type { Schedule, ScheduleList } from '../api/types.js';
 import type { Pace } from '../live/pacer.js';
 import { useLive, type Live } from '../live/use-live.js';
 
-/** Loads every page of schedules, because a late schedule could be on any page. */
+/**
+ * Loads all schedules, not just the first page. The console points out overdue schedules, and those can be on any page.
+ */
 export function useSchedules(pace: Partial<Pace> = {}): Live<Schedule[]> {
   return useLive('schedules', ['schedules'], { ...pace, load: loadAll });
 }

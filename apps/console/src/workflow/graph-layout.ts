@@ -7,9 +7,10 @@ const LANE_HEIGHT = 4;
 type Needing = Pick<Step, 'name' | 'needs' | 'stage'>;
 
 /**
- * Lays out workflow steps in one column per stage, placing each step near the steps that it depends on. An arrow that
- * crosses a column gets a gap in that column, so that no box hides the arrow. Arrows from the same step share one gap.
- * In the result, `y` is a box's vertical centre, measured from the centre of the drawing.
+ * Positions the boxes in a workflow's diagram, one box for each step. A step's column is its `stage`, the length of its
+ * longest chain of dependencies. Within its column, a step is placed near the steps that it depends on. Where an arrow
+ * crosses a column, a gap is left so that no box hides the arrow. Arrows from the same step share one gap. In the
+ * result, `y` is a box's vertical centre, measured from the centre of the drawing.
  */
 export function layOut<Item extends Needing>(steps: readonly Item[]) {
   const stages = Math.max(0, ...steps.map(({ stage }) => stage)) + 1;

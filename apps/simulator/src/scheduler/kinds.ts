@@ -31,8 +31,8 @@ export const SCHEDULER_FAULTS = [
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
 
 /**
- * Network and clock faults that occur continuously, rather than being injected at one moment. The run's plan sets their
- * rates.
+ * The kinds of network and clock fault that occur continuously during a simulation run, rather than at one moment. Each
+ * run chooses its own rates for them.
  */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
@@ -70,7 +70,10 @@ export const FAULT_DESCRIPTIONS: Readonly<Record<SchedulerFault | (typeof NOISE_
   clockRate: 'clocks run up to 2 % fast or slow',
 };
 
-/** Events that must each happen at least once in a large set of runs. Otherwise that situation went untested. */
+/**
+ * Situations that must each occur at least once in a large set of simulation runs. A situation that never occurs has
+ * gone untested.
+ */
 export const MUST_REACH = {
   leaseLapsed: 'a worker lease lapsed and its guard ended the attempt',
   orphanKilled: 'a guard whose agent did not come back ended an attempt',

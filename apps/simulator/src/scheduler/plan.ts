@@ -35,17 +35,14 @@ export interface SchedulerPlan extends BasePlan {
   readonly link: LinkFaults;
   readonly stream: StreamDelays;
   readonly maxFlushMs: number;
-  /** How many log slots are kept when the log is trimmed, counted back from the slot of the checkpoint. */
+  /** How many log slots before the latest checkpoint are kept when old log entries are deleted. */
   readonly keptSlots: number;
   readonly orphanGraceMs: number;
-  /**
-   * The fraction of crashes that the other nodes notice immediately, because their connections to the crashed node
-   * break.
-   */
+  /** The fraction of simulated crashes that the other nodes notice immediately, through a broken connection. */
   readonly noticedRate: number;
   readonly jobs: number;
   readonly meanThinkMs: number;
-  /** The longest run time of a normal job. Some jobs are deliberately longer. */
+  /** The longest run time of a normal simulated job, in milliseconds. A few special jobs deliberately run longer. */
   readonly maxWorkMs: number;
   readonly cancelRate: number;
   /** The settings of each configured queue. The `default` queue also exists, and has no settings. */
@@ -57,13 +54,13 @@ export interface SchedulerPlan extends BasePlan {
   readonly keptEvents: number;
   /** With more workers than this, coordinators ask each worker to send heartbeats less often. */
   readonly manyWorkers: number;
-  /** Set only in the rolling-restart simulation. */
+  /** The plan for restarting all agents one after another. Set only in the rolling-restart simulation. */
   readonly rollingRestart?: RollingRestartPlan;
   /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
 }
 
-/** The complete settings of a queue, as stored in the log. A limit of 0 means unlimited. */
+/** The complete settings of a simulated job queue, as stored in the replicated log. A limit of 0 means unlimited. */
 export interface PlannedQueue {
   readonly maxRunning: number;
   readonly maxRunningPerKey: number;
@@ -78,9 +75,9 @@ export const SCHEDULER_WORLD = 'scheduler';
 const PLAN_VERSION = 2;
 
 /**
- * The largest error in the speed of a simulated clock, as a fraction: 0.02 is 2 % fast or slow. Don't raise it freely.
- * A worker's lease has a safety margin of 700 ms, which must cover both the time to kill a job and the clock drift over
- * one lease (at most 6 s here).
+ * The largest error in the speed of a simulated clock, as a fraction: 0.02 is 2 % fast or slow. Raising it can break
+ * the simulation's safety checks. A worker that loses contact stops its jobs 700 ms before the cluster reassigns them.
+ * Those 700 ms must cover the time to kill a job, plus the clock drift over up to 6 s.
  */
 const MAX_DRIFT = 0.02;
 
@@ -149,9 +146,9 @@ export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
 }
 
 /**
- * The start and end of a period in which no fault hits a coordinator, as fractions of the run's fault phase. Each new
- * leader restarts the timeout of every worker. Without this period, leaders would change too often for any worker to be
- * declared lost.
+ * The start and end of a period in which no fault hits a coordinator. Both are fractions of the time during which the
+ * run injects faults. The period is needed because each new leader restarts every worker's heartbeat timeout. With
+ * constant leader changes, no worker would ever be declared lost.
  */
 const CALM = [0.38, 0.78] as const;
 
@@ -160,9 +157,9 @@ function affectsWorkers(kind: SchedulerFault): boolean {
 }
 
 /**
- * The worker faults to pick from, each with its shortest and longest duration in milliseconds. Some faults last longer
- * than a worker's lease. After `agentCrash` the agent is back before its guard process stops waiting for it; after
- * `agentLostForGood` the agent comes back too late.
+ * The worker faults to pick from, each with its shortest and longest duration in milliseconds. Some faults outlast the
+ * worker's heartbeat timeout. When an agent crashes, the process that runs its jobs (the guard) waits a short time for
+ * a new agent. `agentCrash` ends within that time, and `agentLostForGood` doesn't.
  */
 const WORKER_FAULTS: readonly (readonly [SchedulerFault, minMs: number, maxMs: number])[] = [
   ['agentIsolated', 4_000, 9_000],
@@ -182,8 +179,8 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
     const kind = random.pick(['leaderCrash', 'leaderStopped', 'leaderIsolated'] as const);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(700, 2_000));
   }
-  // Add two worker faults to every run. They test what happens when a worker's lease expires, or when its agent crashes
-  // while jobs are running.
+  // Add two worker faults to every run. They test what happens when a worker misses its heartbeats for too long, or
+  // when its agent crashes while jobs are running.
   for (const fraction of [0.2, 0.42]) {
     const [kind, minMs, maxMs] = random.pick(WORKER_FAULTS);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(minMs, maxMs));
@@ -202,9 +199,9 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
 }
 
 /**
- * Returns the mean duration of a fault of this kind, in milliseconds. A fault should often outlast the timeouts that it
- * tests: a worker's lease lasts 2 to 5 s, and the guard (the process that runs the jobs) waits up to 2 s for a crashed
- * agent to return.
+ * Returns the mean duration of a fault of this kind, in milliseconds. The durations are chosen so that a fault often
+ * outlasts the timeout that it tests. A worker stops its jobs after 2 to 5 s without an acknowledged heartbeat. The
+ * guard (the process that runs the jobs) waits up to 2 s for a crashed agent to return.
  */
 function meanDurationMs(kind: SchedulerFault): number {
   switch (kind) {

@@ -5,7 +5,7 @@ import type { VirtualClock } from '@synod/testkit';
 export class MachineClock implements Clock {
   constructor(
     private readonly time: VirtualClock,
-    /** How many seconds pass on this machine in one true second. */
+    /** The speed of this machine's clocks relative to the simulation's true time: 1.02 means 2 % fast. */
     readonly rate: number,
     private wallOffsetMs: number,
   ) {}
@@ -26,7 +26,8 @@ export class MachineClock implements Clock {
 
 /**
  * A simulated OS process. All of its code runs through `enter` or its timers, so the simulation can pause or kill it.
- * Objects of a killed process have no effect, because every simulated output first checks that the process is alive.
+ * The JavaScript objects of a killed process live on. They can't affect the simulation, because every simulated I/O
+ * operation first checks that the process is alive.
  */
 export class SimulatedProcess implements Timers {
   private state: 'running' | 'stopped' | 'dead' = 'running';

@@ -20,8 +20,9 @@ const SHELL_NAME = /^[A-Za-z_]\w*$/;
  */
 export function confined({ command, args, env, cwd }: Invocation, names: readonly string[]): Invocation {
   const carried = names.map((name, at) => ({ name, carrier: `SYNOD_ENV_${at}` }));
-  // A shell can't export a variable with a name such as `a-b`, so such variables are passed as arguments to `env`.
-  // Arguments are visible in the process list, which is why secrets may not have such names.
+  // Look for an environment variable whose name a shell can't export, such as `a-b`. Such variables are passed as
+  // arguments to the `env` program instead. Arguments are visible in the process list, so secrets may not have such
+  // names.
   const nonShellName = names.find((name) => !SHELL_NAME.test(name));
   if (nonShellName !== undefined && command.includes('=')) {
     const message = `a command with "=" in its path can't be given the variable ${nonShellName} on this host: rename one of them`;

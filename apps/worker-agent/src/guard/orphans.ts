@@ -9,8 +9,8 @@ import { isSameProcess, signalGroup } from '../platform/process-table.js';
 const POLL_MS = 20;
 
 /**
- * How many times to check whether killed processes are gone. That makes five seconds, which is enough unless a process
- * is blocked on a device.
+ * The maximum number of times to check whether killed processes are gone. The checks take five seconds in total. That
+ * is enough for any process that isn't blocked on a device.
  */
 const MAX_POLLS = 250;
 
@@ -44,7 +44,7 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
   modules.log.error({ attempts: orphans.map((it) => it.key) }, 'processes of a dead guard could not be ended');
 }
 
-/** Sends SIGKILL to the orphans' remaining processes. Returns false if there were none. */
+/** Sends SIGKILL to the job processes that a dead supervising process left behind. Returns false if none were left. */
 function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean {
   for (const { process: command } of orphans) if (command?.cgroup !== undefined) killCgroup(command.cgroup);
   const snapshot = new ProcessSnapshot();
@@ -52,8 +52,9 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
   });
-  // Don't kill this agent's own children, such as its new guard process. A job's processes are recognized by an
-  // environment variable. If this agent was itself started by that job, its children have inherited the variable.
+  // Spare this agent's own child processes, such as its new guard (the process that supervises jobs). They can be
+  // mistaken for a job's processes, which are recognized by an environment variable. If a job started this agent, then
+  // the agent's children have inherited that variable.
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
   return groups.size > 0;

@@ -23,8 +23,8 @@ const BY_SIGTERM = [
   'trap "exit 143" TERM; echo up; while :; do sleep 0.05; done',
 ];
 /**
- * Commands that catch SIGTERM and exit with status 1. The guard (the jobs' parent process) can tell this from an
- * ordinary failure only if it received SIGTERM too.
+ * Job commands that catch SIGTERM and exit with status 1, which looks like an ordinary failure. The guard (the jobs'
+ * parent process) can recognize a shutdown as the cause only if it receives SIGTERM too.
  */
 const BY_CHOICE = ['trap "exit 1" TERM; echo up; while :; do sleep 0.05; done'];
 
@@ -37,8 +37,8 @@ interface Unit extends UsableAgent {
 }
 
 /**
- * Starts an agent and some running jobs. Together they stand for a systemd unit, whose processes are all signalled when
- * it stops.
+ * Starts an agent with some running jobs. Together they imitate a systemd unit: when systemd stops a unit, it signals
+ * all of the unit's processes.
  */
 async function unit(mode: string, scripts: readonly string[], jobs: number): Promise<Unit> {
   const only = await startCoordinator();
@@ -69,10 +69,12 @@ async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
 }
 
 /**
- * Sends SIGTERM to the jobs, waits for them to end, and then sends it to the guard (the jobs' parent process) and the
- * agent. Returns the reported outcomes. The guard reports a killed job as failed unless it gets SIGTERM itself within 2
- * s. A slow machine can miss that window, so the scenario is repeated if a job failed and signalling the guard took
- * over 1 s.
+ * Stops the jobs with SIGTERM first. Once they have ended, sends SIGTERM to the guard (the jobs' parent process) and
+ * the agent. Returns the outcomes reported for the jobs.
+ *
+ * The guard must get its own SIGTERM within 2 s, or it reports the killed jobs as failed. A slow machine can miss that
+ * window. So if a job was reported as failed and the guard was signalled more than 1 s after the jobs, the scenario is
+ * repeated.
  */
 async function outcomesWhenJobsGoFirst(mode: string): Promise<string[]> {
   const all = await unit(mode, BY_SIGTERM, BY_SIGTERM.length);

@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { errnoOf } from '../platform/platform.js';
 
-/** A unix socket's path is limited to 108 bytes on Linux and 104 elsewhere, including the terminating zero. */
+/**
+ * The longest Unix socket path that the agent uses, in bytes. It stays below the system's limit: 108 bytes on Linux and
+ * 104 elsewhere, including the terminating zero.
+ */
 const MAX_SOCKET_PATH_BYTES = 100;
 
 /** The paths in an agent's data directory. */
@@ -30,8 +33,8 @@ export function dataDirectory(path: string): DataDirectory {
 }
 
 /**
- * Creates any missing directories, private to the agent. Attempts that run as other users work elsewhere (see
- * `execution/work-directory.ts`).
+ * Creates any missing parts of the data directory, accessible only to the agent's user. Attempts that run as another
+ * user therefore get their working directories elsewhere (see `execution/work-directory.ts`).
  */
 export function createDataDirectory(directory: DataDirectory): void {
   mkdirSync(directory.root, { recursive: true, mode: 0o700 });
@@ -69,7 +72,8 @@ export function attemptKey(jobId: string, attempt: number): string {
 }
 
 export function attemptDirectory(directory: DataDirectory, key: string): AttemptDirectory {
-  // Job ids are alphanumeric, but encode the key anyway, so that it can never escape `attempts`.
+  // Escape the attempt's key, so that it can never name a path outside the `attempts` directory. This is only a
+  // precaution, since job ids are alphanumeric.
   const root = join(directory.attempts, encodeURIComponent(key));
   return {
     root,

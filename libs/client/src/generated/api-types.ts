@@ -29,27 +29,30 @@ export type AuditSubject = 'submission' | 'job' | 'queue' | 'schedule' | 'worker
 
 /**
  * How the delay between retries grows.
- * - `fixed`: The delay is always `initialMs`.
- * - `linear`: The delay grows by `initialMs` with each failure.
- * - `exponential`: The delay doubles with each failure.
+ * - `fixed`: The delay before a retry is always RetryPolicy.`initialMs`.
+ * - `linear`: The delay before a retry grows by RetryPolicy.`initialMs` with each failure.
+ * - `exponential`: The delay before a retry doubles with each failure.
  */
 export type Backoff = 'fixed' | 'linear' | 'exponential';
 
 /**
- * What happens to scheduled times that are handled more than 10 seconds late because the cluster had no leader.
- * - `none`: No job is submitted for any late time.
- * - `latest`: A job is submitted only for the most recent time.
- * - `all`: A job is submitted for every late time.
- * - `window`: A job is submitted for each time that is at most `catchUpWindowMs` late.
+ * What happens to scheduled times that the cluster missed because it had no leader. A time counts as missed
+ * once it is more than 10 seconds in the past.
+ * - `none`: No job is submitted for the scheduled times that the cluster missed.
+ * - `latest`: Only the most recent scheduled time that the cluster missed gets a job.
+ * - `all`: Every scheduled time that the cluster missed gets a job.
+ * - `window`: A scheduled time that the cluster missed gets a job only if it is at most `catchUpWindowMs` in
+ * the past.
  */
 export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 
 /**
  * The health of a coordinator's disk.
- * - `low`: Free space is below the configured minimum. The coordinator doesn't lead, and accepts no new work.
- * - `full`: The disk has no room for another write. The coordinator behaves as if it had crashed until space is
- * freed.
- * - `slow`: A write has been pending for too long. The coordinator doesn't lead.
+ * - `low`: Free disk space is below the configured minimum. A coordinator in this state doesn't act as the
+ * leader, and accepts no new work.
+ * - `full`: The disk has no room for another write. Until space is freed, the coordinator behaves as if it had
+ * crashed.
+ * - `slow`: A disk write has been pending for too long. A coordinator in this state doesn't act as the leader.
  * - `unknown`: The coordinator is unreachable, or its version doesn't report a disk state.
  */
 export type DiskState = 'ok' | 'low' | 'full' | 'slow' | 'unknown';
@@ -69,19 +72,24 @@ export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
 /**
  * What happens to an attempt whose worker is unreachable.
- * - `oneLiveHolder`: The old attempt is stopped before a new attempt starts.
- * - `atLeastOnce`: The old attempt keeps running, and a new attempt starts elsewhere.
- * - `atMostOnce`: The job is not run again after its attempt is lost.
+ * - `oneLiveHolder`: The attempt on the unreachable worker is stopped before a new attempt starts on another
+ * worker.
+ * - `atLeastOnce`: The attempt on the unreachable worker keeps running, and a new attempt starts on another
+ * worker.
+ * - `atMostOnce`: A job whose attempt is lost with its worker is not run again.
  */
 export type ExecutionMode = 'oneLiveHolder' | 'atLeastOnce' | 'atMostOnce';
 
 /**
  * What happened at one scheduled time.
- * - `caughtUp`: The schedule fired late, as its catch-up policy allows.
- * - `skipped`: No job was submitted, because of the overlap policy or a limit.
- * - `missed`: No job was submitted, because the scheduled time was handled later than the catch-up policy
- * allows.
- * - `notTaken`: The scheduled times in this period were ignored, because the schedule was paused or redefined.
+ * - `caughtUp`: The job was submitted after its scheduled time had been missed. The schedule's catch-up policy
+ * allowed this.
+ * - `skipped`: No job was submitted, either because an earlier job of the schedule was unfinished (see
+ * OverlapPolicy) or because a limit on the number of jobs was reached.
+ * - `missed`: No job was submitted, because the cluster missed the scheduled time and the schedule's catch-up
+ * policy didn't allow a late run.
+ * - `notTaken`: The schedule ignored all scheduled times in the record's period, because it was paused or its
+ * definition was replaced.
  */
 export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTaken';
 
@@ -108,8 +116,8 @@ export type JobState =
 
 /**
  * What happens if the host can't enforce a control group (cgroup) limit.
- * - `require`: The attempt fails with exit status 126.
- * - `prefer`: The attempt runs without the limit, and the agent logs that the limit was not applied.
+ * - `require`: If the host can't enforce a limit, the attempt fails with exit status 126.
+ * - `prefer`: If the host can't enforce a limit, the attempt runs without that limit, and the agent logs this.
  */
 export type LimitsPolicy = 'require' | 'prefer';
 
@@ -118,42 +126,48 @@ export type LogStreamName = 'stdout' | 'stderr';
 
 /**
  * A coordinator's role in the consensus protocol.
- * - `unreachable`: The coordinator is unreachable.
+ * - `unreachable`: The role is unknown, because the coordinator is unreachable.
  */
 export type MemberRole = 'follower' | 'candidate' | 'leader' | 'unreachable';
 
 /**
  * What happens when a schedule fires while one of its earlier jobs is unfinished.
- * - `skip`: No job is submitted.
- * - `bufferOne`: The new job starts when the earlier jobs have finished. At most one job waits.
- * - `bufferAll`: Up to 1,000 jobs wait, and they start one after another.
- * - `cancelOther`: The earlier jobs are cancelled, and the new job starts when they have finished.
- * - `terminateOther`: Like `cancelOther`, but the earlier jobs get no grace period.
- * - `allowAll`: The new job runs alongside the earlier jobs.
+ * - `skip`: If an earlier job of the schedule is unfinished, no new job is submitted.
+ * - `bufferOne`: The new job waits until the schedule's earlier jobs have finished. At most one job waits in
+ * this way.
+ * - `bufferAll`: The new job waits until the schedule's earlier jobs have finished. Up to 1,000 jobs can wait,
+ * and they run one after another.
+ * - `cancelOther`: The schedule's unfinished jobs are cancelled. The new job starts once they have stopped.
+ * - `terminateOther`: The schedule's unfinished jobs are killed without a grace period. The new job starts once
+ * they have stopped.
+ * - `allowAll`: The new job starts even if earlier jobs of the schedule are still running.
  */
 export type OverlapPolicy = 'skip' | 'bufferOne' | 'bufferAll' | 'cancelOther' | 'terminateOther' | 'allowAll';
 
 /**
  * The state of a workflow step or an array task.
- * - `waiting`: The step or task is not yet eligible to run.
- * - `ready`: The step or task waits for a worker, for its delay or for its next retry.
+ * - `waiting`: The workflow step or array task may not run yet, for example because an earlier step has not
+ * finished.
+ * - `ready`: The workflow step or array task is waiting for a free worker, for the end of its start delay, or
+ * for its next retry.
  */
 export type PartState = 'waiting' | 'ready' | 'running' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 
 /**
- * How a worker is chosen among the workers that can run a job and have free capacity. Policies other than
- * `leastLoaded` and `consistentHash` are rejected (reason FEATURE_LEVEL_TOO_LOW) while a coordinator runs a
- * version that lacks them.
+ * How a job's worker is chosen among the workers that can run the job and have free capacity. Older
+ * coordinators support only `leastLoaded` and `consistentHash`. While the cluster has such a coordinator, the
+ * other policies are rejected with reason FEATURE_LEVEL_TOO_LOW.
  * - `leastLoaded`: Picks the worker with the smallest share of its capacity in use. A slow worker counts as
  * having less capacity.
  * - `consistentHash`: Hashes `placementKey`, so jobs with the same key go to the same worker while that worker
  * can take them.
  * - `random`: Picks a worker uniformly at random.
  * - `roundRobin`: Picks the workers in turn.
- * - `weightedRoundRobin`: Picks the workers in turn, evenly interleaved, in proportion to their capacity and
- * measured speed.
+ * - `weightedRoundRobin`: Picks the workers in turn, but gives more turns to workers with more capacity and a
+ * higher measured speed. A worker's turns are spread out evenly.
  * - `powerOfChoices`: Picks the least loaded worker from a small random sample.
- * - `boundedHash`: Hashes `placementKey`, but skips workers whose load is far above the mean.
+ * - `boundedHash`: Picks a worker by hashing the job's `placementKey`, but skips workers whose load is far
+ * above the average.
  * - `binPack`: Picks the fullest worker that has room, so that other workers become idle.
  * - `spread`: Picks the worker that has the fewest attempts from the job's queue.
  */
@@ -180,7 +194,7 @@ export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfi
  * What the holder of a token may do.
  * - `reader`: May read jobs, their output and the cluster's status.
  * - `submitter`: May read, and also submit and change jobs and schedules.
- * - `worker`: May run handlers, and nothing else.
+ * - `worker`: May connect as a worker that runs handler functions, and nothing else.
  * - `operator`: May do what a submitter may, and also configure queues, drain workers, transfer leadership and
  * read the audit log.
  * - `admin`: May do everything, including managing tokens, members and backups.
@@ -191,7 +205,8 @@ export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin'
  * Whether a worker may receive new attempts.
  * - `active`: The worker receives new attempts.
  * - `cordoned`: The worker receives no new attempts. Running attempts continue.
- * - `draining`: The worker receives no new attempts. Running attempts finish or are evicted.
+ * - `draining`: The worker receives no new attempts. Its running attempts may continue until an optional
+ * deadline, and are then stopped and run on other workers.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type WorkerScheduling = 'active' | 'cordoned' | 'draining' | 'unknown';
@@ -199,8 +214,8 @@ export type WorkerScheduling = 'active' | 'cordoned' | 'draining' | 'unknown';
 /**
  * Whether a worker is connected to the cluster.
  * - `online`: The worker is connected and can receive work.
- * - `lost`: The worker missed heartbeats for too long, or its supervising process (the guard) reported that the
- * agent died.
+ * - `lost`: The worker is presumed dead. Either it missed heartbeats for too long, or the process that
+ * supervises its jobs (the guard) reported that the worker died.
  * - `left`: The worker shut down cleanly.
  * - `unknown`: A value that only a newer cluster knows.
  */
@@ -209,8 +224,8 @@ export type WorkerState = 'online' | 'lost' | 'left' | 'unknown';
 /** Makes a job an array, which runs one task for each index, starting at 0. */
 export interface ArraySpec {
   /**
-   * The number of tasks, from 1 to 1,000,000. Omit it if the job uses `broadcast`, `forEach` or `items` to create
-   * tasks.
+   * The number of tasks in the array, from 1 to 1,000,000. Omit it if the number of tasks follows from
+   * `broadcast`, `forEach` or `items`.
    */
   readonly size?: number;
   /** The maximum number of tasks in progress at the same time. By default (0), there is no limit. */
@@ -225,9 +240,12 @@ export interface AuditFilter {
   readonly sinceMs?: number | undefined;
   readonly subject?: AuditSubject | undefined;
   readonly target?: string | undefined;
-  /** Only records whose principal contains this text, such as the id of a token. */
+  /** If set, lists only records whose caller name (`principal`) contains this text, such as the id of a token. */
   readonly principal?: string | undefined;
-  /** Only records with a lower sequence number. By default (0), the list starts at the newest record. */
+  /**
+   * For paging: lists only records whose sequence number is below this value. By default (0), the list starts at
+   * the newest record.
+   */
   readonly before?: number | undefined;
   /** The number of records per page, at most 1,000. The default (0) is 100. */
   readonly pageSize?: number | undefined;
@@ -263,7 +281,10 @@ export interface ExecLimits {
 export interface ExecTaskSpec {
   readonly command: string;
   readonly args?: readonly string[];
-  /** Environment variables to add to the agent's environment. The attempt's `SYNOD_*` variables take precedence. */
+  /**
+   * Environment variables for the command, in addition to those that it inherits from the agent. They can't
+   * override the `SYNOD_*` variables that the agent sets for each attempt.
+   */
   readonly env?: Readonly<Record<string, string>>;
   /** The working directory. By default, each attempt gets its own directory. */
   readonly cwd?: string;
@@ -279,9 +300,9 @@ export interface ExecTaskSpec {
    */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
-   * The names of the variables in `env` whose values are secret. Anyone who reads the job sees `[synod:secret]`
-   * instead of the value. Sending `[synod:secret]` back when updating a schedule keeps the stored value. Any
-   * other request with that value is rejected.
+   * The names of the variables in `env` whose values are secret. Anyone who reads the job sees the placeholder
+   * `[synod:secret]` instead of the value. A request that updates a schedule may send the placeholder to keep the
+   * stored value. All other requests that contain the placeholder are rejected.
    */
   readonly secretEnv?: readonly string[];
   /** Marks `stdin` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
@@ -295,7 +316,7 @@ export interface ExecTaskSpec {
  * Decode the result with {@link readHttpResult}.
  */
 export interface HttpTaskSpec {
-  /** GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS. Defaults to GET. */
+  /** The HTTP method: GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS. Defaults to GET. */
   readonly method?: string;
   /** An absolute http or https URL, without a user name or password. */
   readonly url: string;
@@ -304,12 +325,12 @@ export interface HttpTaskSpec {
   readonly body?: Uint8Array;
   /** The response statuses that count as success. Defaults to 200 to 299. */
   readonly expectedStatuses?: readonly StatusRange[];
-  /** The timeout for the whole request, including redirects. The default (0) is 30,000. */
+  /** The timeout for the whole HTTP request in milliseconds, including redirects. The default (0) is 30,000. */
   readonly requestTimeoutMs?: number;
   /**
    * The maximum number of redirects to follow, up to 20. By default (0), a redirect is treated like any other
-   * response. A redirect to a private network address is not followed, unless it stays on the same origin and IP
-   * address or the worker is configured to allow it.
+   * response. A redirect to a private network address is followed in only two cases: the origin and IP address
+   * stay the same, or the worker is configured to allow such redirects.
    */
   readonly maxRedirects?: number;
   /**
@@ -351,8 +372,8 @@ export interface JobFilter {
    */
   readonly view?: 'full' | 'summary';
   /**
-   * Lists the child jobs of this workflow or array, in step or index order. Child jobs are listed only if
-   * `parent` or `worker` is set.
+   * If set, lists the child jobs of the workflow or array with this id, in step or index order. A listing that
+   * sets neither `parent` nor `worker` leaves out child jobs.
    */
   readonly parent?: string;
 }
@@ -368,7 +389,8 @@ export interface JobOptions {
   /** How the job's worker is chosen. Defaults to the queue's policy, or `leastLoaded` if the queue has no policy. */
   readonly placement?: PlacementPolicy;
   /**
-   * With a hashing policy, jobs with the same key go to the same worker while that worker can take them.
+   * The key that the hashing placement policies use to choose a worker. Jobs with the same key go to the same
+   * worker while that worker can take them.
    * Setting a key makes `placement` default to `consistentHash`.
    */
   readonly placementKey?: string;
@@ -376,17 +398,20 @@ export interface JobOptions {
   /** What happens to an attempt whose worker is unreachable. Defaults to `oneLiveHolder`. */
   readonly mode?: ExecutionMode;
   /**
-   * How long a worker may miss heartbeats before the job's attempt counts as lost, from 3,000 to 86,400,000. The
-   * default (0) is the queue's setting, or else 10,000.
+   * How long a worker may miss heartbeats before the job's attempt counts as lost, in milliseconds. From 3,000 to
+   * 86,400,000. The default (0) is the queue's `lostAfterMs`, or 10,000 if the queue doesn't set it.
    */
   readonly lostAfterMs?: number;
-  /** How long an attempt may run before it is stopped. By default (0), there is no timeout. */
+  /** How long an attempt may run before it is stopped, in milliseconds. By default (0), there is no timeout. */
   readonly startToCloseTimeoutMs?: number;
-  /** The grace period between SIGTERM and SIGKILL, at most 3,600,000. Defaults to 5,000. */
+  /**
+   * How long a process that is being stopped has between SIGTERM and SIGKILL, in milliseconds. At most 3,600,000.
+   * Defaults to 5,000.
+   */
   readonly killGraceMs?: number;
   /**
-   * The job fails after this many lost attempts, instead of running again. From 1 to 1,000. The default (0) is
-   * 10.
+   * The job fails once this many of its attempts were lost, for example because their worker died. From 1 to
+   * 1,000. The default (0) is 10.
    */
   readonly maxLostAttempts?: number;
   /** Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0. */
@@ -398,26 +423,31 @@ export interface JobOptions {
   /** The job expires if no worker has started it by this time, in Unix milliseconds. */
   readonly expiresAtMs?: number;
   /**
-   * The job expires if no worker has started it this long after its submission, or after the end of its delay. At
-   * most 366 days. By default (0), there is no timeout.
+   * The job expires if no worker has started it within this many milliseconds. The time counts from the job's
+   * submission or, for a delayed job, from the end of the delay. At most 366 days. By default (0), there is no
+   * timeout.
    */
   readonly scheduleToStartTimeoutMs?: number;
   /** How failed attempts are retried. By default, the first failed attempt fails the job. */
   readonly retry?: RetryPolicy;
   /**
-   * A job to submit when this job fails or expires. It must not have its own `onFailure`. It receives the failed
-   * job's id in the label `synod.failed-job`, and in the environment variable `SYNOD_FAILED_JOB_ID` or the header
+   * A follow-up job that is submitted when this job fails or expires. The follow-up job must not have an
+   * `onFailure` of its own. It receives the failed job's id in the label `synod.failed-job`. A command also
+   * receives the id in the environment variable `SYNOD_FAILED_JOB_ID`, and an HTTP task sends it in the header
    * Synod-Failed-Job-Id.
    */
   readonly onFailure?: JobSpec;
-  /** Jobs in the same queue with the same key share the queue's `maxRunningPerKey` limit. At most 256 characters. */
+  /**
+   * Groups jobs for a concurrency limit. Among a queue's jobs with the same `limitKey`, at most
+   * `maxRunningPerKey` (a queue setting) run at once. At most 256 characters.
+   */
   readonly limitKey?: string;
   /**
-   * Runs the job once for each index of an array.
+   * If set, the job is an array: it runs several times, once for each index starting at 0.
    * A number is short for `{ size }`.
    */
   readonly array?: ArraySpec | number;
-  /** Runs the job once on each worker that matches when the job starts. */
+  /** If true, the job runs once on every worker that meets the job's requirements at the time when the job starts. */
   readonly broadcast?: boolean;
   /**
    * The resources that each attempt reserves on its worker: `cpu` in processors, `memory` in bytes, and `gpu` or
@@ -425,13 +455,13 @@ export interface JobOptions {
    */
   readonly resources?: Resources;
   /**
-   * Conditions on worker labels, such as `os != windows`, `zone in (a, b)`, `ssd exists` or `driver >= 1.2`. At
-   * most 16.
+   * Conditions that a worker's labels must meet for the job to run there. Examples: `os != windows`, `zone in (a,
+   * b)`, `ssd exists`, `driver >= 1.2`. At most 16 conditions.
    */
   readonly constraints?: readonly string[];
   /**
-   * Accepts the job even if no known worker could run it. By default, a job with `resources`, `constraints` or
-   * `broadcast` is rejected if no known worker matches it.
+   * If true, the job is accepted even if no known worker could run it, and waits for such a worker. If false, a
+   * job that sets `resources`, `constraints` or `broadcast` is rejected when no known worker could run it.
    */
   readonly waitForWorker?: boolean;
 }
@@ -443,35 +473,42 @@ export interface LinesQuery {
   /** The stream to read. By default, both streams are merged in order of arrival. */
   readonly stream?: LogStreamName | undefined;
   /**
-   * The byte offset in stdout at which to read. It may be in the middle of a line. Defaults to the start, or to
-   * the end with `tail`.
+   * The byte offset in stdout at which to read. It may be in the middle of a line. The default is the start of
+   * the output. When reading backwards with `tail`, the default is the end of the output.
    */
   readonly stdoutPosition?: number | undefined;
   /** The byte offset in stderr at which to read, with the same default as `stdoutPosition`. */
   readonly stderrPosition?: number | undefined;
   /**
-   * Reads forwards: returns up to this many lines that start at or after the offset. At most 10,000. The default
-   * (0) is 200.
+   * The maximum number of lines to return when reading forwards from `stdoutPosition` and `stderrPosition`. At
+   * most 10,000. The default (0) is 200.
    */
   readonly limit?: number | undefined;
-  /** Reads backwards instead: returns up to this many lines that start before the offset. At most 10,000. */
+  /**
+   * If set, reads backwards: returns up to this many lines that start before `stdoutPosition` and
+   * `stderrPosition`. At most 10,000.
+   */
   readonly tail?: number | undefined;
-  /** Only lines that contain this text. Case-insensitive. One call searches about 16 MiB. */
+  /**
+   * If set, only lines that contain this text are returned, ignoring case. One call searches about 16 MiB of
+   * output.
+   */
   readonly search?: string | undefined;
 }
 
-/** Options for placement policies. Each option applies to one policy. */
+/** Options for the placement policies, which choose a job's worker. Each option is used by only one policy. */
 export interface PlacementOptions {
   /** For `powerOfChoices`: how many workers to sample, from 2 to 16. The default (0) is 2. */
   readonly choices?: number;
   /**
-   * For `boundedHash`: the highest load that a worker may have, as a percentage of the average load. The average
-   * is adjusted for each worker's capacity. From 101 to 1,000. The default (0) is 125.
+   * For the `boundedHash` policy: the highest load that a worker may have, as a percentage of its fair share. A
+   * worker's fair share of the total load is proportional to its capacity. From 101 to 1,000. The default (0) is
+   * 125.
    */
   readonly loadFactorPercent?: number;
   /**
-   * For `spread`: a worker label, such as `zone`. Jobs are spread across the label's values first, and then
-   * across workers. By default, jobs are spread only across workers.
+   * For the `spread` policy: the name of a worker label, such as `zone`. Jobs are then spread evenly across the
+   * zones first, and across the workers in each zone second. By default, jobs are spread only across workers.
    */
   readonly spreadLabel?: string;
 }
@@ -489,8 +526,8 @@ export interface QueueSettings {
   /** The placement policy for jobs that don't set their own, including jobs that are already queued. */
   readonly placement?: PlacementPolicy | undefined;
   /**
-   * How long a worker may miss heartbeats before its attempt counts as lost, from 3,000 to 86,400,000. Applies to
-   * newly submitted jobs that don't set their own value. 0 means the cluster's default.
+   * How long a worker may miss heartbeats before its attempts count as lost, in milliseconds. From 3,000 to
+   * 86,400,000, or 0 for the cluster's default. Applies to newly submitted jobs that don't set their own value.
    */
   readonly lostAfterMs?: number;
   readonly placementOptions?: PlacementOptions | undefined;
@@ -501,9 +538,9 @@ export interface QueueSettings {
  * after an idle period.
  */
 export interface RateLimit {
-  /** The number of starts per period, from 1 to 1,000,000. */
+  /** How many attempts may start in each period of `perMs` milliseconds, from 1 to 1,000,000. */
   readonly tokens: number;
-  /** The length of the period, from 1 to 86,400,000. */
+  /** The length of the rate limit's period in milliseconds, from 1 to 86,400,000. */
   readonly perMs: number;
   /**
    * The most attempts that may start at once after an idle period, from 1 to 1,000,000. The default (0) is
@@ -513,19 +550,22 @@ export interface RateLimit {
 }
 
 /**
- * How a job is retried after an attempt fails or times out. Lost attempts are limited separately, by
- * `maxLostAttempts`.
+ * How a job is retried after an attempt fails or times out. An attempt that is lost because its worker
+ * disappeared doesn't count here: `maxLostAttempts` limits those.
  */
 export interface RetryPolicy {
   /** The job fails after this many failed attempts, including the first. From 1 to 1,000. The default (0) is 3. */
   readonly maxAttempts?: number;
   /** How the delay between retries grows. Defaults to `exponential`. */
   readonly backoff?: Backoff;
-  /** The delay after the first failure, at most 86,400,000 (one day). Defaults to 1,000. */
+  /** The delay before the first retry, in milliseconds. At most 86,400,000 (one day). Defaults to 1,000. */
   readonly initialMs?: number;
-  /** The maximum delay, at most 604,800,000 (7 days). The default (0) is 3,600,000 (one hour). */
+  /** The maximum delay before a retry, in milliseconds. At most 604,800,000 (7 days). The default (0) is one hour. */
   readonly maxMs?: number;
-  /** Each delay is shortened by a varying amount of up to this percentage, from 0 to 100. Defaults to 20. */
+  /**
+   * Spreads out retries: each retry delay is shortened by a varying amount of up to this percentage. From 0 to
+   * 100. Defaults to 20.
+   */
   readonly jitterPercent?: number;
   /** Exit statuses that fail the job without a retry. At most 256. */
   readonly notRetriedExitCodes?: readonly number[];
@@ -549,8 +589,8 @@ export interface ShowPlacementQuery {
   /** The handler that the job requires. By default, the job requires a worker that runs commands. */
   readonly handler?: string;
   /**
-   * How many workers to return, in the order in which they are tried for the key. At most 1,000. The default (0)
-   * is 5.
+   * How many candidate workers to return, in the order in which they are tried for the placement key. At most
+   * 1,000. The default (0) is 5.
    */
   readonly count?: number;
   /**
@@ -562,7 +602,7 @@ export interface ShowPlacementQuery {
 
 /** A hypothetical change to the workers or to a queue's placement policy. At least one change is required. */
 export interface SimulatePlacementQuery {
-  /** The queue whose jobs and keys are simulated. Defaults to the queue named `default`. */
+  /** The queue for which the placement of jobs is simulated. Defaults to the queue named `default`. */
   readonly queue?: string;
   /**
    * The number of workers to add, at most 1,000. By default, they are copies of the online worker with the lowest
@@ -608,9 +648,15 @@ export interface StepSpec {
    * `finished`.
    */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
-  /** A single comparison, such as `extract.rows > 0`. The step is skipped if the comparison is false. */
+  /**
+   * A condition on an earlier step's result. It is a single comparison, such as `extract.rows > 0`, where
+   * `extract` is a step's name. This step is skipped if the condition is false.
+   */
   readonly when?: string;
-  /** The path to a list in an earlier step's result, such as `extract.files`. The job runs once for each item. */
+  /**
+   * Runs the step's job once for each item of a list in an earlier step's result. The value is the path to that
+   * list: `extract.files` means the field `files` in the result of the step `extract`.
+   */
   readonly forEach?: string;
   /** A fixed list of at most 10,000 items. The job runs once for each item. */
   readonly items?: readonly string[];
@@ -635,7 +681,10 @@ export interface TokenRequest {
  * unlimited.
  */
 export interface Ulimit {
-  /** One of `as`, `core`, `cpu`, `fsize`, `nofile`, `nproc` and `stack`. */
+  /**
+   * The name of the limited resource, as in setrlimit(2): `as`, `core`, `cpu`, `fsize`, `nofile`, `nproc` or
+   * `stack`.
+   */
   readonly name: string;
   readonly soft: number;
   readonly hard: number;
@@ -649,8 +698,8 @@ export interface Ulimit {
  */
 export interface WorkflowTaskSpec {
   /**
-   * From 1 to 10,000 steps, whose dependencies must not form a cycle. When a job with more than 1,000 steps is
-   * read back, this list is empty: list its child jobs instead.
+   * The workflow's steps, from 1 to 10,000. Their dependencies must not form a cycle. In responses, this list is
+   * empty for a workflow with more than 1,000 steps. List the workflow's child jobs instead.
    */
   readonly steps: readonly StepSpec[];
 }
@@ -659,8 +708,8 @@ export interface WorkflowTaskSpec {
 export interface AccessReport {
   readonly access: AccessMode | 'unknown';
   /**
-   * The denied callers, most recent first. If the cluster doesn't require tokens, these are the callers that it
-   * would deny if it did.
+   * The callers that were denied access, most recent first. If tokens are not required yet, these are the callers
+   * that would be denied once tokens are required.
    */
   readonly refused: readonly RefusedCaller[];
   /** The reasons why the cluster can't require tokens yet. */
@@ -688,8 +737,9 @@ export interface Attempt {
   /** The attempt's number, starting at 1. */
   readonly attempt: number;
   /**
-   * A 64-bit number that is higher for each new assignment. An external system can use it to reject writes from
-   * an attempt that has been replaced. It is computed as generation * 2^48 + counter.
+   * A number that is higher for each new attempt. An external system can use it to reject writes from an attempt
+   * that has been replaced by a newer one. Its low 48 bits are a counter, and its high bits are the cluster's
+   * generation number.
    */
   readonly fencingToken: string;
   readonly workerId: string;
@@ -718,9 +768,8 @@ export interface Attempt {
   /** The end of the attempt's standard error. */
   readonly stderrTail: Uint8Array;
   /**
-   * The type of a failed attempt's error, such as the name of the error that a handler threw. Empty if unknown.
-   * As a special case, it is `outputLost` for a successful attempt whose output the worker could not store in
-   * full.
+   * The type of a failed attempt's error, such as the name of the error that a handler threw. Empty if unknown. A
+   * successful attempt has the value `outputLost` here if the worker could not store all of its output.
    */
   readonly errorType: string;
 }
@@ -735,16 +784,28 @@ export interface AuditRecord {
   /** The host that the request came from. */
   readonly address: string;
   readonly subject: AuditSubject | 'unknown';
-  /** The id of the job, schedule or other object. For a submission, the queue of its first job. */
+  /**
+   * The id of the job, schedule or other object that the action applied to. If the action is a job submission,
+   * this is the name of the first submitted job's queue.
+   */
   readonly target: string;
   /** What the caller did, such as `cancelled`, `paused` or `deleted`. */
   readonly action: string;
   readonly detail: string;
-  /** How many times the action was repeated within a minute. For submissions, the number of jobs. */
+  /**
+   * How many times the action was repeated within a minute: one record covers all repetitions. If the action is a
+   * job submission, this is the number of jobs instead.
+   */
   readonly count: number;
-  /** The definition of a schedule before it was deleted or replaced. Set it again to undo the change. */
+  /**
+   * If the action deleted or replaced a schedule, this is the schedule's previous definition. Pass it to
+   * SetSchedule to undo the action.
+   */
   readonly formerSchedule: ScheduleSpec | undefined;
-  /** The settings of a queue before they were reset or replaced. Set them again to undo the change. */
+  /**
+   * If the action reset or replaced a queue's settings, these are the previous settings. Pass them to SetQueue to
+   * undo the action.
+   */
   readonly formerQueue: QueueSettings | undefined;
 }
 
@@ -755,7 +816,10 @@ export interface BackupStatus {
    * succeeded yet.
    */
   readonly madeAtMs: number | undefined;
-  /** The file name of the last backup. A backup command receives it as `SYNOD_BACKUP_NAME`. */
+  /**
+   * The file name of the last backup. If a user-supplied command stores the backups, it receives this name in the
+   * environment variable `SYNOD_BACKUP_NAME`.
+   */
   readonly name: string;
   readonly sizeBytes: number;
   /** How long the last backup took, or 0 if that is no longer known. */
@@ -786,8 +850,8 @@ export interface BulkResult {
     readonly reason: string;
   }[];
   /**
-   * True if more jobs match the filter than one call can handle. To continue a bulk retry, narrow the filter
-   * first. With the same filter, a job that was just retried and has failed again would be retried once more.
+   * True if more jobs match the filter than one call can handle. When retrying jobs, narrow the filter before the
+   * next call. Otherwise a job that this call retried, and that has failed again, would be retried a second time.
    */
   readonly more: boolean;
 }
@@ -818,9 +882,9 @@ export interface ClusterMember {
    * hash.
    */
   readonly stateHash: string;
-  /** The ballot of the leader that this member follows. */
+  /** The Paxos ballot with which this member's current leader was elected. */
   readonly ballot: Ballot | undefined;
-  /** Whether the member is serving requests. If it is not, `problem` gives the reason. */
+  /** True if the member is serving requests. If false, `problem` gives the reason. */
   readonly happy: boolean;
   readonly problem: string;
   readonly incarnation: number;
@@ -830,14 +894,17 @@ export interface ClusterMember {
    * if the member is healthy.
    */
   readonly unfitReason: string;
-  /** The slot of the member's latest durable checkpoint, or 0 if it has no checkpoint. */
+  /**
+   * The last log slot included in the member's checkpoint, which is its copy of the state on disk. 0 if it has no
+   * checkpoint.
+   */
   readonly imageSlot: number;
   /** The log slot up to which the member has deleted its old log entries. */
   readonly trimmedThroughSlot: number;
   readonly logBytes: number;
   /**
-   * True if the member is waiting for a snapshot or fetching one, because no other member has the log entries it
-   * lacks.
+   * True if the member needs a snapshot of the state to catch up, because the other members have already deleted
+   * the log entries that it lacks. It stays true while the snapshot is being fetched.
    */
   readonly needsSnapshot: boolean;
   /**
@@ -845,7 +912,10 @@ export interface ClusterMember {
    * use.
    */
   readonly featureLevel: number;
-  /** The highest feature level that the member's version supports. */
+  /**
+   * The highest feature level that the member's software supports. The feature level is a version number that
+   * determines which features the cluster may use.
+   */
   readonly maxFeatureLevel: number;
   /** The number of damaged log records that the member still has to fetch from other members. */
   readonly damagedSlots: number;
@@ -853,8 +923,8 @@ export interface ClusterMember {
   /** The free space on the disk that holds the member's data directory. */
   readonly diskFreeBytes: number;
   /**
-   * The member's wall clock minus the median of all coordinators' clocks. Unset if too few coordinators are
-   * reachable.
+   * How far the member's wall clock is ahead of the median of all coordinators' clocks, in milliseconds. Negative
+   * if it is behind. Unset if too few coordinators are reachable.
    */
   readonly clockOffsetMs: number | undefined;
   /** The snapshot transfer in progress. Unset if there is none. */
@@ -866,7 +936,10 @@ export interface ClusterMember {
    * member has no certificate.
    */
   readonly certificateExpiresAtMs: number | undefined;
-  /** The external stores that the member uses. Only the leader writes to a task store. */
+  /**
+   * The status of each external store (a database outside the cluster) that the member uses. Only the leader
+   * writes to the store for finished jobs, the task store.
+   */
   readonly stores: readonly StoreStatus[];
   /** The host:port of the member's HTTP API and console. Empty if the member serves no HTTP or is unreachable. */
   readonly httpAddress: string;
@@ -874,14 +947,20 @@ export interface ClusterMember {
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
 export interface ClusterRelease {
-  /** False if the cluster was not waiting to be released after a restore, in which case nothing changed. */
+  /**
+   * True if the cluster was paused after a restore from backup. If false, there was no pause to end, and the call
+   * changed nothing.
+   */
   readonly wasHeld: boolean;
   /**
-   * The number of at-most-once jobs that this call marks as failed. They may have run after the backup was taken,
-   * so running them now could run them twice.
+   * The number of jobs in at-most-once mode that this call marks as failed. The backup shows these jobs as
+   * unfinished, but they may have run after it was taken. Starting them now could run them twice.
    */
   readonly failedJobs: number;
-  /** The number of schedules in the restored cluster. They resume from the current time. */
+  /**
+   * The number of schedules in the restored cluster. When the cluster resumes, these schedules continue from the
+   * current time.
+   */
   readonly schedules: number;
   /** The number of jobs that are ready to start. */
   readonly readyJobs: number;
@@ -901,9 +980,15 @@ export interface ClusterStatus {
   readonly leaderId: string;
   readonly members: readonly ClusterMember[];
   readonly jobsByState: Readonly<Record<string, number>>;
-  /** The slot number at which the cluster's log starts. It increases when the cluster is recovered or restored. */
+  /**
+   * The slot number after which the cluster's replicated log starts. It increases with each disaster recovery or
+   * restore from backup.
+   */
   readonly base: number;
-  /** Set while the cluster starts no jobs because it was restored from a backup and has not been released yet. */
+  /**
+   * Set while the cluster is paused after a restore from backup. A paused cluster starts no jobs until
+   * ReleaseCluster is called.
+   */
   readonly hold: Hold | undefined;
   /** A one-line, human-readable health summary. Problems are listed with the most severe first. */
   readonly verdict: string;
@@ -923,13 +1008,16 @@ export interface Durations {
 export interface Explanation {
   readonly state: JobState;
   /**
-   * The number of eligible jobs in the same queue that will be assigned before this job. Unset unless the job is
-   * ready.
+   * The job's position in its queue: how many jobs that may start will be assigned to a worker before this job.
+   * Set only if the job is ready.
    */
   readonly jobsBefore: number | undefined;
-  /** The explanation in one sentence. */
+  /** A one-sentence explanation of why the job is not running. */
   readonly summary: string;
-  /** Everything that blocks the job, in the order in which it must be resolved. Empty if nothing blocks the job. */
+  /**
+   * Everything that keeps the job from starting, in the order in which these obstacles must be resolved. Empty if
+   * there are none.
+   */
   readonly hindrances: readonly Hindrance[];
   /** Which workers could run the job. Set for a job that is waiting for a worker. */
   readonly workers?: WorkerSearch | undefined;
@@ -940,8 +1028,8 @@ export interface Explanation {
 /** Whether the holder of a fencing token may still write. */
 export interface FenceCheck {
   /**
-   * True if, at some moment during the call, the token belonged to the job's newest attempt and that attempt had
-   * not finished.
+   * True if the fencing token is still valid. This means that, at some moment during the call, the token belonged
+   * to the job's newest attempt and that attempt was unfinished.
    */
   readonly current: boolean;
   /** The fencing token of the newest attempt. Unset before the first attempt. */
@@ -954,15 +1042,15 @@ export interface FiringDecision {
   readonly origin: 'timer' | 'trigger' | 'backfill';
   readonly outcome: FiringOutcome;
   /**
-   * The reason for the outcome, such as due, waitsForOthers, endsOthers, overlap, bufferFull, tooManyJobs, late,
-   * superseded, outsideWindow, paused or redefined. New reasons may be added.
+   * A code that explains `outcome`, such as `due`, `waitsForOthers`, `endsOthers`, `overlap`, `bufferFull`,
+   * `tooManyJobs`, `late`, `superseded`, `outsideWindow`, `paused` or `redefined`. New codes may be added.
    */
   readonly reason: string;
   readonly fromMs: number;
   readonly throughMs: number;
   /**
-   * The number of scheduled times that this record covers. 0 for times that were ignored because the schedule was
-   * paused or redefined (outcome `notTaken`).
+   * The number of scheduled times that this record covers. It is 0 if the outcome is `notTaken`, which means that
+   * the schedule ignored the period because it was paused or redefined.
    */
   readonly count: number;
   /** The job that was submitted for the scheduled time. Unset if no job was submitted. */
@@ -973,15 +1061,16 @@ export interface FiringDecision {
 /** One reason why a job can't start yet. */
 export interface Hindrance {
   /**
-   * The kind of reason, such as delay, backOff, queuePaused, queueFull, rateLimited, keyFull, noWorkers,
-   * workersUnfit, workersFull, workersClosed or ahead. New codes may be added.
+   * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
+   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed` or `ahead`. `message` explains the
+   * code. New codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */
   readonly message: string;
-  /** How to unblock the job, such as a command to run. */
+  /** What the user can do to let the job start, such as a command to run. */
   readonly remedy: string;
-  /** When the reason stops applying on its own, in Unix milliseconds. Unset if unknown. */
+  /** When this obstacle to starting the job will go away by itself, in Unix milliseconds. Unset if unknown. */
   readonly untilMs: number | undefined;
 }
 
@@ -1010,7 +1099,10 @@ export interface Incident {
 
 /** A join token, with which other coordinators can join the cluster. */
 export interface Invitation {
-  /** The value for `--join-token`. A token that grants a certificate also works with `synod tls join`. */
+  /**
+   * The join token, to be passed to a new coordinator as `--join-token`. If the token can be exchanged for a TLS
+   * certificate, it also works with `synod tls join`.
+   */
   readonly token: string;
   readonly expiresAtMs: number;
 }
@@ -1032,8 +1124,8 @@ export interface Job {
   /** The most recent attempts, oldest first. */
   readonly attempts: readonly Attempt[];
   /**
-   * The number of attempts that were stopped because their worker was drained. They don't count towards
-   * `maxLostAttempts`.
+   * The number of attempts that were stopped because their worker was being drained (taken out of service). These
+   * attempts don't count towards the job's `maxLostAttempts`.
    */
   readonly drainedAttempts: number;
   /**
@@ -1044,8 +1136,8 @@ export interface Job {
   /** Why the job is waiting. Unset if it is not waiting. */
   readonly waitReason: 'delay' | 'backOff' | 'overlap' | undefined;
   /**
-   * When the job's wait ends, in Unix milliseconds. 0 if `waitReason` is `overlap`, because the job then waits
-   * for earlier jobs of its schedule and the end is unknown.
+   * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
+   * (`waitReason` `overlap`), since that wait has no known end.
    */
   readonly waitsUntilMs: number | undefined;
   /** When the job was last retried manually, in Unix milliseconds. */
@@ -1067,26 +1159,35 @@ export interface Job {
   /** For a workflow step or an array task, the id of the parent job. */
   readonly parent?: string | undefined;
   /**
-   * For a workflow step, its name. For an array task, its index. Requests can identify this job as `PARENT.PART`,
-   * that is, the parent's id, a dot and this value.
+   * Identifies a child job within its parent: the name of a workflow step, or the index of an array task.
+   * Requests may refer to the child job as `PARENT.PART`: the parent's id, a dot and this value.
    */
   readonly part?: string | undefined;
-  /** True for a step that was skipped. Its state is `cancelled`. */
+  /** True if this job is a workflow step that was skipped. A skipped step has the state `cancelled`. */
   readonly skipped?: boolean | undefined;
-  /** The progress of a workflow, an array or a broadcast. Such jobs have child jobs instead of attempts. */
+  /**
+   * The progress of this job's child jobs. Set for a workflow, an array or a broadcast, which run child jobs and
+   * have no attempts of their own.
+   */
   readonly parts?: Parts | undefined;
 }
 
 /** The number of jobs that match a filter. */
 export interface JobCounts {
   readonly total: number;
-  /** The 1,000 largest groups, largest first. */
+  /**
+   * The job counts for each value of the requested grouping, such as for each queue. Only the 1,000 highest
+   * counts are returned, highest first.
+   */
   readonly groups: readonly {
-    /** The group's state, queue, schedule or worker. Empty for jobs without a schedule or without a worker. */
+    /**
+     * The value that the counted jobs share: a state, queue, schedule or worker, depending on the requested
+     * grouping. Empty for the group of jobs that have no schedule or no worker.
+     */
     readonly key: string;
     readonly count: number;
   }[];
-  /** True if the call ran out of time, so the counts are lower bounds. */
+  /** True if the call ran out of time before it had counted all jobs. The counts are then lower bounds. */
   readonly partial: boolean;
 }
 
@@ -1121,9 +1222,9 @@ export interface JobEvent {
    * events.
    */
   readonly nominalMs: number | undefined;
-  /** The job's `submitter`. Set only on jobSubmitted events. */
+  /** Who submitted the job, copied from Job.submitter. Set only on jobSubmitted events. */
   readonly submitter: string;
-  /** The job's `file`. Set only on jobSubmitted events. */
+  /** The file that defined the job, copied from Job.file. Set only on jobSubmitted events. */
   readonly file: string;
   /** For an event about a workflow step or an array task, the id of the parent job. */
   readonly parent?: string | undefined;
@@ -1139,9 +1240,12 @@ export interface JobLines {
   readonly lines: readonly LogLine[];
   readonly stdout: LogSpan;
   readonly stderr: LogSpan;
-  /** True if the attempt has finished, so the sizes are final. */
+  /** True if the attempt has finished, so its output will not grow any more. */
   readonly ended: boolean;
-  /** True if there is more output in the direction of reading. */
+  /**
+   * True if there is more output to read: later output when reading forwards, or earlier output when reading
+   * backwards.
+   */
   readonly more: boolean;
 }
 
@@ -1160,20 +1264,23 @@ export interface JobStats {
   readonly partial: boolean;
 }
 
-/** A placement key whose owner would change. */
+/** A placement key whose jobs would go to a different worker after the simulated change. */
 export interface KeyMove {
   readonly key: string;
-  /** The key's current owner. Unset if no worker can take the key. */
+  /** The id of the worker that jobs with this placement key go to now. Unset if no worker can take such jobs. */
   readonly from: string | undefined;
-  /** The key's owner after the change. Unset if no worker could take the key. */
+  /**
+   * The id of the worker that jobs with this placement key would go to after the simulated change. Unset if no
+   * worker could take such jobs.
+   */
   readonly to: string | undefined;
 }
 
-/** Where a placement key sends its jobs. */
+/** Says which worker would receive jobs with a given placement key. */
 export interface KeyPlacement {
   /**
-   * The worker that the key belongs to: the first worker in `preferred` that can run the job and accepts work,
-   * even if it is full right now. Unset if there is none.
+   * The worker that the placement key maps to. It is the first worker in `preferred` that meets the job's
+   * requirements and accepts work. It may have no free capacity right now. Unset if there is no such worker.
    */
   readonly owner: string | undefined;
   /** The worker that would receive a job with this key now. Unset if no worker could take the job. */
@@ -1183,8 +1290,8 @@ export interface KeyPlacement {
   /** The key's position on the hash ring, from 0 to 1. */
   readonly keyPlace: number;
   /**
-   * The worker that owns each of the requested positions on the hash ring, starting at position 0. Empty if no
-   * worker is online.
+   * A sample of the consistent-hashing ring: the id of the worker that owns each of `ringPlaces` evenly spaced
+   * positions, starting at position 0. Empty if no worker is online.
    */
   readonly ringOwners: readonly string[];
 }
@@ -1192,7 +1299,7 @@ export interface KeyPlacement {
 /** The result of a leadership transfer. */
 export interface LeadershipTransfer {
   readonly leaderId: string;
-  /** `alreadyLeader` means that the target was already the leader, so nothing changed. */
+  /** Whether leadership was transferred, or the requested coordinator was already the leader. */
   readonly outcome: 'transferred' | 'alreadyLeader';
 }
 
@@ -1203,19 +1310,19 @@ export interface LeadershipTransfer {
 export interface LogChunk {
   readonly attempt: number;
   readonly stream: LogStreamName;
-  /** The offset of the first byte of `data` in this stream of this attempt. */
+  /** The byte offset at which `data` starts within the attempt's stdout or stderr. */
   readonly position: number;
   readonly data: Uint8Array;
   /**
-   * True if some output just before `position` is missing. It may have been deleted by log rotation, or never
-   * written because of a disk error, or only the end of the output may have been kept. If the missing part is the
-   * end of the output, `data` is empty.
+   * True if some output just before `position` is missing. There are three possible causes: log rotation deleted
+   * it, a disk error prevented writing it, or only the end of the output was kept. If no output follows the
+   * missing part, `data` is empty.
    */
   readonly truncated: boolean;
   /**
-   * Timestamps for the bytes in `data`, sorted by byte offset. Each entry gives the time at which the worker
-   * captured the bytes from its offset up to the next entry's offset. The first entry's offset may lie before
-   * `data`. Empty if the times are unknown.
+   * When the worker captured the bytes in `data`. The entries are sorted by byte offset, and each applies to the
+   * bytes from its offset up to the next entry's offset. The first entry's offset may be lower than `position`.
+   * Empty if the times are unknown.
    */
   readonly times: readonly LogTime[];
 }
@@ -1233,26 +1340,29 @@ export interface LogLine {
   readonly partial: boolean;
 }
 
-/** The byte range of an output stream that a call has scanned. */
+/** The range of bytes in stdout or stderr that a GetJobLines call has read. */
 export interface LogSpan {
   /**
-   * The byte offset at which the scanned range starts. To read earlier lines, pass it in the next request with
-   * `tail`.
+   * The byte offset at which the range that was read starts. To read earlier lines, pass this offset as the
+   * position in the next request, and set `tail`.
    */
   readonly from: number;
   /**
-   * The byte offset at which the scanned range ends. To read later lines, pass it in the next request with
-   * `limit`. If the job is still writing the last line, the offset is the start of that line, so the next call
-   * returns it again.
+   * The byte offset at which the range that was read ends. To read later lines, pass this offset as the position
+   * in the next request. If the job is still writing the last line, this offset is the start of that line, so the
+   * next call returns the line again.
    */
   readonly to: number;
   /** The total number of bytes that the attempt wrote to the stream. */
   readonly sizeBytes: number;
-  /** True if earlier output was requested, but the output before the offset `from` has been deleted. */
+  /**
+   * True if some of the requested output is missing, because the output before the offset `from` has been
+   * deleted.
+   */
   readonly truncated: boolean;
 }
 
-/** The time at which the output at a byte offset was captured. */
+/** Says when the worker captured the job output that starts at the byte offset `position`. */
 export interface LogTime {
   readonly position: number;
   /** The capture time, in Unix milliseconds. */
@@ -1276,7 +1386,7 @@ export interface NewToken {
 
 /** The result of creating or replacing a notification. */
 export interface NotificationChange {
-  /** One of `created`, `updated` and `unchanged`. */
+  /** What the call did to the notification: `created`, `updated` or `unchanged`. */
   readonly change: string;
   /** The webhook signing key, if this call generated one. Otherwise empty. The key is returned only once. */
   readonly signingKey: string;
@@ -1284,7 +1394,7 @@ export interface NotificationChange {
   readonly warnings: readonly string[];
 }
 
-/** The number of steps or array tasks that a job has, in total and in each state. */
+/** Counts the child jobs of a workflow or an array, in total and in each state. */
 export interface Parts {
   readonly size: number;
   readonly waiting: number;
@@ -1294,11 +1404,14 @@ export interface Parts {
   readonly failed: number;
   readonly cancelled: number;
   readonly skipped: number;
-  /** Why the parent job failed. */
+  /** Why the workflow or array as a whole failed. */
   readonly failure: string;
   /** The indexes of an array's failed tasks, such as `3,17-19`. Limited to the first 100 ranges. */
   readonly failedIndexes: string;
-  /** A workflow's steps, in the order of its spec. Empty in the summary view. */
+  /**
+   * The status of each step of a workflow, in the order in which the steps were submitted. Empty in lists that
+   * use JOB_VIEW_SUMMARY.
+   */
   readonly steps: readonly StepStatus[];
 }
 
@@ -1306,26 +1419,26 @@ export interface Parts {
 export interface PlacementSimulation {
   /** The number of placement keys among the queue's ready and active jobs. */
   readonly keys: number;
-  /** The number of keys that would get a different owner. */
+  /** The number of placement keys that would map to a different worker after the simulated change. */
   readonly movedKeys: number;
-  /** The first 1,000 keys that would move, sorted by key. */
+  /** The first 1,000 placement keys that would map to a different worker, sorted by key. */
   readonly moves: readonly KeyMove[];
-  /** The fraction of all possible keys that would move. */
+  /** The fraction of all possible placement keys that would map to a different worker, from 0 to 1. */
   readonly movedShare: number;
   /**
-   * The smallest fraction of keys that would have to move to balance the workers after the change. Compare it
-   * with `movedShare` to see how close to ideal the placement policy is.
+   * The smallest fraction of placement keys that any policy would have to move to keep the workers balanced after
+   * the simulated change. The closer `movedShare` is to this value, the better the policy.
    */
   readonly leastShare: number;
-  /** The number of ready jobs in the simulation, which covers the oldest 10,000. */
+  /** The number of the queue's ready jobs that were simulated. Only the oldest 10,000 are simulated. */
   readonly jobs: number;
-  /** How many of the simulated jobs would be assigned to a worker now, without the change. */
+  /** How many of the simulated jobs can be assigned to a worker right away, without the proposed change. */
   readonly placedBefore: number;
-  /** How many of the simulated jobs would be assigned to a worker now, with the change. */
+  /** How many of the simulated jobs could be assigned to a worker right away if the proposed change were made. */
   readonly placedAfter: number;
   /** How many of the simulated jobs the change would send to a different worker. */
   readonly movedJobs: number;
-  /** The number of the queue's active attempts on the removed workers. */
+  /** The number of the queue's attempts that are active on the workers that the simulated change would remove. */
   readonly attemptsLeaving: number;
   /** The effect on each online or added worker, sorted by id. */
   readonly workers: readonly WorkerEffect[];
@@ -1337,20 +1450,23 @@ export interface PlannedJob {
   readonly index: number;
   /** The step's name. Empty if the job is not a workflow step. */
   readonly step: string;
-  /** How many tasks the job or step would run. Unset if that depends on the result of an earlier workflow step. */
+  /**
+   * How many times the job or step would run, such as once for each index of an array. Unset if the number
+   * depends on the result of an earlier workflow step.
+   */
   readonly runs: number | undefined;
-  /** One of `starts`, `waits` and `refused`. */
+  /** What would happen to the job if it were submitted now: `starts`, `waits` or `refused`. */
   readonly outcome: string;
   /** A human-readable reason for the outcome. */
   readonly message: string;
   readonly workers: WorkerSearch | undefined;
 }
 
-/** One of the workers that are tried, in order, for a placement key. */
+/** A candidate worker for jobs with a given placement key. The candidates are tried in order. */
 export interface PreferredWorker {
   readonly workerId: string;
   readonly verdict: PlacementVerdict;
-  /** The worker's share of the keys, relative to other workers. */
+  /** The worker's weight. A worker with a higher weight receives a larger share of the placement keys. */
   readonly weight: number;
   readonly activeAttempts: number;
   readonly capacity: number;
@@ -1373,15 +1489,27 @@ export interface Queue {
   readonly deadLetters: number;
   /** The number of ready jobs that wait for another job with the same `limitKey` to finish. */
   readonly waitingForKey: number;
-  /** How many starts the rate limit allows now. Unset if the queue has no rate limit. */
+  /**
+   * How many more attempts the queue's rate limit allows to start right now. Unset if the queue has no rate
+   * limit.
+   */
   readonly tokens: number | undefined;
-  /** When the rate limit allows the next start. Set only while no tokens are left. */
+  /**
+   * When the queue's rate limit will allow the next attempt to start, in Unix milliseconds. Set only while the
+   * rate limit allows no starts.
+   */
   readonly nextTokenMs: number | undefined;
-  /** How long the oldest ready job has been due, in milliseconds. Unset if no job is ready. */
+  /**
+   * How long the queue's oldest ready job has been waiting for a worker, in milliseconds. Unset if no job is
+   * ready.
+   */
   readonly oldestReadyMs: number | undefined;
 }
 
-/** The calls from one caller that one coordinator denied for the same reason. */
+/**
+ * Summarizes a group of denied calls. The calls came from one caller, and were denied by one coordinator for
+ * the same reason.
+ */
 export interface RefusedCaller {
   readonly principal: string;
   readonly address: string;
@@ -1394,8 +1522,8 @@ export interface RefusedCaller {
 }
 
 /**
- * The progress of a snapshot transfer. A coordinator fetches a snapshot when no other member's log goes back
- * far enough for it to catch up.
+ * The progress of a coordinator's download of a state snapshot. A coordinator downloads a snapshot when it has
+ * fallen so far behind that the other members have already deleted the log entries it needs.
  */
 export interface SnapshotProgress {
   /** The id of the coordinator that is sending the snapshot. */
@@ -1415,7 +1543,7 @@ export interface StatsPoint {
   readonly failed: number;
   readonly cancelled: number;
   readonly expired: number;
-  /** The time from when a job could run until it was assigned to a worker. Unset if no job was assigned. */
+  /** How long the jobs waited between becoming ready and being assigned to a worker. Unset if no job was assigned. */
   readonly wait: Durations | undefined;
   /** The duration of each job's last attempt. */
   readonly duration: Durations | undefined;
@@ -1434,11 +1562,17 @@ export interface StepStatus {
   readonly reason: string;
 }
 
-/** The status of an external store. Scheduling never waits for an external store. */
+/**
+ * The status of an external store: a database outside the cluster, such as one that keeps finished jobs. A
+ * failing store never delays scheduling.
+ */
 export interface StoreStatus {
-  /** What the store is used for: `taskStore`, `recordCache` or `nodeStore`. */
+  /**
+   * What the external store is used for: `taskStore` keeps finished jobs, `recordCache` caches their records, and
+   * `nodeStore` lists the cluster's nodes.
+   */
   readonly use: string;
-  /** The store's location. */
+  /** Where the store is, such as its address. */
   readonly place: string;
   /** A human-readable description of the store's failure or lag. Empty if the store is healthy. */
   readonly problem: string;
@@ -1465,7 +1599,10 @@ export interface UnsentMessage {
   readonly nextTryMs: number | undefined;
 }
 
-/** A worker agent or handler worker that has registered with the cluster. */
+/**
+ * A worker that has registered with the cluster. It is either an agent, which runs commands, or a program that
+ * runs handler functions.
+ */
 export interface Worker {
   readonly workerId: string;
   readonly incarnation: number;
@@ -1478,7 +1615,7 @@ export interface Worker {
   readonly handlers: readonly string[];
   readonly version: string;
   readonly host: string;
-  /** The coordinator that holds the worker's session. */
+  /** The id of the coordinator that the worker is connected to. */
   readonly coordinatorId: string;
   readonly registeredAtMs: number;
   /**
@@ -1493,11 +1630,14 @@ export interface Worker {
    * never.
    */
   readonly evictAtMs: number | undefined;
-  /** Why the worker is cordoned or draining. Empty if the worker is active. */
+  /**
+   * The reason given for stopping new attempts on this worker (cordoning or draining it). Empty if the worker
+   * accepts new attempts.
+   */
   readonly schedulingReason: string;
   /** The load in the worker's last heartbeat. Unset if the worker reported none, or if the leader is unreachable. */
   readonly load: WorkerLoad | undefined;
-  /** When the worker was declared lost, in Unix milliseconds. Unset unless the worker is lost. */
+  /** When the worker was declared lost, in Unix milliseconds. Set only while the worker is lost. */
   readonly lostAtMs: number | undefined;
   /** For a lost worker, the number of its jobs that run again elsewhere. */
   readonly movedJobs: number;
@@ -1507,7 +1647,7 @@ export interface Worker {
   readonly heldResources?: Resources;
 }
 
-/** The workers that the planner considered when it placed a job. */
+/** Describes how a job's worker was chosen: the placement policy, and the workers that were considered. */
 export interface WorkerChoice {
   readonly policy: PlacementPolicy | 'unknown';
   /** The number of workers that met the job's requirements and had room. */
@@ -1526,7 +1666,7 @@ export interface WorkerEffect {
   readonly change: 'stays' | 'joins' | 'leaves' | 'unknown';
   readonly activeAttempts: number;
   readonly capacity: number;
-  /** The fraction of all possible keys that the worker owns before the change. */
+  /** The fraction of all possible placement keys that map to this worker before the simulated change, from 0 to 1. */
   readonly shareBefore: number;
   readonly shareAfter: number;
   /** How many of the queue's ready jobs would be assigned to the worker now, without the change. */
@@ -1553,9 +1693,12 @@ export interface WorkerSearch {
    * requirements.
    */
   readonly room: number;
-  /** The requirements that some workers don't meet. A worker is counted once for each requirement that it fails. */
+  /**
+   * The job's requirements that some workers don't meet, each with the number of such workers. A worker that
+   * fails several requirements is counted under each.
+   */
   readonly rejections: readonly {
-    /** The unmet requirement, such as `os != windows` or `gpu=2`. */
+    /** A requirement of the job that some workers don't meet, such as `os != windows` or `gpu=2`. */
     readonly need: string;
     readonly workers: number;
     /** The ids of the first five workers that don't meet the requirement. */

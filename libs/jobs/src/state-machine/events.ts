@@ -33,8 +33,8 @@ type Change =
       readonly end: AttemptEnd;
     }
   /**
-   * The job will run again: its attempt was lost, was stopped by a drain, or failed and the retry policy allows
-   * another.
+   * The job will run again. Its attempt was lost, or was stopped to take the worker out of service, or failed and may
+   * be retried.
    */
   | {
       readonly type: 'jobRetried';
@@ -53,7 +53,7 @@ type Change =
   | { readonly type: 'jobReopened'; readonly jobId: JobId }
   /** A queue's settings changed. `revision` is 0 if the queue was reset to the default settings. */
   | { readonly type: 'queueChanged'; readonly queue: string; readonly revision: number; readonly paused: boolean }
-  /** The job's wait is over. Not emitted for a job that was ready when it was submitted. */
+  /** A waiting job became ready to run. Not emitted for a job that was ready when it was submitted. */
   | { readonly type: 'jobReady'; readonly jobId: JobId }
   | {
       readonly type: 'cancelRequested';
@@ -87,7 +87,10 @@ type Change =
       readonly evictAtMs: number | undefined;
       readonly reason: string;
     }
-  /** The worker's drain deadline has passed, so the attempt must be stopped there and run elsewhere. */
+  /**
+   * The attempt must be stopped and run on another worker, because its worker is being taken out of service and the
+   * deadline for finishing has passed.
+   */
   | {
       readonly type: 'evictionRequested';
       readonly jobId: JobId;

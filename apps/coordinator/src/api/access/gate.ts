@@ -32,8 +32,8 @@ const SWEEP_MS = 500;
 /** How often this coordinator confirms with the leader that it has applied all token revocations. */
 const CONFIRM_EVERY_MS = 2_000;
 /**
- * How long this coordinator keeps accepting access tokens without contact with the leader. After that it refuses them,
- * because it may have missed a token's revocation.
+ * How long this coordinator keeps accepting access tokens without contact with the leader. After that it refuses all
+ * tokens, because it may have missed a revocation.
  */
 const MAX_UNCONFIRMED_MS = 10_000;
 
@@ -62,9 +62,9 @@ export class Gate {
   private readonly open = new Set<GatedCall>();
   private confirmedAtMs = -Infinity;
   /**
-   * The last time at which the cluster didn't require access tokens. Once tokens become required, this coordinator has
-   * `MAX_UNCONFIRMED_MS` from this time to check with the leader for revoked tokens. If it can't, it ends the calls in
-   * progress.
+   * The last time at which the cluster didn't require access tokens yet. A coordinator that requires tokens must check
+   * with the leader for revoked tokens at least every `MAX_UNCONFIRMED_MS`, or else end its calls in progress. The
+   * deadline for the first check counts from this time.
    */
   private lastOpenAtMs = -Infinity;
   private readonly allowsUnidentified: boolean;
@@ -87,7 +87,10 @@ export class Gate {
     return this.modules.access.mode() ?? this.modules.firstMode;
   }
 
-  /** The check for one RPC or HTTP route. Without a permission, every call is refused. */
+  /**
+   * Returns the function that authorizes calls to one RPC or HTTP route. If the route declares no `permission`, the
+   * function refuses every call.
+   */
   guard(method: string, permission: Permission | undefined): CallGuard {
     if (permission === undefined) {
       return () => {
@@ -95,8 +98,8 @@ export class Gate {
       };
     }
     const key = clusterKeyIn(this.modules.security);
-    // Restrict internal RPCs to the cluster's own processes, even if the cluster doesn't require access tokens. Any
-    // client can reach these RPCs, since they use the same port, and they can submit any command.
+    // Restrict internal RPCs to the cluster's own processes, even while access tokens are not required. Internal RPCs
+    // can submit any command, and they share a port with the public API, so any client could otherwise call them.
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
@@ -117,8 +120,8 @@ export class Gate {
   }
 
   /**
-   * Called for every failed call. Records the failure if its cause was denied access. This catches denials by the
-   * call's handler, for example because the caller used a queue that it may not access.
+   * Called for every failed call, to record those that failed because access was denied. This also catches denials that
+   * come from the call's handler, such as for a queue that the caller may not use.
    */
   failed(call: CallContext, { status, reason }: Pick<StatusDescription, 'status' | 'reason'>): void {
     const caller = callerOf(call);
@@ -163,9 +166,9 @@ export class Gate {
   }
 
   /**
-   * Whether this coordinator must catch up with the leader before it authorizes the call. It must if it doesn't know
-   * the call's token, which may have just been created. It also must if it hasn't heard from the leader recently,
-   * because the token may have been revoked since.
+   * Returns true if this coordinator must catch up with the leader before it authorizes the call. There are two cases.
+   * An unknown token may have just been created. A known token may have been revoked, if this coordinator hasn't heard
+   * from the leader recently.
    */
   private needsConfirmation(gated: GatedCall): boolean {
     const { digest, permission } = gated;
@@ -243,7 +246,7 @@ function noLeader(): Error {
   return new RequestRefusedError({ code: 'noLeader', retryAfterMs: SWEEP_MS });
 }
 
-/** The peer's address without the port, which differs for each connection. */
+/** Returns the host part of a peer's address. The port is dropped because it differs for each connection. */
 function hostOf(peer: string): string {
   return peer.replace(/:\d+$/, '').replace(/^::ffff:/, '');
 }

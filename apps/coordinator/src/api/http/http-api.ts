@@ -24,7 +24,10 @@ import type { UnaryRoute } from './unary-route.js';
 
 export interface HttpApiOptions {
   readonly rpcs: Rpcs;
-  /** Names of RPCs, in the order of their routes in the OpenAPI document. Routes of other RPCs follow. */
+  /**
+   * The order in which the OpenAPI document lists routes, given as RPC names. Routes of RPCs that are not named here
+   * come last.
+   */
   readonly routeOrder: readonly string[];
   readonly accessCheck: AccessCheck;
   readonly describe: DescribeError;
@@ -41,7 +44,9 @@ export interface HttpApiOptions {
   readonly stopping: () => boolean;
 }
 
-/** The HTTP server, over the same handlers as gRPC. It doesn't listen yet. */
+/**
+ * Creates the HTTP server, which serves the same RPC handlers as the gRPC server. The caller must start it listening.
+ */
 export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServer {
   const { rpcs, accessCheck, describe, metrics, address, security, starting, stopping } = options;
   const { timers, logger } = kernel;

@@ -48,7 +48,10 @@ class Files implements BackupStore {
   }
 }
 
-/** The backup managers of a group of coordinators. Each has its own store unless `shared` is set. */
+/**
+ * A simulated group of coordinators, each with a backup manager. If `shared` is set, they all use one backup store.
+ * Otherwise each has its own.
+ */
 class Group {
   readonly clock = new VirtualClock(START_MS);
   readonly files: readonly Files[];
@@ -92,7 +95,7 @@ class Group {
     this.managers[index]?.onLeadershipGained();
   }
 
-  /** The times of the backups that each coordinator has. */
+  /** Returns one string for each coordinator, which lists the times (HHMMSS) of the backups in its store. */
   times(): string[] {
     return this.files.map(({ sizes }) => [...sizes.keys()].map((name) => name.slice(9, 15)).join());
   }

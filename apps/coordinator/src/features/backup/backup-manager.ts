@@ -24,7 +24,10 @@ export interface BackupManagerModules {
   readonly queryPeers: () => Promise<readonly PeerBackups[]>;
   /** Streams an existing backup from another member until `signal` aborts. */
   readonly fetch: (from: string, name: string, signal: AbortSignal) => AsyncIterable<Uint8Array>;
-  /** True while a restored cluster waits for `synod cluster release`. No backups are created or copied meanwhile. */
+  /**
+   * Returns true while the cluster is paused after a restore, which lasts until `synod cluster release`. No backups are
+   * created or copied during the pause.
+   */
   readonly isHeld: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -44,7 +47,10 @@ export interface LocalBackupStatus {
  */
 export const CHECK_INTERVAL_MS = 5_000;
 export const RETRY_MS = 5 * 60_000;
-/** A backup dated further in the future than this came from a wrong clock, and is ignored when scheduling. */
+/**
+ * The furthest that a backup's date may lie in the future. A later date must come from a wrong clock, so such a backup
+ * is ignored when computing when the next backup is due.
+ */
 const MAX_AHEAD_MS = 60_000;
 /** How long shutdown waits for a running backup to abort. */
 const STOP_TIMEOUT_MS = 3_000;
@@ -54,9 +60,9 @@ type Code = 'leadChanged' | 'backupTimedOut' | 'backupOverdue' | 'copyIncomplete
 export class BackupManagerError extends TypedError<{ readonly code: Code }> {}
 
 /**
- * Makes scheduled backups, one at a time. Only the leader creates a backup. If it loses leadership, it aborts the
- * backup and the next leader starts over. Every other member copies the finished backup, unless the file is already in
- * a directory that they share.
+ * Makes scheduled backups, one at a time. Only the leader creates a backup. A leader that loses leadership aborts its
+ * backup, and the next leader starts over. Every other member then copies the finished backup, except a member that
+ * shares its backup directory with the leader.
  *
  * The next due time is computed from the newest backup that any member has, so no extra state needs to be replicated or
  * stored. If there is no backup yet, one is due at once.
@@ -141,8 +147,8 @@ export class BackupManager implements LeaderTask {
   }
 
   /**
-   * Records a failure if a due backup has not appeared. It first allows the leader its full backup timeout, plus time
-   * to report.
+   * Records a failure if a scheduled backup is overdue. A backup is overdue once its due time, the backup timeout and
+   * two check intervals have passed. The two intervals give the leader time to report the backup.
    */
   private checkOverdue(newest: StoredBackup | undefined, nowMs: number): void {
     const dueAtMs = this.dueAtMs(newest);

@@ -5,7 +5,10 @@ export interface StoredBackup {
    * by name sorts by time.
    */
   readonly name: string;
-  /** The backup holds the cluster's state as of this time. Rounded down to whole seconds, like the time in the name. */
+  /**
+   * The time of the cluster state that the backup holds, in Unix milliseconds. It is rounded down to whole seconds to
+   * match the time in the backup's file name.
+   */
   readonly madeAtMs: number;
   readonly sizeBytes: number;
   /** How long the backup took, or 0 if that is unknown, as after a restart. */

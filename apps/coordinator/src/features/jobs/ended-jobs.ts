@@ -12,7 +12,7 @@ import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface EndedJobModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
-  /** Looks up a job in the active state or in the history. */
+  /** Looks up a job, either in the replicated state or in the on-disk history of finished jobs. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
 }
 

@@ -49,7 +49,10 @@ export class Submissions {
 
   constructor(private readonly modules: SubmissionsModules) {}
 
-  /** Resolves once all the jobs are in this replica's state. Rejects if `propose` fails or the command is refused. */
+  /**
+   * Submits the jobs, and resolves once they all exist in this coordinator's state. Rejects if the command can't be
+   * written to the log, or is refused.
+   */
   async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(call.remainingMs);
@@ -63,16 +66,17 @@ export class Submissions {
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { timers } = this.modules;
-    // Check the caller's permissions for all jobs before writing any batch of them to the log. Otherwise a later batch
-    // could be refused, and the batches already written would waste space until they expire a minute later.
+    // Check the caller's permissions for all jobs up front. A large submission is written to the log in batches. If
+    // only a later batch were refused, the earlier batches would waste space until they expire a minute later.
     for (const spec of submission.specs) checkSpec(call, spec);
     const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
     if (release === undefined) throw overloaded();
     try {
       const reply = await this.stage(submission, call, endMs);
-      // `stage` skips writing the batches of jobs if the idempotency key is already known, because it expects the
-      // submission to be answered as a duplicate. But the key can expire just as the submit command is applied. The
-      // command then needs the skipped batches and is refused with `stagedJobsLost`. In that case, start over.
+      // Try once more if the submission was refused with `stagedJobsLost`, which means that its batches of jobs are
+      // missing. This can happen when the idempotency key was already known. `stage` then expects a duplicate and
+      // doesn't write the batches. If the key expires just before the submit command is applied, that command needs the
+      // batches after all.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
       return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
@@ -84,9 +88,11 @@ export class Submissions {
    * Writes a large submission to the log: first its jobs in batches, then one `submitJobs` command that submits them
    * all.
    *
-   * Without an idempotency key, writing stops when the call ends. With a key, writing continues even if the caller
-   * stops waiting, provided that one batch is already in the log. The reason is that a client times out after a second
-   * and retries with the same key. If each timeout stopped the writing, a slow submission would never finish.
+   * Without an idempotency key, writing stops when the call ends.
+   *
+   * With a key, the client times out after a second and retries with the same key. If each timeout stopped the writing,
+   * a slow submission would never finish. So once the first batch is in the log, writing continues even after the call
+   * has ended.
    */
   private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
@@ -97,8 +103,8 @@ export class Submissions {
     const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
-    // Propose the batches of jobs one at a time, because concurrent proposals would be merged into one large log entry.
-    // The loop starts at the second batch: the first batch travels in the submit command after the loop.
+    // Write the batches of jobs to the log one at a time. Concurrent writes would be merged into one large log entry.
+    // Skip the first batch here, because it is sent with the submit command after the loop.
     for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
       const slice = specs.slice(from, from + SLICE_JOBS);
       expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');

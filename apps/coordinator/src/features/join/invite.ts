@@ -12,7 +12,10 @@ interface Invitation {
 
 export interface InviteModules {
   readonly clock: Pick<Clock, 'wallMs'>;
-  /** Undefined if this coordinator has no CA key (`--tls-ca-key`). */
+  /**
+   * Issues join tokens that can be exchanged for TLS certificates. Undefined if this coordinator lacks the certificate
+   * authority's key (`--tls-ca-key`).
+   */
   readonly signer: Pick<Signer, 'invite'> | undefined;
   /** Asks the leader for a token that admits a new coordinator to the group. */
   readonly inviteToGroup: () => Promise<Invitation>;
@@ -37,8 +40,8 @@ export function wantsCertificate({ role, name, uses }: WireInviteMemberRequest):
 }
 
 /**
- * Issues a join token that can be exchanged for a certificate. Without the CA key, this asks the other coordinators in
- * turn.
+ * Issues a join token that can be exchanged for a TLS certificate. That requires the certificate authority's key. If
+ * this coordinator lacks the key, it asks the other coordinators in turn to issue the token.
  */
 export async function inviteWithCertificate(
   modules: InviteModules,
@@ -66,7 +69,8 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
   for (const other of others) {
     try {
       const invitation = await ask(other);
-      // An older coordinator ignores the requested role, and its token can't be exchanged for a certificate. Skip it.
+      // Accept only a token that can be exchanged for a certificate. A coordinator with an older version ignores that
+      // part of the request and returns a plain join token. In that case, ask the next coordinator.
       if (parseJoinToken(invitation.token) !== undefined) return invitation;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;

@@ -17,11 +17,15 @@ export function readOrder(body: string): CertificateOrder {
   return { secret, name, hosts, publicKey };
 }
 
-/** Throws OTHER_NAME or BAD_ORDER if the join token's grant doesn't allow the requested certificate. */
+/**
+ * Checks that the join token allows the requested TLS certificate. `grant` describes what the token allows. Throws
+ * OTHER_NAME or BAD_ORDER otherwise.
+ */
 export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: Grant): void {
   const { role } = grant;
   if (!isIdentityName({ role, name })) throw badOrder('No certificate can have this name.');
-  // A token that is tied to no name allows any name except a wildcard (`name*`), which would cover many workers.
+  // Check the name requested for the certificate. If the join token doesn't specify a name, allow any name except a
+  // wildcard (`name*`), which would let one certificate act as many workers.
   if (grant.name === '' ? name.endsWith('*') : !mayActAs(grant, name)) {
     const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
     throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The join token is for ${whom}, not for ${name}.`);

@@ -15,7 +15,10 @@ export interface PlannerLoopModules {
   readonly timers: Timers;
   /** Called after each run of the planner, with the number of assignments and the duration. */
   readonly planned?: (assignments: number, durationMs: number) => void;
-  /** Proposes a command only while this node leads. It is never forwarded to a new leader, which plans for itself. */
+  /**
+   * Proposes a command to the log, but only while this node is the leader. The command is never forwarded to a new
+   * leader, because that leader makes its own assignments.
+   */
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
@@ -28,7 +31,10 @@ const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 const MAX_PASS_MS = 2;
 /** The most planner runs whose assignments may be waiting to be committed and applied at the same time. */
 const MAX_PASSES_IN_FLIGHT = 4;
-/** How often the leader checks for lost workers and drain deadlines, and runs the planner even without a wake-up. */
+/**
+ * How often the leader checks for lost workers and for draining workers whose deadline has passed. The planner also
+ * runs at this interval, even if nothing has called `wake`.
+ */
 const CHECK_INTERVAL_MS = 200;
 
 /**

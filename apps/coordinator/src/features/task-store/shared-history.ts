@@ -13,7 +13,7 @@ export interface SharedHistoryModules {
   readonly logger: Logger;
 }
 
-/** The most records that are scanned for one page. */
+/** The most job records that are read from the external store to fill one page of a filtered listing. */
 const MAX_SCANNED_RECORDS = 10_000;
 /** How many job records are read from the store at once. Kept small, because decoding them blocks the event loop. */
 const LIST_BATCH_SIZE = 100;
@@ -71,12 +71,16 @@ export class SharedHistory {
   }
 }
 
-/** Merges two pages that start at the same job id, newest first. If a job is in both, the local record wins. */
+/**
+ * Merges a page of jobs from the local history with a page from the external store, newest first. Both pages must start
+ * at the same job id. If a job is in both, the local record is used.
+ */
 export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
-  // Each page lists jobs in descending id order, down to its own `nextBeforeJobId`. End the merged page at the higher
-  // of those two ids. Below it, one source has jobs that weren't read yet, which the merged page would skip.
+  // Find the job id at which the merged page must end. Each of the two pages lists jobs in descending id order, down to
+  // its own `nextBeforeJobId`. Below the higher of those two ids, one source still has unread jobs. Going further would
+  // skip those jobs.
   const [seenThrough] = ends.sort().reverse();
   const seen = [...byId.keys()].filter((id) => seenThrough === undefined || id >= seenThrough);
   const ids = seen.sort().reverse().slice(0, limit);

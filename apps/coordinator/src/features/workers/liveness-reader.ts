@@ -12,7 +12,10 @@ export interface LivenessReaderModules {
   readonly askLeader: (workerId: string | undefined) => Promise<readonly WorkerHeard[]>;
 }
 
-/** How long to wait for the leader. The data is only informational, so it isn't worth a longer wait. */
+/**
+ * How long to wait for the leader's data about worker heartbeats. The data is only displayed, so a long wait isn't
+ * worthwhile.
+ */
 const LEADER_TIMEOUT_MS = 1_000;
 const NOTHING: ReadonlyMap<string, WorkerHeard> = new Map();
 

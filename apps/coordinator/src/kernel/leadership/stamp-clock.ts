@@ -7,18 +7,21 @@ export interface StampClockModules {
   /** The number of voters in the group, including this node. */
   readonly memberCount: () => number;
   readonly status: () => Pick<ReplicaStatus, 'peers'> | undefined;
-  /** How far the members' clocks may differ: the replica's `maxClockSkewMs`. */
+  /**
+   * The largest allowed difference between the members' clocks, in milliseconds. Same as the replica option
+   * `maxClockSkewMs`.
+   */
   readonly maxSkewMs: number;
 }
 
 /**
- * How long a jump of the wall clock must last before it is accepted. A majority of the members must also report a time
- * that matches the new one.
+ * How long a jump of the system clock must persist before the leader uses the new time. In addition, a majority of the
+ * members must report a time that matches the new time.
  */
 const CONFIRM_MS = 2_000;
 /**
- * The speed of the log's timestamps, as a fraction of real time, while they are ahead of the wall clock. Slowing them
- * lets the wall clock catch up. Stopping them completely would stall every job that waits for a delay to end.
+ * How fast the leader's log timestamps advance while they are ahead of the system clock, as a fraction of real time.
+ * Advancing slowly lets the system clock catch up. Stopping the timestamps completely would stall every delayed job.
  */
 const SPEED_WHILE_AHEAD = 0.5;
 
@@ -44,8 +47,8 @@ interface Reading {
  */
 export class StampClock implements Clock {
   /**
-   * The last time that `wallMs` returned, from which jumps are measured. While it is undefined, the system clock is
-   * accepted as it is.
+   * The last time that `wallMs` returned. It is the reference for detecting jumps of the system clock. While it is
+   * undefined, `wallMs` trusts the system clock.
    */
   private last: Reading | undefined;
   /** The previous leader's newest timestamp, and the monotonic time at which its entry was applied here. */
@@ -53,9 +56,9 @@ export class StampClock implements Clock {
   private jumpedAtMs: number | undefined;
   private leading = false;
   /**
-   * True while a new leader is still counting on from the previous leader's last timestamp. That count starts when the
-   * entry is applied here, which may be late. A difference from the local clock is then expected, so it is not logged
-   * as a warning.
+   * True while a new leader derives its time from the previous leader's last timestamp, plus the time since this node
+   * applied that entry. The entry may have been applied late, so the derived time can differ from the local clock.
+   * While this is true, such a difference is not logged as a warning.
    */
   private isInherited = false;
 
@@ -71,8 +74,8 @@ export class StampClock implements Clock {
   }
 
   /**
-   * Tells this clock whether this node is the leader. A new leader must call it before it timestamps any log entry.
-   * That is why this class is not a `LeaderTask`: those are started too late.
+   * Tells this clock whether this node is the leader. A new leader must call this method before it timestamps any log
+   * entry. This class can't use the `LeaderTask` interface for that purpose, because leader tasks are started too late.
    */
   setLeading(leading: boolean): void {
     if (leading === this.leading) return;

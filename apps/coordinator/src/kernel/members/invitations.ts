@@ -5,7 +5,10 @@ export function newInviteKey(): string {
   return randomBytes(24).toString('base64url');
 }
 
-/** Creates a join token: its expiry time, signed with the group's key. */
+/**
+ * Creates a token that lets a new coordinator join the cluster. The token consists of its expiry time and a signature
+ * made with `key`.
+ */
 export function invite(key: string, untilMs: number): string {
   const until = Math.ceil(untilMs / 1_000).toString(36);
   return `${until}.${signature(key, until)}`;

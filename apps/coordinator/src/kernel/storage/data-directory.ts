@@ -23,13 +23,13 @@ import { migrateHistory } from './released/migrate-history.js';
 export interface DurableOptions {
   readonly directory: string;
   readonly id: string;
-  /** This member's address, used when it founds a group of one. */
+  /** This coordinator's address. Used only when it founds a new cluster as the sole member. */
   readonly address: string;
   readonly clusterName: string;
   readonly initialMembers: readonly Member[] | undefined;
   /**
-   * The cluster and member identity to write if the data directory is new. By default, it describes a new group of
-   * `initialMembers`, or of this member alone.
+   * The cluster id and member identity to write into a new data directory. The default describes a new cluster of
+   * `initialMembers`. Without `initialMembers`, it describes a cluster of this coordinator alone.
    */
   readonly identityIfNew?: LogIdentity | undefined;
   /** Retention limits for finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
@@ -45,8 +45,8 @@ export interface Durable {
   readonly history: History;
   readonly roster: Roster;
   /**
-   * The state machine that a restore or recovery has just saved as the checkpoint, if any. Startup uses it instead of
-   * reading the checkpoint back from disk.
+   * The state that a restore or disaster recovery has just written to the checkpoint, if any. Startup uses this object
+   * to avoid reading the checkpoint back from disk.
    */
   readonly checkpointed?: JobsStateMachine;
 }
@@ -55,8 +55,8 @@ export interface Durable {
 export const GROUP_ID = 0;
 const LOG_FORMAT_VERSION = 1;
 /**
- * How long a snapshot that was made for one member may also be sent to other members. The receiver needs the log
- * entries that follow the snapshot too, so this time is short enough that those entries are still in the log.
+ * How long a snapshot that was made for one member may be reused for other members. A member that receives a snapshot
+ * also needs the log entries that follow it. This time must be short, so that those entries have not been deleted yet.
  */
 const SNAPSHOT_REUSE_MS = 5_000;
 
@@ -128,8 +128,8 @@ export async function openDurable(
 }
 
 /**
- * Derives the cluster id from the cluster name and the initial members. All founders get the same id, and clusters with
- * different names or members never mix.
+ * Creates the identity of a new cluster. The cluster id is derived from the cluster name and the initial members. All
+ * founding coordinators therefore compute the same id, and clusters with different names or members get different ids.
  */
 function newIdentity(options: DurableOptions, members: readonly Member[]): LogIdentity {
   const text = members.map(({ id, address }) => `${id}=${address}`).join(',');
@@ -163,8 +163,8 @@ function checkIdentity(identity: LogIdentity, options: DurableOptions): void {
 }
 
 /**
- * Returns the other members whose address in `--initial-members` has changed since the first start. If all members move
- * at once, this option is the only source of their new addresses.
+ * Returns the other members whose address in `--initial-members` has changed since this coordinator's first start. If
+ * all members get new addresses at once, they can find each other only through that flag.
  */
 function movedTo(identity: LogIdentity, { id: own, initialMembers = [] }: DurableOptions): readonly Member[] {
   const first = membersOf(identity).members;

@@ -38,8 +38,8 @@ export class DurabilityChecker {
   ) {}
 
   /**
-   * True if the simulator may damage this node's disk now, because a quorum of voters would still be intact. A
-   * non-voter can always be damaged.
+   * Returns true if the simulator may damage this node's disk now. It may if a quorum of voters would still have intact
+   * disks. The disk of a node that doesn't vote may always be damaged.
    */
   mayImpair(node: NodeId): boolean {
     return this.checker.members.inUse.every((set) => {
@@ -66,15 +66,18 @@ export class DurabilityChecker {
     });
   }
 
-  /** Checks that a removed node is no longer needed. Called before the node stops or its disk is wiped. */
+  /**
+   * Fails the simulation if the group still needs the data of this removed node. Called before the node stops or its
+   * disk is wiped.
+   */
   expectUnneeded(node: NodeId): void {
     const isNeeded = this.checker.members.needs(node);
     expectThat(!isNeeded, 'P11', `${node} goes before a majority of the present members knows that they are it`);
   }
 
   /**
-   * Called when a checkpoint becomes durable. It may cover only chosen slots that the node has applied, and must equal
-   * every other checkpoint of the same slot.
+   * Checks a checkpoint that has just become durable. The checkpoint may include only chosen slots that the node has
+   * applied. Its hash must equal that of every other checkpoint taken at the same slot.
    */
   onCheckpoint(node: NodeId, slot: Slot, applied: Slot, hash: string): void {
     expectThat(slot <= applied, 'I7', `checkpoint of ${node} at ${slot} is ahead of what it applied, ${applied}`);
@@ -103,8 +106,8 @@ export class DurabilityChecker {
   }
 
   /**
-   * Checks after a fault that each chosen slot still exists on enough members. Enough means a quorum, minus the members
-   * whose data is lost or damaged, but at least one.
+   * Checks, after a fault, that enough members still have a copy of each chosen slot. The required number is a quorum
+   * minus the members whose data is lost or damaged, and never less than one.
    */
   expectGoodCopies(why: string): void {
     this.expectHolders(1, this.checker.chosenThroughSlot, why);
@@ -137,9 +140,9 @@ export class DurabilityChecker {
 }
 
 /**
- * Whether a host's damaged log record must get repaired once the simulated faults have stopped. It must if the host's
- * checkpoint doesn't cover the slot, or if another host still has an intact copy of the record. Otherwise the record
- * may stay damaged until the next trim removes it.
+ * Returns true if the simulation expects a damaged log record to be repaired once faults have stopped. Repair is
+ * expected in two cases: the host's checkpoint doesn't include the slot, or another host has an intact copy of the
+ * record. Otherwise the record may stay damaged until it is deleted with the old part of the log.
  */
 export function mustBeRepaired(slot: Slot, checkpointSlot: Slot, others: readonly Pick<DurableView, 'log'>[]): boolean {
   return slot > checkpointSlot || others.some(({ log }) => log.trimmedThroughSlot < slot && !log.damaged.has(slot));

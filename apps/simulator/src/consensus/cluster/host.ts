@@ -48,11 +48,14 @@ export class SimulatedHost implements DurableView {
   readonly ownClock: NodeClock;
   alive = false;
   /**
-   * True if the host must not restart. It was removed from the group, or was shut down, or the other members rejected
-   * it because it lost its disk (invariant I10).
+   * True if the host must not restart. There are three causes: the host was removed from the group, it was shut down,
+   * or the other members rejected it for having lost its disk (invariant I10).
    */
   out = false;
-  /** False once the host has lost its original disk. From then on, the checker doesn't count the host's votes. */
+  /**
+   * True while the host still has its original disk. Once that disk is lost, the simulation's safety checker no longer
+   * counts the host's votes.
+   */
   genuine = true;
   incarnation = 0;
   role: Role = 'follower';
@@ -103,7 +106,10 @@ export class SimulatedHost implements DurableView {
     return this.modules.checker.members.latest.voters.has(this.nodeId);
   }
 
-  /** Whether this host knows the other host's storage id, and so can detect an impostor with a different disk. */
+  /**
+   * Returns true if this host has recorded the id of the given host's current disk. It can then notice if that host
+   * comes back with a different disk.
+   */
   knowsDiskOf({ nodeId, storageId }: SimulatedHost): boolean {
     const inForce = this.state.members ?? this.modules.origin.members;
     const member = inForce.members.find((it) => it.nodeId === nodeId);
@@ -150,14 +156,17 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * The Paxos promise that the replica currently holds, or undefined while the process is down or paused. It is sent
-   * along with the reads that this host forwards to the leader.
+   * The highest Paxos ballot that the replica has promised, or undefined while the process is down or paused. This host
+   * sends it with the reads that it forwards, so that the leader can confirm that it still leads.
    */
   get promise(): HeldPromise | undefined {
     return this.paused ? undefined : this.replica?.promise;
   }
 
-  /** Reads a key from the state machine. Call this only after consensus has allowed the read. */
+  /**
+   * Reads a key from the state machine. Call this only after the replica has confirmed that its state is recent enough
+   * for the read.
+   */
   read(key: string): string {
     return this.state.read(key);
   }
@@ -167,7 +176,10 @@ export class SimulatedHost implements DurableView {
     return this.state.copy();
   }
 
-  /** Starts the process from the disk: loads the checkpoint, and replays the chosen entries above it. */
+  /**
+   * Starts the simulated process from its disk: loads the checkpoint, then replays the chosen log entries that follow
+   * it.
+   */
   start(): void {
     if (this.alive || this.out) return;
     const { checker, clock, plan, events, createReplica } = this.modules;
@@ -186,14 +198,19 @@ export class SimulatedHost implements DurableView {
     }
   }
 
-  /** Preloads the disk with another group's state. The log starts after that checkpoint. */
+  /**
+   * Preloads the disk with a checkpoint taken from another group. This host's log starts after the checkpoint's slot.
+   */
   inherit(checkpoint: StoredCheckpoint): void {
     this.checkpoint.preload(checkpoint);
     this.log.store({ kind: 'trimmed', throughSlot: checkpoint.slot });
     this.log.store({ kind: 'chosenThrough', slot: checkpoint.slot });
   }
 
-  /** Reads what a disaster recovery would find on this disk: the applied state and the later accepted log entries. */
+  /**
+   * Returns what a disaster recovery would find on this host's disk: the applied state, and the log entries accepted
+   * after that state.
+   */
   survey(): Remains {
     const checkpoint = this.checkpoint.read();
     const { durable, replay } = this.log.load(this.checkpoint.slot);
@@ -220,8 +237,8 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Simulates a power cut. Returns true if the disk lost writes that it had already reported as flushed. By default,
-   * such a disk is replaced by an empty one. With `forgets`, the node keeps the disk and doesn't notice the loss.
+   * Simulates a power cut. Returns true if the disk lost writes that it had already reported as flushed. If `forgets`
+   * is true, the node keeps such a disk and doesn't notice the loss. Otherwise the disk is replaced by an empty one.
    */
   cutPower(forgets: boolean): boolean {
     if (this.alive) this.stop();
@@ -271,7 +288,9 @@ export class SimulatedHost implements DurableView {
     });
   }
 
-  /** Adds the replica's counters to the host's totals. */
+  /**
+   * Adds the current replica's statistics counters to the host's totals, so that they outlive the replica's process.
+   */
   retire(): void {
     const counters = this.replica?.status().counters;
     if (counters === undefined) return;
@@ -329,7 +348,7 @@ export class SimulatedHost implements DurableView {
     if (input.type === 'read' && deposed) events.add('deposedLeadersAsked');
   }
 
-  /** Counts the accepts and prepares that the replica ignored because its disk is full. */
+  /** Counts the Paxos accept and prepare messages that the replica ignored because its disk is full. */
   private observeSilence(input: Input, effects: readonly Effect[]): void {
     if (!this.health.reportedFull || input.type !== 'message') return;
     const { type } = input.message.body;
@@ -361,7 +380,8 @@ export class SimulatedHost implements DurableView {
         return this.changeRole(effect);
       case 'membersReported':
       case 'membersRefused':
-        // These effects need no handling: the simulated operator polls the leader's status and retries on its own.
+        // Ignore the results of membership changes. The simulated operator who requested the change polls the leader's
+        // status instead, and retries on its own.
         return;
       case 'fetchSnapshot':
         events.add('snapshotsAsked');
@@ -450,7 +470,8 @@ export class SimulatedHost implements DurableView {
 
   private store(writes: readonly LogWrite[]): () => void {
     const undo = writes.map((write) => this.log.store(write));
-    // After a disk loss, the node's writes must not count as votes.
+    // Report the flushed writes to the safety checker, which counts them as Paxos votes. A node that has lost its
+    // original disk must not be counted.
     if (this.genuine) for (const write of writes) this.modules.checker.onFlushed(this.nodeId, write);
     return () => {
       for (const takeBack of undo.reverse()) takeBack();
@@ -470,8 +491,9 @@ export class SimulatedHost implements DurableView {
   }
 
   /**
-   * Returns the checkpoint to send to a peer that asked for a snapshot. If this run has no periodic checkpoints, the
-   * request also starts writing one. Otherwise the state might never reach the disk, and the peer could never get it.
+   * Returns the checkpoint to send to a peer that asked for a snapshot. Some simulation runs write no periodic
+   * checkpoints. In such a run, this method also starts writing a checkpoint, since the peer might otherwise never get
+   * one.
    */
   private checkpointToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;

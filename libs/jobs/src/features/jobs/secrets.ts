@@ -22,18 +22,24 @@ export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   return { ...spec, task: maskedTask(task), ...(onFailure && { onFailure: withoutSecrets(onFailure) }) };
 }
 
-/** Applies {@link withoutSecrets} to the spec of a job record. */
+/** Returns the job record with the secret values in its spec replaced by placeholders. See {@link withoutSecrets}. */
 export function jobWithoutSecrets(job: JobRecord): JobRecord {
   const spec = withoutSecrets(job.spec);
   return spec === job.spec ? job : { ...job, spec };
 }
 
-/** Whether the spec has values marked as secret, or names secret files. */
+/**
+ * Returns true if the job uses secrets: either values in the spec that are marked as secret, or secret files on the
+ * agent.
+ */
 export function usesSecrets(spec: JobSpec): boolean {
   return someTask(spec, hasMarks) || someTask(spec, namesSecrets);
 }
 
-/** Whether {@link withoutSecrets} has masked values in the spec. Such a spec must not be run. */
+/**
+ * Returns true if the spec's secret values were replaced with placeholders by {@link withoutSecrets}. Such a spec must
+ * not be run.
+ */
 export function lacksSecrets(spec: JobSpec): boolean {
   return someTask(spec, (task) => {
     const { texts, content } = secretValues(task);

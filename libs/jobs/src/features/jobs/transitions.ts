@@ -15,8 +15,8 @@ import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
 
-// All state transitions of a job. Handlers validate a command and then call these functions, each of which keeps the
-// job, its worker and the events consistent.
+// This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
+// Each function updates the job and its worker's record together, and emits the matching events.
 
 /** Starts the life cycle of a new job: the job waits for its start time, or becomes ready at once. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
@@ -25,7 +25,10 @@ export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): 
   else makeReady(state, entry, job);
 }
 
-/** Makes a job ready. A parent (workflow, array or broadcast) needs no worker, so it goes straight to `running`. */
+/**
+ * Makes a job ready to be assigned to a worker. A workflow, array or broadcast only runs child jobs and needs no worker
+ * itself, so it goes straight to `running`.
+ */
 function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (!hasChildren(job)) return state.jobs.move(job, 'ready');
   const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
@@ -127,7 +130,10 @@ export function startAttempt(
   emitJobEvent(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
 }
 
-/** Finishes the active attempt with the outcome that its worker reported. For `lost`, use {@link loseAttempt}. */
+/**
+ * Finishes the job's active attempt with the outcome that its worker reported. If the outcome is `lost`, call {@link
+ * loseAttempt} instead.
+ */
 export function finishAttempt(
   state: JobsState,
   entry: EntryContext,
@@ -175,13 +181,15 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
 }
 
 /**
- * Marks the job's active attempt as lost, which means that its worker is gone or stopped it without a result. The job
- * then runs again, unless it was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`. If the job doesn't run
- * again, the reason is appended to the attempt's message.
+ * Marks the job's active attempt as lost, which means that its worker is gone or stopped it without a result. Normally
+ * the job then runs again. It doesn't if it was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`. In those
+ * cases, the reason is appended to the attempt's message.
  *
- * Pass `drained` if the attempt was stopped to drain its worker. That is not the job's fault, so it doesn't count
- * towards `maxLostAttempts`. Even an `atMostOnce` job may run again if the attempt certainly never started, as shown by
- * `neverBegun` or by the worker's report.
+ * Pass `drained` if the attempt was stopped to take its worker out of service. Such a loss doesn't count towards
+ * `maxLostAttempts`.
+ *
+ * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
+ * job again is then safe even in `atMostOnce` mode.
  */
 export function loseAttempt(
   state: JobsState,
@@ -205,7 +213,10 @@ export function loseAttempt(
   runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
 }
 
-/** Marks the worker's active attempts that match `isLost` as lost, in fencing token order. Returns their number. */
+/**
+ * Marks as lost each of the worker's active attempts for which `isLost` returns true, in the order in which they were
+ * assigned. Returns the number of attempts marked.
+ */
 export function loseAttemptsOf(
   state: JobsState,
   entry: EntryContext,
@@ -228,8 +239,8 @@ export function loseAttemptsOf(
 }
 
 /**
- * Asks a draining worker to stop this attempt. The attempt remains the job's active attempt until the worker has done
- * so.
+ * Asks a worker that is being drained (taken out of service) to stop this attempt. The attempt stays active until the
+ * worker has stopped it.
  */
 export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntry, attempt: AttemptEntry): void {
   assert(attempt.isActive && !attempt.evicting, 'an active attempt is evicted once', () => job.jobId);
@@ -240,8 +251,9 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
 }
 
 /**
- * Marks a job as being cancelled, but doesn't finish it. If the job has an active attempt, the worker is asked to stop
- * it, and the job finishes when that attempt ends. Otherwise the caller must finish the job.
+ * Marks a job as being cancelled, without finishing it. If the job has an active attempt, its worker is asked to stop
+ * the attempt, and the job finishes when the attempt ends. If the job has no active attempt, the caller must finish the
+ * job.
  */
 export function requestCancel(
   state: JobsState,
@@ -289,8 +301,8 @@ export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, re
 }
 
 /**
- * Called when a job finishes. If it was the last active job of its schedule, starts the schedule's oldest job that was
- * held back to avoid an overlap.
+ * Called when a job finishes, to start the next job of the same schedule. A schedule's new jobs can wait for its
+ * earlier jobs to finish. Once the schedule has no active job left, the oldest waiting job starts.
  */
 function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
   if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;

@@ -4,13 +4,14 @@ import { placeOfIncident } from './records.js';
 import type { Ending, Facts, IncidentRecord, Subject } from './records.js';
 
 // An incident groups repeated alerts about the same problem. It sends one message when it starts, at most one summary
-// per hour, and one message when it ends. All replicas must use the same constants, so changing one needs a new feature
-// level.
+// per hour, and one message when it ends. The constants below affect the replicated state, so all coordinators must use
+// the same values. A change to a value must therefore be tied to a new feature level.
 
 const SUMMARY_EVERY_MS = 3_600_000;
 /**
- * How long an ended incident is remembered. If the alert recurs within this time, the new incident ends only after this
- * long without alerts.
+ * How long an incident (a group of alerts about one problem) is remembered after it ends. If the problem comes back
+ * within this time, the new incident stays open until there has been no alert for this same length of time. That keeps
+ * a recurring problem from sending many messages.
  */
 const REMEMBERED_MS = 3_600_000;
 const QUEUE_CALM_MS = 10 * 60_000;
@@ -38,8 +39,9 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   const latest = { facts, lastAtMs: timeMs, ends };
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });
   if (known !== undefined) incidents.delete(known);
-  // A queue's incident ends only after the queue has been healthy for a while, because one job's success says little
-  // about the queue's other jobs.
+  // Choose how long the incident must go without alerts before it can end. A problem that recently came back gets the
+  // longest time. A problem with a queue also needs some time, because one successful job says little about the queue's
+  // other jobs.
   const calmMs = known !== undefined ? REMEMBERED_MS : subject.kind === 'queue' ? QUEUE_CALM_MS : 0;
   const begun = {
     order: state.nextOrder(),
@@ -54,8 +56,8 @@ export function recordOccurrence(state: JobsState, notification: string, subject
 }
 
 /**
- * Called when the problem behind an incident has gone away. Ends the incident once `incident.calmMs` has passed since
- * its last alert, which may be immediately.
+ * Called when the problem behind an incident has gone away. The incident ends `incident.calmMs` after its last alert.
+ * If that time has already passed, it ends now.
  */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
   if (incident === undefined || isRecovering(incident)) return;

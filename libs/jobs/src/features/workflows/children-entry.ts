@@ -14,8 +14,8 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
 
 interface StepOrder {
   /**
-   * For each step, the number of steps that it still waits for. A step that was cancelled before its turn keeps
-   * counting as unfinished until the steps before it have finished.
+   * For each workflow step, the number of its dependencies that are still unfinished. A dependency that was cancelled
+   * early still counts as unfinished until its own dependencies have finished.
    */
   readonly unmet: number[];
   /**
@@ -61,7 +61,7 @@ export class ChildrenEntry {
     return dueMs === Infinity ? undefined : dueMs;
   }
 
-  /** Sets the items, with one waiting child for each. */
+  /** Sets the list of items that this job iterates over, and adds one child in the state `waiting` for each item. */
   setItems(items: readonly string[]): void {
     this.items = items;
     this.states = new ChildStates(items.length);
@@ -78,7 +78,10 @@ export class ChildrenEntry {
     this.notes.set(index, after);
   }
 
-  /** Records that a child has finished or will never run. The reason is stored only for steps. */
+  /**
+   * Records that the child job at `index` has finished or will never run. `reason` is stored for workflow steps, but
+   * not for array tasks.
+   */
   end(index: number, state: PartState, reason: string): void {
     this.states.set(index, state);
     this.live.delete(index);
@@ -101,8 +104,8 @@ export class ChildrenEntry {
   }
 
   /**
-   * Prepares a retry by setting child jobs back to `waiting`. If the index `from` is given, resets that child.
-   * Otherwise resets the failed and cancelled children, or every child if none failed or was cancelled. Steps that
+   * Prepares a retry by setting child jobs back to `waiting`. If `from` is given, the child with that index is reset.
+   * Without `from`, the failed and cancelled children are reset. If there are none, all children are reset. Steps that
    * depend on a reset step are reset too.
    */
   reset(from: number | undefined): void {
@@ -141,8 +144,9 @@ export class ChildrenEntry {
   }
 
   /**
-   * Adds the steps in `reached`, whose dependencies have all finished, to the steps that can start (`due`). If such a
-   * step has already finished itself, continues with the steps that depend on it.
+   * Processes the workflow steps in `reached`, whose dependencies have all finished. An unfinished step is added to
+   * `due`, the steps that can start. A finished step lowers the count of unfinished dependencies (`unmet`) of each step
+   * that depends on it. A step whose count drops to 0 is processed in turn.
    */
   private reach({ unmet, due }: StepOrder, reached: number[]): void {
     const { behind } = graphOf(this.steps);

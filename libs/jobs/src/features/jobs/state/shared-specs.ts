@@ -4,15 +4,21 @@ import { amountsText } from '../../../record-declarations/cells.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { hashSpec } from '../specs-hash.js';
 
-/** A job spec with values derived from it. Jobs with equal specs share one object when the cache finds the match. */
+/**
+ * A job spec, together with values computed from it. To save memory, jobs with equal specs usually share one such
+ * object.
+ */
 export interface SharedSpec {
   readonly spec: JobSpec;
   /** A key that is equal for jobs with the same queue and the same requirements for a worker. */
   readonly classKey: string;
-  /** `hashA` and `hashB` are the two 32-bit halves of the hash of the whole spec. */
+  /** One 32-bit half of the spec's 64-bit hash. `hashB` is the other half. */
   readonly hashA: number;
   readonly hashB: number;
-  /** Whether the spec may be stored in serialized form to save memory. True if it is short and was seen only once. */
+  /**
+   * If true, the spec may be stored in serialized form to save memory. That applies to a short spec that only one job
+   * has used so far.
+   */
   isPackable: boolean;
 }
 
