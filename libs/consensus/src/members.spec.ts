@@ -303,7 +303,8 @@ describe('members', () => {
     const { cluster, leader, former, other, staying, joined, replace } = replacing();
     const [late = '', informed = ''] = staying;
     const deaf = [late, former];
-    // Drop all messages to the members `late` and `former`, so that they miss the membership change.
+    // Drop all messages to the members `late` and `former`, so that they miss the membership change. `informed` learns
+    // of the change, but misses everything after it.
     cluster.drop = ({ header }) => deaf.includes(header.to);
     change(cluster, replace);
     cluster.run(200);

@@ -37,8 +37,8 @@ export interface ConnectOptions {
   readonly ownConnection?: boolean;
   /**
    * If true (the default), the client sends keepalive pings to detect a dead server. Setting it to false requires
-   * `ownConnection`. The connection for worker heartbeats sets it to false, because an unanswered heartbeat reveals a
-   * dead server sooner than a ping would.
+   * `ownConnection`. The connection for worker heartbeats sets it to false: an unanswered heartbeat reveals a dead
+   * server sooner than a ping would, and pings would double the cost of the heartbeats.
    */
   readonly keepalive?: boolean;
 }

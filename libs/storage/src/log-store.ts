@@ -49,8 +49,9 @@ export interface RecoveredLog extends DurableState {
   readonly imageSlot: Slot;
   /**
    * The last log slot up to which the caller can rebuild its state: it loads the checkpoint at `imageSlot`, and then
-   * replays the chosen entries through this slot. Equals `imageSlot` when there is nothing to replay, for example when
-   * the checkpoint is older than the start of the log.
+   * replays the chosen entries through this slot. The replay ends before the first damaged or empty slot. Never below
+   * `imageSlot`, even if earlier records are damaged. Below `trimmedThroughSlot` only if the checkpoint is missing or
+   * older than the start of the log, and then equal to `imageSlot`.
    */
   readonly chosenThroughSlot: Slot;
   /** The highest slot that this node ever accepted or trimmed, or 0. Lower slots may still be empty or damaged. */

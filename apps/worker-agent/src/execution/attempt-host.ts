@@ -50,7 +50,8 @@ export interface KeptOutput {
 }
 
 /**
- * The operating system services that an attempt needs: starting processes, capturing their output, and writing files.
+ * The operating system services that an attempt needs: starting processes, capturing their output, and writing files
+ * that outlive the guard process.
  */
 export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
   /** Starts the job's command in a new Unix session (`setsid`). */

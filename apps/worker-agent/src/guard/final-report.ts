@@ -20,7 +20,7 @@ const REPORT_DEADLINE_MS = 60_000;
 /** Deadline for a call to one coordinator. */
 const CALL_DEADLINE_MS = 5_000;
 
-/** The most attempt reports to send in one message. The agent uses the same limit. */
+/** The most attempt reports to send in one message. */
 const MAX_BATCH = 256;
 
 /**

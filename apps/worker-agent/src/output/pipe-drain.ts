@@ -54,7 +54,8 @@ function leaveToCat(source: Readable): void {
     cat.on('error', () => undefined);
     cat.unref();
   } catch {
-    // `cat` could not be started, so just close the pipe. `spawn` throws for some errors, such as ENOMEM.
+    // `cat` could not be started, so just close the pipe. `spawn` throws some errors, such as ENOMEM, and emits the
+    // others as events, which the listener above ignores.
   }
   source.destroy();
 }

@@ -42,9 +42,9 @@ export interface ServicesAnswer {
 const DEFAULT_TIMEOUT_MS = 2_000;
 
 /**
- * The most connections to Consul for non-blocking requests. Blocking queries have their own limit, `MAX_WATCHES`. Both
- * limits are low, because one host may run many worker agents, and Consul accepts only 200 connections from one address
- * (`http_max_conns_per_client`).
+ * The most connections to Consul for non-blocking requests. Blocking queries, of which there is one per kind of node,
+ * have their own limit, `MAX_WATCHES`. Both limits are low, because one host may run many worker agents, and Consul
+ * accepts only 200 connections from one address (`http_max_conns_per_client`).
  */
 const MAX_CONNECTIONS = 5;
 const MAX_WATCHES = 3;

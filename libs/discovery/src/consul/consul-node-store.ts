@@ -120,9 +120,9 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Checks that no newer instance of the node is registered anywhere in Consul. A newer instance has a higher
-   * incarnation (restart number). Throws `incarnationOutdated` if there is one. Returns the Consul service ids of the
-   * node's older instances that are still registered on this host.
+   * Throws `incarnationOutdated` if a healthy instance of the node with a higher incarnation (restart number) is
+   * registered. It checks the local Consul agent, which is always up to date, and then the rest of Consul. Returns the
+   * service ids of the node's older instances that are still registered at the local agent.
    */
   private async verify(node: NodeRecord): Promise<readonly string[]> {
     const name = serviceName(this.prefix, node.kind);

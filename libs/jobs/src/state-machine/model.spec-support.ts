@@ -44,8 +44,9 @@ interface ModelWorker {
 
 /**
  * A simple reference implementation of the scheduler's rules, which tests compare with the real state machine. It
- * predicts the reply to each command. It has no indexes, and finds everything by scanning. It can't predict job ids, so
- * it is given the ids that the real state machine generated.
+ * predicts the reply to each command. It has no indexes, and finds everything by scanning. It has no state hash, and no
+ * limits except on finished jobs. It can't predict job ids, so it is given the ids that the real state machine
+ * generated.
  */
 export class Model {
   readonly jobs = new Map<string, ModelJob>();

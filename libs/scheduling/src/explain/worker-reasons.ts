@@ -12,7 +12,10 @@ export interface WorkerAvailability {
   readonly reason: PendingReason | undefined;
   /** The workers that can run the job, or that could if the user followed the advice in `reason.remedy`. */
   readonly takers: readonly Taker[];
-  /** How many jobs like this one the workers in `takers` have room for. 0 means that a new worker has to be started. */
+  /**
+   * How many jobs like this one the workers in `takers` have room for. 0 means that a new worker has to be started.
+   * `takers` then describes that worker, whose capacity is unknown.
+   */
   readonly room: number;
 }
 

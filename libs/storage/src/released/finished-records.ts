@@ -6,7 +6,10 @@ import { openEnvironment } from '../lmdb-environment.js';
 
 // Reads finished jobs that Synod 0.1 stored. That version kept one record per job, in an LMDB database in `history/`.
 
-/** The size of a record's header: a 4-byte checksum, a 1-byte version and an 8-byte finish time. */
+/**
+ * The size of a record's header: a 4-byte checksum, a 1-byte version and an 8-byte finish time. The checksum covers the
+ * record's key (the job id) and the rest of the record.
+ */
 const HEAD_BYTES = 13;
 const TIME_BYTES = 8;
 const MAX_PORTION_BYTES = 4 * 2 ** 20;

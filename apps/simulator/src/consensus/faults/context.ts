@@ -36,7 +36,7 @@ export interface FaultModules {
 export interface FaultContext extends FaultModules, Disaster {
   /**
    * The hosts of the current consensus group. A simulated disaster recovery replaces the group, and this field then
-   * holds the new group's hosts. The same goes for the fields below.
+   * holds the new group's hosts. `checker`, `operator` and `durability` also belong to the current group.
    */
   readonly hosts: readonly SimulatedHost[];
   readonly checker: Checker;

@@ -113,7 +113,8 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
 
 /**
  * Yields the queue's ready and active jobs that have a limit key (the key by which `maxRunningPerKey` groups jobs).
- * This scans all jobs, which is acceptable because it is needed only when a per-key limit changes.
+ * This scans all jobs, which is acceptable because it is rarely needed: when a per-key limit changes, and when the
+ * state is loaded from a checkpoint.
  */
 export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
   for (const job of state.jobs.values()) {

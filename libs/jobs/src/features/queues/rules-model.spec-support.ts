@@ -102,8 +102,8 @@ export class RulesModel {
   }
 
   /**
-   * Assigns the job to a worker if the rules allow it, and returns the outcome that the real state machine should
-   * report.
+   * Assigns the job to a worker if the rules allow it. Returns the outcome that the real state machine should report
+   * for an assignment that is proposed with the job's current revision.
    */
   assign(task: ModelTask): string {
     if (this.hasLeft(task)) return 'jobUnknown';

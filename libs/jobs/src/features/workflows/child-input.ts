@@ -22,8 +22,9 @@ export interface PartInput {
 }
 
 /**
- * A workflow step receives the results of the steps that it depends on, directly or indirectly. This limits how many
- * such steps are collected. Without a limit, a long chain of steps would take quadratic time.
+ * A workflow step receives the results of the steps that it depends on, directly or indirectly. This limits only the
+ * indirect dependencies: the direct ones are always included. Without a limit, a long chain of steps would take
+ * quadratic time.
  */
 const MAX_EARLIER_STEPS = 100;
 
