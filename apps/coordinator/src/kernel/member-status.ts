@@ -40,7 +40,7 @@ export interface OwnStatus {
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
-   * the jobs that finished while it was behind.
+   * the jobs that moved to the history while it was behind.
    */
   readonly historyGap: boolean;
   readonly outdated: OutdatedCluster | undefined;

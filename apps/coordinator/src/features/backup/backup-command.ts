@@ -33,7 +33,7 @@ exit "$status"
 const KILL_GRACE_MS = 2_000;
 /**
  * How long to wait for the backup command's stderr to close after the command exits. The wait needs a limit, because a
- * background process that the command started could keep stderr open forever.
+ * process that has left the command's process group isn't killed with the group, and could keep stderr open forever.
  */
 const CLOSE_TIMEOUT_MS = 500;
 /** How much of the command's stderr is kept for the error message. */

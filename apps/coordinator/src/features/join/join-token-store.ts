@@ -8,7 +8,7 @@ import { renameDurably } from '@synod/storage';
 /** What a join token entitles its holder to. */
 export interface Grant {
   readonly role: ProcessRole;
-  /** The name for which the token's holder may get a certificate. Empty allows any name. */
+  /** The name for which the token's holder may get a certificate. Empty allows any name without a wildcard. */
   readonly name: string;
   /** How many more times the token can be used. */
   readonly uses: number;

@@ -80,8 +80,8 @@ export function checkHello(workerId: string, call: CallContext): void {
 
 /**
  * True if the caller may send heartbeats for this worker. A caller with an access token must use the same token that
- * opened the worker's session. A mismatch is not treated as an error: this replica may just not have applied the log
- * entry that opened the session yet.
+ * opened the worker's session. On a mismatch, the heartbeat is dropped without an error, because this replica may just
+ * not have applied the log entry that opened the session yet.
  */
 export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<JobsView, 'worker'>): boolean {
   const { token, endedBy } = callerOf(call) ?? {};

@@ -90,8 +90,8 @@ export class WorkerLiveness {
   }
 
   /**
-   * True if the worker may be assigned new work. `incarnation` is the restart count that the worker reported when it
-   * last opened a session. A worker that has restarted since then gets no work until it opens a new session.
+   * True if the worker may be assigned new work. `incarnation` identifies the worker process that last opened a
+   * session. A worker that has restarted since then gets no work until it opens a new session.
    */
   eligible(workerId: string, incarnation: number): boolean {
     const known = this.records.get(workerId);

@@ -206,7 +206,8 @@ export class CommandGateway {
 
   /**
    * Rejects the caller's promise when a command times out. A command that was never sent is dropped. A command that was
-   * already sent stays in `pending`, because it may still be applied and its sequence number must stay in use.
+   * already sent stays in `pending`, because it may still be applied. Dropping it would let later commands acknowledge
+   * its sequence number too early (`acknowledgedBelow`).
    */
   private timedOut(pending: Pending): void {
     if (pending.sends > 0) return pending.reject(refused('outcomeUnknown'));

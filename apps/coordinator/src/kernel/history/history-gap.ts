@@ -28,8 +28,9 @@ const ANSWER_TIMEOUT_MS = 1_000;
 
 /**
  * Fetches the finished jobs that this coordinator's history lacks after a snapshot was installed. A snapshot holds no
- * history, so the jobs that finished while this coordinator lagged are missing. They are fetched from other members in
- * the background, and the fetch resumes after a restart. Meanwhile, no query is answered from incomplete data.
+ * history, so the jobs that left the replicated state while this coordinator lagged are missing. They are fetched from
+ * other members in the background, and the fetch resumes after a restart. Meanwhile, no query is answered from
+ * incomplete data.
  */
 export class HistoryGap {
   private filling = false;
@@ -122,7 +123,7 @@ export class HistoryGap {
     try {
       for (const peer of this.peersInOrder()) {
         // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
-        // meanwhile, the jobs that finished before that snapshot are missing too.
+        // meanwhile, the jobs that left the replicated state before that snapshot are missing too.
         while (this.isOpen && !this.stopped && (await this.fillFrom(peer)));
       }
     } finally {

@@ -26,8 +26,8 @@ export interface HistoryModules {
 /** An external store that copies finished jobs from the history. */
 export interface HistoryReader {
   /**
-   * Returns the log slot at which the external store continues copying. The jobs that finished in this slot or later
-   * still have to be copied. Never rejects.
+   * Returns the log slot at which the external store continues copying. The jobs that moved to the history in this slot
+   * or later still have to be copied. Never rejects.
    */
   neededFromSlot(): Promise<number>;
   /** Called when the history has deleted `jobs` finished jobs that the external store may not have copied yet. */
@@ -180,9 +180,9 @@ export class History {
   }
 
   /**
-   * Marks the history as missing the jobs that finished after the last stored log slot, up to `slot`. Call this before
-   * installing a snapshot of `slot`. This coordinator will never apply the log entries that the snapshot covers, so it
-   * won't see those jobs finish. Resolves when the mark is on disk.
+   * Marks the history as missing the jobs that left the replicated state after the last stored log slot, up to `slot`.
+   * Call this before installing a snapshot of `slot`. This coordinator will never apply the log entries that the
+   * snapshot covers, so it won't get those jobs from the log. Resolves when the mark is on disk.
    */
   async skipTo(slot: number, preferredId: string): Promise<void> {
     await this.written();

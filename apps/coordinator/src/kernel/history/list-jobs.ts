@@ -32,8 +32,8 @@ export async function listJobs(
   isVisible: (job: JobRecord) => boolean = () => true,
 ): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
-  // Read the active jobs before the history. A job that finishes between the two reads then appears in both results. In
-  // the opposite order, it would appear in neither.
+  // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
+  // results. In the opposite order, it would appear in neither.
   const active = await activeJobs(modules.view, query);
   const { records, nextBeforeJobId: seenThrough } = await modules.history.list(filter, beforeJobId, limit);
   // Drop history records of jobs that are in the live state. A retried job is active again, so its history record is
@@ -65,8 +65,8 @@ async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): 
 }
 
 /**
- * Merges the active jobs and the jobs from the history into one list, newest first. A job that finished between the two
- * reads is in both lists, so duplicates are removed.
+ * Merges the active jobs and the jobs from the history into one list, newest first. A job that moved to the history
+ * between the two reads is in both lists, so duplicates are removed.
  */
 function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): readonly JobRecord[] {
   const byId = new Map([...retired, ...active].map((job) => [job.jobId, job]));

@@ -33,8 +33,9 @@ const RETRY_AFTER_MS = 500;
 
 /**
  * Provides linearizable reads on any coordinator. When a read arrives, this class asks the leader how far it has
- * applied the log. The read then waits until this replica has applied the log equally far (invariant P7). Only one
- * request to the leader is in flight at a time. Reads that arrive meanwhile share the next request.
+ * applied the log. The leader answers only after a quorum has confirmed that it still leads (pitfall P7). The read then
+ * waits until this replica has applied the log equally far. Only one request to the leader is in flight at a time.
+ * Reads that arrive meanwhile share the next request.
  */
 export class ReadGate {
   /**

@@ -43,7 +43,8 @@ interface Reading {
  * therefore wrong by at most `maxSkewMs`, unless a majority of the clocks is wrong.
  *
  * A new leader treats a difference between its own clock and the previous leader's timestamps as such a jump. It keeps
- * counting from those timestamps until a majority agrees with its own clock.
+ * counting from those timestamps until a majority agrees with its own clock. For example, one of three members may be
+ * unreachable while the other two clocks differ. Nobody can tell which clock is right, so neither may move the time.
  */
 export class StampClock implements Clock {
   /**

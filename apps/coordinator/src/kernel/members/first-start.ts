@@ -8,7 +8,7 @@ import { renameDurably } from '@synod/storage';
 export interface FirstStart {
   readonly storageId: string;
   /**
-   * The slot number at which the replicated log starts, if this coordinator creates a new cluster. It is higher than
+   * The slot number after which the replicated log starts, if this coordinator creates a new cluster. It is higher than
    * any slot number that an earlier cluster can have used.
    */
   readonly base: number;

@@ -78,8 +78,8 @@ export interface Replication {
 }
 
 /**
- * The most changed records (such as jobs) to hash in one turn of the event loop, which takes a few milliseconds.
- * Records are hashed so that the members can compare their states.
+ * Members compare their states by hash. Hashing this many changed rows (such as jobs) takes a few milliseconds. If more
+ * rows have changed, they are hashed in small batches ahead of the comparison.
  */
 const MAX_HASHED_AT_ONCE = 2_000;
 
@@ -240,7 +240,8 @@ function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refu
   return (command, options = { sheddable: false }) => {
     const code = refusal();
     // `code` is set if the disk is full, or if this node is still joining or was removed. With a full disk, refuse
-    // every command. In the other cases, refuse only job submissions (`sheddable`), and let other commands wait.
+    // every command. In the other cases, refuse only job submissions (`sheddable`), and let other commands wait,
+    // because those include this node's own commands.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;

@@ -28,8 +28,8 @@ const RETRY_AFTER_MS = 2_000;
  */
 const CHUNK_INTERVAL_MS = 25;
 /**
- * How often a keepalive is sent to a member that is waiting for a snapshot to be created. Keepalives stop the member
- * from timing out.
+ * How often a keepalive is sent to a member that is waiting for a snapshot to be created. This interval must stay well
+ * below that member's timeout.
  */
 const PREPARING_INTERVAL_MS = 2_000;
 /**
@@ -162,8 +162,8 @@ export class SnapshotServer {
       const at = Math.max(hold.slot, reachedSlot);
       const gone = known === undefined || !isReachable(known, nowMs);
       // Stop keeping log entries for a peer that is unreachable, has taken too long or has caught up. Judge "caught up"
-      // by the slot that the peer reports. A finished download isn't enough, because the log keeps growing during the
-      // download.
+      // by the slot that the peer reports. A finished download isn't enough, because the log keeps growing while the
+      // peer restores the snapshot.
       const over = gone || nowMs - hold.sinceMs > MAX_HOLD_MS || reachedSlot >= status.appliedSlot - CAUGHT_UP_SLOTS;
       if (over && hold.streams === 0) this.holds.delete(peer);
       else slots.push(at);

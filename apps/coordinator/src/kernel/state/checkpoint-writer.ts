@@ -52,7 +52,8 @@ export interface CheckpointWriterModules {
   /**
    * Resolves when it is safe to write a checkpoint at `slot`. Two things must be on disk first:
    * - The history records of finished jobs that the checkpoint no longer contains.
-   * - The log's record that all slots up to `slot` are chosen. Without it, a restart would discard those log entries.
+   * - The log's record that all slots up to `slot` are chosen. Without it, a restart would mistake the checkpoint for
+   *   an installed snapshot, and trim the log.
    */
   readonly prepared: (slot: Slot) => Promise<void>;
   /**

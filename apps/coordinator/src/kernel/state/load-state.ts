@@ -78,7 +78,7 @@ export async function recoverState(modules: RecoverModules): Promise<RecoveredLo
       ? await loadState(checkpoint, { clock, begin, decode, logger })
       : { machine: checkpointed, imageSlot: checkpointed.appliedSlot };
   if (machine !== undefined) state.replace(machine);
-  // Without a checkpoint, replay starts from an empty state, at the slot where this cluster's log begins (`base`).
+  // Without a checkpoint, replay starts from an empty state, at slot `base`. This cluster's log begins after that slot.
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;
   const recovered = log.recover(imageSlot);
   const { chosenThroughSlot, trimmedThroughSlot } = recovered;
