@@ -21,8 +21,8 @@ const WARM_UP_MS = 5_000;
 /** How long to keep measuring after a file is submitted, to include follow-up work such as checkpointing its jobs. */
 const FOLLOW_UP_MS = 1_000;
 /**
- * How long to measure the latency of the idle case before each job file is submitted. Measuring right before each file
- * ensures that both measurements see the same machine conditions.
+ * How long to measure the baseline latency before each job file is submitted. Measuring right before each file ensures
+ * that both measurements see the same machine conditions.
  */
 const QUIET_MS = 3_000;
 

@@ -18,8 +18,9 @@ const BATCHES_IN_FLIGHT = 32;
 const JOB = { handler: { handler: 'nobody' } } as const;
 
 /**
- * Measures how fast jobs can be submitted to three coordinators, without running the jobs. It compares a raw gRPC
- * stream with the client library. The two take turns, so that other load on the machine affects both equally.
+ * Measures how fast jobs can be submitted to three coordinators, without running the jobs. The coordinators flush to
+ * disk before they respond. It compares a raw gRPC stream with the client library. The two take turns, so that other
+ * load on the machine affects both equally.
  */
 export async function measureSubmit({ rounds, jobs = 10_000 }: SubmitOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 });

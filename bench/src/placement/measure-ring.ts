@@ -16,10 +16,12 @@ export interface RingFigures {
   readonly buildMs: number;
   /** The time to add a worker to the ring and do the next lookup. */
   readonly addMs: number;
+  /** The time to remove a worker from the ring and do the next lookup. */
   readonly removeMs: number;
   readonly memoryBytes: number;
   /** How unevenly the keys are spread: the standard deviation of the workers' shares, divided by the mean share. */
   readonly deviation: number;
+  /** The largest share of the keys that a worker has, divided by the mean share. */
   readonly worst: number;
 }
 

@@ -83,8 +83,8 @@ function resolveOne(
 }
 
 /**
- * Validates an option's value from the YAML configuration file. If the parsed value has the wrong type, its text is
- * parsed as if it were given as a flag. So it makes no difference whether a value is quoted in the file.
+ * Validates an option's value from the YAML configuration file. If the parsed value doesn't fit the option's schema,
+ * its text is parsed as if it were given as a flag. So it makes no difference whether a value is quoted in the file.
  */
 function fromFile(name: string, definition: OptionDefinition<unknown>, { value, place }: FileValue): unknown {
   const [plain, text] = value instanceof Literal ? [value.value, value.text] : [value, value];

@@ -189,7 +189,8 @@ export class Acceptor {
    *
    * An entry for a slot that was already deleted (trimmed) from the log is accepted without being written. The leader
    * may not know yet that the slot is chosen, and may need this vote. Skipping the write is safe: only chosen slots are
-   * trimmed, so the entry must equal the chosen value (invariant I4).
+   * trimmed, so the entry must equal the chosen value (invariant I4). Also, this node reports a trimmed slot as chosen,
+   * so no candidate relies on this node's record of that slot.
    */
   accept(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes = entrySizeBytes(entry)): void {
     assert(equalBallots(ballot, this.promisedBallot), 'I2 accepted ballot <= promised', () => {
@@ -279,8 +280,8 @@ export class Acceptor {
 
   /**
    * Records that a checkpoint of the state up to `slot` is on disk. Also writes a log record that marks the slots up to
-   * `slot` as chosen. Without that mark, the next startup would distrust those log entries and delete them (see
-   * `closeGap`).
+   * `slot` as chosen, if no record does so yet. Without that mark, the next startup would distrust those log entries
+   * and delete them (see `closeGap`).
    */
   checkpointFlushed(slot: Slot): void {
     assert(
@@ -320,9 +321,9 @@ export class Acceptor {
 
   /**
    * Called once a peer's snapshot at `slot` has replaced the state machine and the checkpoint. A local log entry that
-   * is not known to be chosen may differ from the value that the snapshot includes (pitfalls P6 and P10). If there is
-   * such an entry up to `slot`, all entries up to `slot` are deleted. The promised ballot and the later entries are
-   * kept.
+   * is not known to be chosen may differ from the value that the snapshot includes (pitfalls P6 and P10). So all
+   * entries up to `slot` are deleted, unless the local log has meanwhile been marked as chosen that far. The promised
+   * ballot and the later entries are kept.
    */
   finishInstall(slot: Slot): void {
     assert(slot === this.installing, 'snapshotInstalled answers installSnapshot', () => String(slot));

@@ -157,7 +157,7 @@ export class Catchup {
   }
 
   /**
-   * True if this node is still joining, and is so far behind that fetching a snapshot is faster than fetching the log.
+   * True if this node is not a voter, and is so far behind that fetching a snapshot is faster than fetching the log.
    * Always false once the node has installed a snapshot: the remaining entries are then fetched from the log.
    */
   private get isFarBehind(): boolean {
@@ -178,9 +178,9 @@ export class Catchup {
   }
 
   /**
-   * Picks the peer to ask for the log entries from `fromSlot` on. If all peers have already deleted that slot from
-   * their logs, requests a snapshot instead. If only unresponsive peers still have the slot, picks one of them and also
-   * requests a snapshot.
+   * Picks the peer to ask for the log entries from `fromSlot` on. If every peer that is ahead of this replica has
+   * already deleted that slot from its log, requests a snapshot instead. If only unresponsive peers still have the
+   * slot, picks one of them and also requests a snapshot.
    */
   private choosePeer(fromSlot: Slot, preferred: NodeId | undefined): NodeId | undefined {
     const { env } = this;

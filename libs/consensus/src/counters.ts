@@ -26,8 +26,9 @@ export interface ReplicaCounters {
    */
   droppedForeignBallot: number;
   /**
-   * The number of `accept` messages dropped because this replica was lagging: their log slots were too far beyond the
-   * last slot that it knows to be chosen. The replica must first fetch the entries that it lacks.
+   * The number of entries in `accept` messages that this replica ignored because it was lagging. Either the entry's
+   * slot was too far beyond the last slot known to be chosen, or the unapplied entries took too much memory. The
+   * replica must first fetch the entries that it lacks.
    */
   droppedBeyondHorizon: number;
   droppedOverloaded: number;

@@ -9,8 +9,8 @@ import type { NodeId } from './types.js';
  */
 const WRITE_INTERVAL_MS = 10_000;
 /**
- * The most peer disks for which this node remembers the number of log flushes. Beyond that, the disk that was heard
- * from least recently is forgotten.
+ * The most peer disks for which this node remembers the number of log flushes. Beyond that, the disk whose count has
+ * not risen for the longest time is forgotten.
  */
 const MAX_DISKS = 64;
 

@@ -18,8 +18,8 @@ export interface Standing {
   /** Whether this node may become a candidate now. */
   readonly mayStand: boolean;
   /**
-   * If true, this node polls all peers, even while it has a working leader. A node that has just started needs every
-   * peer's reply to detect whether its own disk was rolled back to older contents.
+   * If true, this node polls all peers, even while it has a working leader. A node that has just started needs replies
+   * from a majority of the voters, counting itself, to detect whether its own disk was rolled back to older contents.
    */
   readonly asksAll: boolean;
   /**

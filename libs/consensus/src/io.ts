@@ -105,8 +105,8 @@ export interface HostHealth {
 }
 
 /**
- * A node's statement of the highest Paxos ballot that it had promised at some moment. The leader counts the statement
- * as that node's confirmation that no newer leader existed at that moment.
+ * A node's statement of the highest Paxos ballot that it had promised at some moment. If that ballot is not above the
+ * leader's own, the leader counts the statement as one vote towards the quorum that must confirm a read.
  */
 export interface HeldPromise {
   readonly nodeId: NodeId;

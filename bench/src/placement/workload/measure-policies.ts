@@ -18,6 +18,7 @@ export interface PolicyFigures {
   readonly lostMeanMs: number;
   /** The fraction of processor time in use, averaged over all workers. */
   readonly meanUtilisation: number;
+  /** The fraction of processor time in use on the busiest worker. */
   readonly worstUtilisation: number;
   /** How unevenly the workers are loaded: the standard deviation of their utilisation, divided by the mean. */
   readonly deviation: number;

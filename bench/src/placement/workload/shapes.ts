@@ -36,6 +36,7 @@ export interface WorkloadOptions {
   readonly zipfExponent: number;
   /** The median running time of a job. Running times are log-normally distributed. */
   readonly medianLengthMs: number;
+  /** The standard deviation of the logarithm of the running times. */
   readonly lengthSigma: number;
 }
 

@@ -58,8 +58,9 @@ export class FollowerProgress {
   }
 
   /**
-   * Records that the follower has acknowledged all slots up to `slot`, so that the leader may send it more entries.
-   * This is only flow control: the class `Phase2` counts the acknowledgements towards a quorum.
+   * Records that the follower has acknowledged `slot`. That slot and all earlier ones stop counting as in flight, so
+   * the leader may send more entries. This is only flow control, and doesn't prove that the follower has the earlier
+   * slots. The class `Phase2` counts the votes for each slot.
    */
   noteAnswered(slot: Slot, nowMs: number): void {
     this.progressedAtMs = nowMs;

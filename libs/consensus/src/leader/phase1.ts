@@ -92,8 +92,9 @@ export class Phase1 {
   }
 
   /**
-   * Stores one chunk of an acceptor's Paxos promise. A resent promise may differ from the first in its content or its
-   * number of chunks. If it differs, the chunks of the first promise are discarded.
+   * Stores one chunk of an acceptor's Paxos promise. A resent promise may be split differently, if the acceptor has
+   * since learned of more chosen slots. So the earlier chunks are discarded if `chosenThroughSlot` or `chunkCount` has
+   * changed.
    */
   onPromised(from: NodeId, body: PromisedBody): void {
     if (!equalBallots(body.ballot, this.ballot) || this.isComplete(from)) return;

@@ -71,9 +71,9 @@ const SURGE_CLIENT = 0;
 
 /**
  * Simulated clients of a key-value store. Each client sends a read or a burst of commands, waits for the replies,
- * pauses and repeats. An unanswered command is retried on another node, so the command can appear in the log twice. The
- * state machine recognizes the duplicate and executes it only once. Some clients give up after a timeout and never
- * learn their command's outcome.
+ * pauses and repeats. An unanswered command is retried on another node, so the command can appear in the log more than
+ * once. The state machine recognizes the duplicates and executes the command only once. Some clients give up after a
+ * timeout and never learn their command's outcome.
  */
 export class Clients {
   readonly latencies = new LatencyHistogram();

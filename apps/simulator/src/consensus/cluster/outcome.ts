@@ -6,7 +6,10 @@ import type { Group } from './group.js';
 import { commandName, decodeCommand, KEY_VALUE_MODEL, KeyValueMachine } from './key-value.js';
 
 const COMMANDS_PER_SLOT = 100_000;
-/** The most search steps that the linearizability check may take before it gives up. */
+/**
+ * The most search steps that the linearizability check may take before it gives up. This is enough, with room for some
+ * backtracking, because the check is given the order of execution as a hint.
+ */
 const MAX_SEARCH_STEPS = 300_000;
 
 /** A reference replica that has executed the chosen commands in order, without faults. */

@@ -73,8 +73,8 @@ export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]
 
 /**
  * Creates a one-member consensus group from the log entries that the surviving hosts have accepted, as `synod cluster
- * recover` does. To be preserved, a chosen entry must have been accepted by a survivor in the Paxos ballot that chose
- * the entry, or in a later ballot. So nothing is lost if every possible quorum contains a survivor.
+ * recover` does. A chosen entry is always preserved if a survivor accepted it in the Paxos ballot that chose the entry,
+ * or in a later ballot. So nothing is lost if every possible quorum contains a survivor with intact data.
  */
 export function recovered(
   group: Group,

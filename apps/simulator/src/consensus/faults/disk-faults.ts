@@ -214,9 +214,10 @@ function vanish(context: FaultContext, host: SimulatedHost): () => void {
 }
 
 /**
- * Makes a disk acknowledge writes before they are durable. Then cuts the host's power, which loses those writes. The
- * node can't tell which writes are missing, so the simulator treats the whole disk as lost. The host then counts
- * towards the limit on how many nodes may be damaged at once.
+ * Makes a disk acknowledge writes before they are durable. A process crash doesn't reveal this. In most cases the fault
+ * also cuts the host's power, which loses those writes. The node can't tell which writes are missing, so the simulator
+ * treats the whole disk as lost. Even before the power cut, the host counts towards the limit on how many nodes may be
+ * damaged at once.
  */
 function lyingDisk(context: FaultContext): (() => void) | undefined {
   const { clock, random, durationMs, liarsReturn } = context;
