@@ -95,8 +95,8 @@ export class Admission {
     // member before the membership change reaches its own log. During that gap, admit the new member's messages, but
     // not its votes.
     if (!VOTES.has(body.type) && membership.names(from, storageId)) return 'known';
-    // The storage id is the unique id of a node's disk. For a member that joined after the cluster was created, the log
-    // records that id, so compare the sender's id with the recorded one.
+    // The storage id is the unique id of a node's disk. The member set lists that id for every member that joined
+    // later, and may list it for the initial members too. If it is listed, compare the sender's id with it.
     const joinedWith = membership.storageIdOf(from);
     if (joinedWith !== undefined) return joinedWith === storageId ? 'known' : 'conflict';
     if (this.isIdentified(from)) return this.known.get(from) === storageId ? 'known' : 'conflict';

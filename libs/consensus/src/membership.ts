@@ -77,7 +77,10 @@ export class Membership {
     return this.inForce.version;
   }
 
-  /** True if this node has received the log entry of the newest membership change that it has heard of. */
+  /**
+   * True if the newest member set that this node has heard of is in force here. Receiving the set's log entry isn't
+   * enough: this node must know that the entry and all earlier entries are chosen.
+   */
   get isCurrent(): boolean {
     return this.inForce.version === this.latest.version;
   }
@@ -166,7 +169,8 @@ export class Membership {
 
   /**
    * Returns the storage id (the id of the data directory) with which a member joined the group. Looks in the current
-   * member set first, and then in the newest known set. Undefined for the group's original members.
+   * member set first, and then in the newest known set. Undefined if no storage id is listed for the node, as may be
+   * the case for the group's original members.
    */
   storageIdOf(nodeId: NodeId): string | undefined {
     const storageId = this.storageIds.get(nodeId);
@@ -190,7 +194,7 @@ export class Membership {
 
   /**
    * True if the current member set lists an earlier node under this node's id. That happens when this node reuses the
-   * id of a removed member, and has not yet received the log entry that removed the old member.
+   * id of a removed member, and the change that removed the old member is not yet in force on this node.
    */
   private get hasPredecessor(): boolean {
     const joinedWith = this.storageIdOf(this.self);

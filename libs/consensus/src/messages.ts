@@ -64,7 +64,7 @@ export interface PollReplyBody extends MemberReport {
   readonly pollRound: number;
   /**
    * The highest count of log flushes that the recipient of this reply has ever reported to the sender. If the
-   * recipient's current count is lower, its disk has been replaced by an older copy.
+   * recipient's log had a lower count at startup, its disk has been replaced by an older copy.
    */
   readonly heardFlushes?: number | undefined;
 }
@@ -202,8 +202,8 @@ export interface MembersBody {
   readonly type: 'members';
   readonly set: MemberSet;
   /**
-   * True if a quorum of the new members has the log on disk, up to and including the entry that introduced this member
-   * set. From then on, the group no longer needs the members that were removed.
+   * True if a quorum of the new members has recorded on disk that the log is chosen, up to and including the entry that
+   * introduced this member set. From then on, the group no longer needs the members that were removed.
    */
   readonly isSettled: boolean;
 }

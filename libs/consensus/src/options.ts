@@ -109,7 +109,8 @@ export const ACCEPT_HORIZON_WINDOWS = 4;
 
 /**
  * The longest interval between two `tick` inputs, which tell the replica the current time. Resends and timeouts are
- * checked only on a tick, so they can be late by this much.
+ * checked only on a tick, so they can be late by this much. Election rounds still end on time, because the replica asks
+ * for a tick at the end of each round.
  */
 export const MAX_TICK_INTERVAL_MS = 50;
 

@@ -286,8 +286,8 @@ export class PaxosReplica implements Replica {
    *
    * Most of the report is used even if this node hasn't yet recorded which disk the peer has (its storage id), because
    * wrong information there only causes delay. The exception is a leader's `chosenThroughSlot`, which marks slots as
-   * chosen. A node whose disk was wiped could report a wrong value, so it is trusted only once the peer's storage id is
-   * recorded (invariant I10).
+   * chosen. A node whose disk was wiped could report a wrong value for a ballot that it used before the wipe. So the
+   * value is trusted only once the peer's storage id is recorded (invariant I10).
    */
   private onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { ballot, leader, chosenThroughSlot } = report;
@@ -526,7 +526,7 @@ export class PaxosReplica implements Replica {
 
   private settleCandidate(phase1: Phase1): void {
     // Don't become leader while a snapshot is being installed: the snapshot could overwrite slots that this node would
-    // be filling as leader (invariant P10). If the installation takes too long, the election times out and restarts.
+    // be filling as leader (pitfall P10). If the installation takes too long, the election times out and restarts.
     if (this.acceptor.installingSlot !== undefined) return;
     if (!this.env.membership.selfVotes) return this.stepDown();
     const outcome = phase1.evaluate();
@@ -538,7 +538,7 @@ export class PaxosReplica implements Replica {
     if (recovered !== undefined) return this.lead(phase1.ballot, recovered);
     if (phase1.awaitsPromises) return;
     // This candidate lacks log entries that all peers have already deleted, so it needs a snapshot, which can take
-    // minutes. Withdraw from the election, so that an up-to-date node can win (invariant P18).
+    // minutes. Withdraw from the election, so that an up-to-date node can win (pitfall P18).
     this.env.counters.candidaciesWithoutLog += 1;
     const { electionRoundMs } = this.env.options;
     this.standsNotBeforeMs = this.env.nowMs + ROUNDS_BEFORE_STANDING_AGAIN * electionRoundMs;

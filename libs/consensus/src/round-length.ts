@@ -57,6 +57,7 @@ export class RoundLength {
   private slowestMs = 0;
   /** The start time of each recent round, indexed by round number modulo `REMEMBERED_ROUNDS`. */
   private readonly startedAtMs = new Float64Array(REMEMBERED_ROUNDS);
+  /** The number of replies to each recent round, indexed like `startedAtMs`. */
   private readonly repliesTo = new Uint16Array(REMEMBERED_ROUNDS);
   /** The latest election round that each peer has replied to. Used to ignore duplicate and outdated replies. */
   private readonly repliedTo = new Map<NodeId, number>();

@@ -46,7 +46,7 @@ const basics = [
 export const anyStep: fc.Arbitrary<Step> = fc.oneof(...basics);
 
 const back = fc.constantFrom(0, 0, 1, 3);
-/** Generates the events of `anyStep`, plus checkpoints, log trims, snapshots and disk faults (tests invariant P10). */
+/** Generates the events of `anyStep`, plus checkpoints, log trims, snapshots and disk faults (tests pitfall P10). */
 export const anyStepWithSnapshots: fc.Arbitrary<Step> = fc.oneof(
   ...basics,
   { weight: 8, arbitrary: fc.record({ do: fc.constant('image' as const), node, back }) },

@@ -24,12 +24,14 @@ export interface PeerStatus {
    * leader.
    */
   readonly inFlightSlots: number;
+  /** True if the leader has paused sending entries to this peer, because the peer timed out or disconnected. */
   readonly stalled: boolean;
 }
 
 /**
- * Whether a learner (a non-voting member) is up to date enough to become a voter. Two conditions must hold. The
- * learner is at most `maxLagSlots` log slots behind, and the slots that it lacks are still in the leader's log.
+ * Whether a learner (a non-voting member) is up to date enough to become a voter. Three conditions must hold. The
+ * learner is at most `maxLagSlots` log slots behind, the slots that it lacks are still in the leader's log, and it has
+ * reported at least one chosen slot.
  *
  * The second condition matters after a restore from a backup. The restored state takes up one slot number, but that
  * slot has no entry in the log. So a new learner with no state at all would appear to be just one slot behind.
@@ -75,8 +77,9 @@ export interface ReplicaStatus {
   /** The latest set of members that this node knows. */
   readonly set: MemberSet;
   /**
-   * True if the latest membership change is safely stored. That means that a quorum of the members in `set` has the log
-   * on disk up to and including the entry that made the change. From then on, the removed members are no longer needed.
+   * True once this node knows that the latest membership change is safely stored. That means that a quorum of the
+   * voters in `set` has recorded on disk that the log is chosen, up to and including the entry that made the change.
+   * From then on, the removed members are no longer needed.
    */
   readonly setIsSettled: boolean;
   readonly openSlots: number;

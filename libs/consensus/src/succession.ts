@@ -27,7 +27,9 @@ export interface Succession {
    * those clusters comes back, it must stop.
    */
   readonly formerClusterIds: readonly string[];
-  /** The slot number at which this group's log starts. Job ids and fencing tokens are derived from slots. */
+  /**
+   * The base slot. All slots of this group are numbered above it. Job ids and fencing tokens are derived from slots.
+   */
   readonly base: Slot;
 }
 
@@ -46,18 +48,18 @@ const SPARE_SLOTS = 2 ** 22;
 const MAX_FORMER_GROUPS = 16;
 
 /**
- * Returns the first log slot for a consensus group that starts at the Unix time `wallMs`. The result grows by
- * `SLOTS_PER_SECOND`, which is faster than any group uses slots. So no group that started earlier can have reached that
- * slot.
+ * Returns the base slot for a consensus group that starts at the Unix time `wallMs`. The group's slots are numbered
+ * above the base slot. The result grows by `SLOTS_PER_SECOND` each second, which is faster than any group uses slots.
+ * So no group that started earlier can have reached that slot.
  */
 export function baseAt(wallMs: number): Slot {
   return Math.floor((wallMs / 1_000) * SLOTS_PER_SECOND);
 }
 
 /**
- * Returns the first log slot for a consensus group that is restored or recovered from a former group's state. The
- * result is above every slot that the former group can have used since then. It also grows with the wall-clock time, so
- * a second restore of the same backup starts at a higher slot than the first.
+ * Returns the base slot for a consensus group that is restored or recovered from a former group's state. The result is
+ * above every slot that the former group can have used since then. It also grows with the wall-clock time, so a second
+ * restore of the same backup starts at a higher slot than the first.
  */
 function baseAfter(former: Pick<FormerGroup, 'slot' | 'atMs'>, wallMs: number): Slot {
   const sinceMs = Math.max(0, wallMs - former.atMs);
@@ -75,8 +77,9 @@ export function succeed(former: FormerGroup, newId: string, wallMs: number): Suc
  * group must apply. `logs` holds each survivor's accepted entries.
  *
  * Every slot that any survivor accepted is included, because a client may have received an acknowledgement for it.
- * Where the survivors disagree, the entry with the highest ballot wins. Paxos guarantees that this entry equals any
- * chosen entry among theirs (invariant I4). A slot that no survivor has becomes a no-op.
+ * Where the survivors disagree, the entry with the highest ballot wins. That entry is sure to be the chosen value if
+ * some survivor accepted the slot at the ballot that chose it, or at a later ballot (invariant I4). A slot that no
+ * survivor has becomes a no-op.
  */
 export function survivingEntries(appliedSlot: Slot, logs: readonly (readonly AcceptedEntry[])[]): readonly SlotEntry[] {
   const highest = new Map<Slot, AcceptedEntry>();

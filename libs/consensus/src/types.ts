@@ -24,7 +24,7 @@ export interface Member {
   readonly address: string;
   /**
    * The id of the data directory that the member joined with. A node whose disk was wiped has a different id, and so
-   * can't act as this member (invariant I10). Empty for the group's initial members.
+   * can't act as this member (invariant I10). It may be empty for the group's initial members.
    */
   readonly storageId: string;
   /**

@@ -87,7 +87,7 @@ export class Ring {
   private table: OwnerTable = NO_TABLE;
   /**
    * How many more key lookups must happen before `table` is built. That table makes lookups faster, but is expensive to
-   * build.
+   * build. The count is zero or less once the table exists.
    */
   private lookupsToTable = 0;
   /**

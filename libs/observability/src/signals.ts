@@ -11,7 +11,8 @@ export interface SignalSettings {
 /** Lets a program trigger the same graceful shutdown that SIGTERM would. */
 export interface Stopper {
   /**
-   * Starts the shutdown, unless it has already begun. `status` returns the exit status to use if the shutdown succeeds.
+   * Starts the shutdown, unless it has already begun. `status` is called as the shutdown starts, and returns the exit
+   * status to use if the shutdown succeeds.
    */
   stop(status: () => number): void;
 }

@@ -100,7 +100,7 @@ export type RpcSetupFacts =
    */
   | { readonly code: 'tlsIncomplete'; readonly missing: 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' }
   | { readonly code: 'tlsFileUnreadable'; readonly option: string; readonly path: string }
-  /** The TLS certificate and key files can be read, but their contents are not usable. */
+  /** The TLS files (certificate, key and CA) can be read, but their contents are not usable. */
   | { readonly code: 'tlsInvalid' }
   | { readonly code: 'tlsExpired'; readonly path: string }
   /**

@@ -30,7 +30,8 @@ export interface RpcSecurity {
   readonly clusterKeyFile?: string | undefined;
   /**
    * If true, this process accepts callers and servers that can't prove which of the cluster's processes they are. By
-   * default, a process that can prove its own identity requires the same of the others.
+   * default, a process that can prove its own identity requires the same of the others. A process with a client
+   * certificate is the exception: it doesn't require that of servers.
    */
   readonly allowUnidentified?: boolean | undefined;
   /** The bearer token that a user or program sends with each call. */

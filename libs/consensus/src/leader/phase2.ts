@@ -350,7 +350,8 @@ export class Phase2 {
   /**
    * Sends entries to a follower in an accept message. The message also tells the follower up to which slot the log is
    * chosen. That slot number is capped at the last slot sent to this follower. Without the cap, the follower would
-   * think that it had missed entries, and would fetch entries that the leader is about to send anyway.
+   * think that it had missed entries, and would fetch entries that the leader is about to send anyway. A follower that
+   * lost messages learns of the later chosen slots from poll replies.
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);

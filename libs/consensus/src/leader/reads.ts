@@ -22,13 +22,13 @@ interface ConfirmedReads {
  * A read waits for three conditions:
  *
  * 1. The leader has finished re-proposing all entries that it found in Paxos phase 1, and they are chosen. Any of them
- *    may be a write that the previous leader acknowledged.
+ *    may be a write that the previous leader acknowledged, so it isn't enough that the first of them is chosen.
  * 2. After the read arrived, the leader sent a round of messages, and a phase-2 quorum replied that it has promised no
- *    higher ballot. So no newer leader can have chosen an entry before the read arrived (invariant P7).
+ *    higher ballot. So no newer leader can have chosen an entry before the read arrived (pitfall P7).
  * 3. The leader has applied every slot that was chosen when that round started.
  *
  * One round runs at a time, and serves all reads that arrived before it started. Round numbers are never reused. A read
- * skips the round if it arrives with proof that a quorum has already confirmed this leader.
+ * skips the round if it arrives with proof that a quorum confirmed this leader after the client sent the read.
  */
 export class Reads {
   private waiting: number[] = [];

@@ -22,7 +22,7 @@ interface Transfer {
  * already queued, so that their callers don't have to retry. Once the target has every log entry, the leader asks the
  * target to start an election immediately.
  *
- * A bug here can't break Paxos safety, because the target still has to win a normal election.
+ * A bug here can't break Paxos safety, because the target uses a new ballot and runs its own Paxos phase 1.
  */
 export class LeadershipTransfer {
   private current: Transfer | undefined;
@@ -61,7 +61,8 @@ export class LeadershipTransfer {
 
   /**
    * Advances the leadership transfer. Once the intended new leader has every log entry, sends it `handOver`, which
-   * tells it to start an election. The message is resent until that member has become the leader.
+   * tells it to start an election. The message is resent until that member has become the leader, or the transfer times
+   * out.
    */
   settle(phase2: Phase2, queue: ProposalQueue): void {
     const { current } = this;
@@ -89,8 +90,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Called with the ballot of each message from a leader. A ballot above the one with which the transfer began means
-   * that a new leader has taken over, so the transfer ends successfully.
+   * Called with the ballot of each `accept` or `chosen` message from a leader. A ballot above the one with which the
+   * transfer began means that a new leader has taken over, so the transfer ends successfully.
    */
   onLeader(ballot: Ballot): void {
     const { current } = this;

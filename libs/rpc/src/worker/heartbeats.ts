@@ -69,8 +69,8 @@ const REOPEN_MS = 200;
 const TIMEOUT_INTERVALS = 3;
 /**
  * The heartbeat timeout is at most this fraction of the worker's shortest lease (the time that an attempt may keep
- * running without a confirmed heartbeat). After a timeout, the worker needs the rest of the lease to get an answer from
- * another coordinator.
+ * running without a confirmed heartbeat). A heartbeat may be sent when a second of the lease has already passed. After
+ * a timeout, the worker needs the rest of the lease to get an answer from another coordinator.
  */
 const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
