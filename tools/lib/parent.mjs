@@ -6,7 +6,7 @@ const POLL_INTERVAL_MS = 500;
 
 /**
  * Calls `onKilled` once if the parent npm process is killed. It is not called if npm ends because the terminal was
- * closed (SIGHUP).
+ * closed (SIGHUP). Calling this function under npm also makes this process ignore SIGHUP.
  */
 export function whenNpmIsKilled(onKilled) {
   const npm = process.ppid;

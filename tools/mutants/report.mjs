@@ -88,7 +88,7 @@ export function summaryText(summary) {
 
 /**
  * Returns a Markdown table with one row for each pitfall (a known class of bug). A row lists the mutants that introduce
- * such a bug, and the test that detected each.
+ * such a bug, and counts how many of them each kind of check (simulator, unit test or scenario) caught.
  */
 export function markdownTable(summary) {
   const mutants = summary.results.filter(({ control }) => !control);

@@ -9,7 +9,7 @@ import { flushDirectory, renameDurably, writeAll } from './durable-file.js';
 export interface BallastOptions extends DiskHealthOptions {
   /**
    * The size of the ballast file, which reserves disk space for emergencies. Defaults to 64 MiB or 3 % of the disk,
-   * whichever is less.
+   * whichever is less. That matches the default amount of free space below which the disk counts as `full`.
    */
   readonly ballastBytes?: number;
 }
@@ -24,9 +24,9 @@ const BALLAST_FILE = 'ballast';
 const STEP_BYTES = 2 ** 20;
 
 /**
- * Deletes the ballast file if the disk is full. The ballast file exists only to reserve disk space for this case. A
- * node has to write a few pages in order to start, so it couldn't start on a full disk. With the freed space it can
- * start, report the problem, and delete old log entries.
+ * Deletes the ballast file if free space is so short that the disk counts as `full` (see `DiskLevel`). The ballast file
+ * exists only to reserve disk space for this case. A node has to write a few pages in order to start, so it couldn't
+ * start on a full disk. With the freed space it can start, report the problem, and delete old log entries.
  *
  * Call this before opening the stores in `directory`, which must exist.
  */

@@ -73,8 +73,8 @@ export class CrashGuard {
   }
 
   /**
-   * Removes the marker file, which shows that the database was opened without a crash. A marker left behind would make
-   * the next process test the database first. Safe to call twice.
+   * Removes the marker file. Call this once the process has used the database without crashing. A marker left behind
+   * would make the next process test the database first. Safe to call more than once.
    */
   end(): void {
     rmSync(this.mark, { force: true });

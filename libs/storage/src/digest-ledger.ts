@@ -8,8 +8,8 @@ import type { Tree } from './lmdb-environment.js';
 import { blockOf, firstBlockAbove, lastBlockThrough, SlotDigest } from './slot-digest.js';
 
 /**
- * How many digests are cached. A digest lists the checksums of one block of log slots. A small cache is enough, because
- * writes go only to the most recent blocks.
+ * How many digests are cached. A digest lists the checksums of one block of log slots. A small cache is enough: appends
+ * go to the latest blocks, and a new leader rewrites only a limited window of earlier slots.
  */
 const MAX_CACHED = 64;
 

@@ -78,8 +78,9 @@ export interface HistoryBounds {
   /** Jobs that finished before this time (Unix milliseconds) are pruned. */
   readonly finishedBeforeMs: number;
   /**
-   * A log slot. Jobs that finished in this slot or later are never deleted, whatever the limits on count and age.
-   * Slightly older jobs may be kept too, because jobs that were written in one transaction are deleted together.
+   * A log slot. Jobs that moved to the history in this slot or later are never deleted, whatever the limits on count
+   * and age. Slightly older jobs may be kept too, because jobs that were written in one transaction are deleted
+   * together.
    */
   readonly keptFromSlot?: number;
 }

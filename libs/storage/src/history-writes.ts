@@ -6,8 +6,8 @@ import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
 /**
- * The most writes to the job history that are added to the search index in one batch. Such batches index the history
- * that was written without search terms.
+ * History that was written without search terms is indexed in batches, one per transaction. This is the most writes to
+ * the history that one batch examines, including writes that turn out to be indexed already.
  */
 const INDEXED_AT_ONCE = 200;
 /** A batch of history that is being added to the search index ends once its job records total this many bytes. */

@@ -245,7 +245,7 @@ class LmdbHistoryStore implements HistoryStore {
 
   /**
    * Finished jobs are stored in batches, one per write transaction. Returns the key of the first batch that may contain
-   * a job that finished in log slot `slot` or later.
+   * a job that moved to the history in log slot `slot` or later.
    */
   #writeAt(slot: number): Buffer {
     const start = blockKey({ slot, part: 0 });

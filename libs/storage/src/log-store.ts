@@ -98,11 +98,14 @@ export interface LogStoreStats {
  */
 export interface LogStore {
   readonly identity: LogIdentity;
-  /** Counts how many times the directory has been opened, starting at 1. It is on disk before `open` resolves. */
+  /**
+   * A number that increases each time the directory is opened. It is at least 1, and may skip values. It is on disk
+   * before `open` resolves.
+   */
   readonly incarnation: number;
   /**
-   * How many times the log has been flushed since it was created. The count survives restarts. If it ever decreases,
-   * the node was started from an older copy of its disk.
+   * How many times the log has been flushed since it was created. This value is never ahead of the count stored on
+   * disk, so it survives restarts. If it ever decreases, the node was started from an older copy of its disk.
    */
   readonly flushesEver: number;
   /**
@@ -124,8 +127,9 @@ export interface LogStore {
   append(writes: readonly LogWrite[]): Promise<void>;
   /**
    * Returns the durable, untrimmed entries from `fromSlot` through `throughSlot`, in order, skipping empty slots. It
-   * stops once the commands total `maxBytes`, but returns at least one entry. It also stops just before a damaged slot.
-   * If it meets a damaged slot before any entry, it throws `slotUnknown`.
+   * stops before the commands would exceed `maxBytes`, but returns at least one entry. It also stops just before a
+   * damaged slot. If it meets a damaged slot before any entry, it throws `slotUnknown`. So a caller that keeps reading
+   * always finds the damage.
    */
   read(fromSlot: Slot, throughSlot: Slot, maxBytes: number): readonly AcceptedEntry[];
   stats(): LogStoreStats;

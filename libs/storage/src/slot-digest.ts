@@ -67,7 +67,10 @@ export class SlotDigest {
     return slot - firstSlotOf(this.block);
   }
 
-  /** Encodes the digest as bytes. The first 4 bytes are a checksum of the rest. */
+  /**
+   * Encodes the digest as bytes. The first 4 bytes are a checksum of the rest. The `digestSum` in the log's manifest is
+   * the sum of these checksums.
+   */
   encode(): Buffer {
     const bytes = Buffer.alloc(RECORD_BYTES);
     bytes.writeUInt8(VERSION, 4);

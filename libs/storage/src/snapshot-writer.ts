@@ -19,8 +19,8 @@ export interface WriteSnapshotOptions {
   readonly clusterId: string;
   readonly groupId: number;
   /**
-   * The size at which one chunk of the snapshot file ends and the next begins. Default 1 MiB. The same data written
-   * with another chunk size gets a different snapshot id.
+   * The target size of a chunk of the snapshot file. Default 1 MiB. A chunk ends after the record that takes it to this
+   * size, so it can be larger. The same data written with another chunk size gets a different snapshot id.
    */
   readonly chunkBytes?: number;
   /**

@@ -23,7 +23,8 @@ type Reports = Map<string, WireAttemptReportInput>;
 /**
  * Holds a worker's reports about job attempts until a coordinator acknowledges them. Only the latest report of each
  * attempt is kept, because a report that an attempt ended also says when it started. Reports are sent in numbered
- * batches. After a reconnect, unacknowledged reports are sent again in batches with new numbers.
+ * batches. The numbers keep increasing across sessions. After a reconnect, unacknowledged reports are sent again in
+ * batches with new numbers.
  */
 export class ReportOutbox {
   /** Reports not yet sent, in order. */

@@ -353,8 +353,9 @@ export class WorkerSession {
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    // Choose the coordinator for the next session. Without an error (`cause`), the worker ended the session on purpose,
-    // so reuse the same coordinator. After an error, try the next one.
+    // Choose the coordinator for the next session. Without an error (`cause`), the worker ended the session on purpose.
+    // Reuse the same coordinator then: it is known to answer, whereas the next one may be cut off from the cluster.
+    // After an error, try the next one.
     this.#address = this.#nextAddress ?? (cause === undefined ? address : coordinators.after(address));
     this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);

@@ -18,7 +18,10 @@ const LINE_END = '\r\n';
  */
 export class MemcachedConnection {
   private socket: Socket | undefined;
-  /** The timer that ends the pause after a server failure. Nothing is sent to the server while this field is set. */
+  /**
+   * The timer that ends the pause after a server failure. Nothing is sent to the server while this field is set.
+   * `close` cancels the timer but leaves the field set, so nothing is sent after `close` either.
+   */
   private retryTimer: NodeJS.Timeout | undefined;
   private received: Buffer = Buffer.alloc(0);
   /** Callbacks of pending reads, in request order, which is also the order of the replies. */
