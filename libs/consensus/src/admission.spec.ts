@@ -66,6 +66,20 @@ describe('admission', () => {
     expect(solo.status.role).toBe('candidate');
   });
 
+  it('takes no vote from a node that reuses a node id until the membership change is in the log (P11)', () => {
+    const solo = new Solo();
+    solo.reply('c2');
+    const { version, members } = solo.status.set;
+    const successor = { storageId: 'second-disk' };
+    const laterMembers = members.map((member) => (member.nodeId === 'c2' ? { ...member, ...successor } : member));
+    solo.receive('c3', { type: 'members', set: { version: version + 2, members: laterMembers }, isSettled: true });
+
+    solo.receive('c2', poll, successor);
+    expect(solo.status.counters.droppedStorageIdConflict).toBe(0);
+    solo.receive('c2', { type: 'confirmed', ballot: solo.status.ballot, confirmRound: 1 }, successor);
+    expect(solo.status.counters.droppedStorageIdConflict).toBe(1);
+  });
+
   it.each([
     { type: 'prepare' as const, ballot: ballot(5, 'c3'), fromSlot: 1 },
     {
