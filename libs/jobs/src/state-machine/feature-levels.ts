@@ -37,6 +37,10 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'notifications; schedules keep their last result, and may be late; workflows, arrays, resources and constraints',
   },
   { level: 9, starts: 'a large submission goes through the log in slices' },
+  {
+    level: 10,
+    starts: 'scripts, exact values in conditions, clean-up steps, and retrying only what failed in a workflow',
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -94,6 +98,9 @@ const WORKFLOWS_LEVEL = 8;
 /** The feature level from which a large submission may be written to the log as several commands. */
 export const STAGING_LEVEL = 9;
 
+/** The first feature level after version 0.2. It corrects how workflows and arrays are decided, and adds scripts. */
+export const WORKFLOW_CORRECTIONS_LEVEL = 10;
+
 function needsWorkflowsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
   return spec.onFailure !== undefined && needsWorkflowsLevel(spec.onFailure);
@@ -119,4 +126,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 9;
+export const MAX_FEATURE_LEVEL = 10;
