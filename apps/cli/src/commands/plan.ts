@@ -3,9 +3,7 @@ import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
-import { nameOfFile, readText } from '../io/text-file.js';
-import { parseJobFile } from '../job-file/job-file.js';
-import type { JobFile } from '../job-file/job-file.js';
+import { readJobFiles } from '../job-file/read-job-files.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
@@ -57,8 +55,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
 }
 
 async function planFiles(session: CliSession, names: readonly string[]): Promise<readonly PlannedJob[]> {
-  const files: JobFile[] = [];
-  for (const name of names) files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
+  const files = await readJobFiles(session, names);
   for (const { queues, schedules } of files) {
     for (const { queue } of queues) session.note(`queue ${queue} would be set; this plan goes by what it is now`);
     for (const { scheduleId } of schedules) session.note(`schedule ${scheduleId} would be set`);

@@ -1,8 +1,9 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
-import { nameOfFile, readText, sourceText } from '../io/text-file.js';
-import { parseJobFile, type JobFile } from '../job-file/job-file.js';
+import { sourceText } from '../io/text-file.js';
+import type { JobFile } from '../job-file/job-file.js';
+import { readJobFiles } from '../job-file/read-job-files.js';
 import { placeInStep } from '../job-file/steps.js';
 import { keyOptions } from '../job-options/job-options.js';
 import { toJson } from '../output/json.js';
@@ -27,8 +28,7 @@ const MOST_QUOTED = 3;
  * submits all their jobs atomically. The file name `-` means standard input.
  */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
-  const files: JobFile[] = [];
-  for (const name of names) files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
+  const files = await readJobFiles(session, names);
   const key = keyOf(files, names, flags);
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   const jobs = files.flatMap((file) => file.jobs);

@@ -1,10 +1,12 @@
 import type { YamlDocument, YamlPath } from '@synod/config';
+import type { Notices } from './notices.js';
 
 /** A location in a job file, for error messages: `jobs.yaml:7: job 2: exec: env: PORT`. */
 export class FilePlace {
   constructor(
     private readonly file: string,
     private readonly document: YamlDocument,
+    private readonly notices: Notices,
     private readonly path: YamlPath = [],
     private readonly names: readonly string[] = [],
   ) {}
@@ -14,7 +16,7 @@ export class FilePlace {
    * no label.
    */
   at(key: string | number, name = String(key)): FilePlace {
-    const inner = new FilePlace(this.file, this.document, [...this.path, key], this.names);
+    const inner = new FilePlace(this.file, this.document, this.notices, [...this.path, key], this.names);
     return name === '' ? inner : inner.called(name);
   }
 
@@ -30,7 +32,15 @@ export class FilePlace {
 
   /** Returns the same location with an additional label. */
   called(name: string): FilePlace {
-    return new FilePlace(this.file, this.document, this.path, [...this.names, name]);
+    return new FilePlace(this.file, this.document, this.notices, this.path, [...this.names, name]);
+  }
+
+  /**
+   * Records a notice about this location, which is printed on stderr and doesn't stop the submission. `text` continues
+   * a sentence that starts with the location, such as `has retry: 1, which …`.
+   */
+  notice(text: string): void {
+    this.notices.add(this, text);
   }
 
   /** Formats the location. The line number is looked up only here, because most locations are never printed. */

@@ -18,6 +18,7 @@ import {
 import type { Fields } from './fields.js';
 import { FilePlace } from './file-place.js';
 import { bytesOrJson } from './json-text.js';
+import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseQueues } from './queues.js';
@@ -74,6 +75,8 @@ export interface JobFile {
   /** One idempotency key that covers the submission of all jobs in the file. */
   readonly idempotencyKey: string | undefined;
   readonly idempotencyKeyLifetimeMs: number | undefined;
+  /** Lines to print about parts of the file that are valid, but probably don't do what the author expects. */
+  readonly notices: readonly string[];
 }
 
 const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
@@ -89,12 +92,13 @@ export function parseJobFile(text: string, name: string): JobFile {
   const notifications: NotificationOfFile[] = [];
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
+  const notices = new Notices();
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
   refuseTooMany(jobsInJson(text), name);
   for (const document of readYaml(text, name, ['binary'])) {
     const { value } = document;
     if (value === null) continue;
-    const place = new FilePlace(name, document);
+    const place = new FilePlace(name, document, notices);
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
     const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
     const areSteps = isWorkflow(listed);
@@ -133,6 +137,7 @@ export function parseJobFile(text: string, name: string): JobFile {
     notifications,
     jobs,
     places,
+    notices: notices.lines(),
     idempotencyKey: undefined,
     idempotencyKeyLifetimeMs: undefined,
     ...key,
