@@ -36,7 +36,7 @@ const OPTIONS = defineOptions({
       unit: 'jobs',
     }),
     beside: option.string({
-      summary: 'life, sustained: another built checkout of Synod, to be measured beside this one',
+      summary: 'life, sustained, workflow: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     kills: option.integer({

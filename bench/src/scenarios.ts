@@ -7,6 +7,7 @@ import { measureDisaster } from './disaster.js';
 import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
 import { measureLarge } from './large.js';
+import { measureLargeWorkflow } from './large-workflow/large-workflow.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureNotifications } from './notifications.js';
 import { measureOutages } from './outages.js';
@@ -90,6 +91,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'files of 10,000 jobs beside single submissions: what they do to others and to the leader',
     byDefault: false,
     measure: measureLarge,
+  },
+  workflow: {
+    summary: 'a workflow of 10,000 steps through every call that carries it: the longest turn of the event loop',
+    byDefault: false,
+    measure: measureLargeWorkflow,
   },
   failover: {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',
