@@ -174,11 +174,11 @@ function stepJobReader(defaults: SpecDefaults): StepJobReader {
 }
 
 /**
- * Validates a workflow's steps in advance, one at a time. The generator yields after each step, so that the caller can
- * let other work run. Run it before converting a large workflow's spec: the conversion then doesn't block the event
- * loop for long.
+ * Validates a workflow's steps in advance. The generator yields the number of steps that it has just worked on, so that
+ * the caller can let other work run. Run it before converting a large workflow's spec with the same `defaults`: the
+ * conversion then doesn't block the event loop for long, and reports the problems that were found here.
  */
-export function readStepsAhead(wire: WireJobSpec, defaults: SpecDefaults): Generator<void> {
+export function readStepsAhead(wire: WireJobSpec, defaults = CLUSTER_DEFAULTS): Generator<number, void> {
   return readEachStep(wire, stepJobReader(defaults));
 }
 

@@ -1,9 +1,28 @@
-import type { JobSpec } from '@synod/jobs';
-import { jobSpec, writeOne } from '@synod/jobs';
+import type { JobSpec, Step } from '@synod/jobs';
+import { jobSpec, LONG_LIST_ITEMS, stepList, writeOne } from '@synod/jobs';
+
+// Measuring thousands of steps takes long, and every limit check and every page of a list asks again. Specs are
+// immutable, so the sizes of workflows are cached.
+const workflowSizes = new WeakMap<JobSpec, number>();
+const stepBounds = new WeakMap<readonly Step[], number>();
 
 /** The size of a spec in the log, in bytes. */
 export function specBytes(spec: JobSpec): number {
-  return Buffer.byteLength(JSON.stringify(spec.task.kind === 'workflow' ? writeOne(jobSpec, spec) : spec));
+  if (spec.task.kind !== 'workflow') return Buffer.byteLength(JSON.stringify(spec));
+  const bytes = workflowSizes.get(spec) ?? Buffer.byteLength(JSON.stringify(writeOne(jobSpec, spec)));
+  workflowSizes.set(spec, bytes);
+  return bytes;
+}
+
+/**
+ * Does the slow parts of measuring a workflow with these steps, whose results are cached. Yields the number of steps
+ * after each part, to let the caller run other work.
+ */
+export function* measureStepsAhead(steps: readonly Step[]): Generator<number, void> {
+  boundOfSteps(steps);
+  yield steps.length;
+  if (steps.length >= LONG_LIST_ITEMS) writeOne(stepList, steps);
+  yield steps.length;
 }
 
 /** The most bytes that one UTF-16 code unit can take in JSON (an escape such as \\u0000). */
@@ -15,7 +34,15 @@ const PUNCTUATION_BYTES = 6;
 
 /** An upper bound for {@link specBytes} that is computed without encoding the spec. */
 export function specBytesBound(spec: JobSpec): number {
-  return boundOf(spec) - savedBytes(spec);
+  const { task } = spec;
+  if (task.kind !== 'workflow') return boundOf(spec) - savedBytes(spec);
+  return boundOf({ ...spec, task: { ...task, steps: [] } }) + boundOfSteps(task.steps);
+}
+
+function boundOfSteps(steps: readonly Step[]): number {
+  const bytes = stepBounds.get(steps) ?? boundOf(steps);
+  stepBounds.set(steps, bytes);
+  return bytes;
 }
 
 /**

@@ -40,6 +40,12 @@ export class Violations {
     else this.#found.push({ field: pathOf(prefix, field), description });
   }
 
+  /** Adds the violations of a nested message that was checked separately. `prefix` is the path of that message. */
+  addAll(prefix: string, nested: Violations): void {
+    for (const { field, description } of nested.#found) this.add(prefix, field, description);
+    this.#omitted += nested.#omitted;
+  }
+
   /** Throws `invalidRequest` if any violation was added. */
   throwIfAny(): void {
     if (this.#found.length === 0) return;

@@ -1,7 +1,7 @@
 import { stepsOf, withoutSecrets } from '@synod/jobs';
 import { loadWire } from '@synod/wire';
 import type { WireJobSpecInput, WireStepInput } from '@synod/wire';
-import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
+import { jobSpecFromWire, jobSpecToWire, readStepsAhead } from './job-spec.js';
 import { hasMasks, withKeptSecrets } from './kept-secrets.js';
 
 const codec = loadWire().messages.JobSpec;
@@ -47,4 +47,30 @@ it('a workflow that was read and is set again keeps the secrets of its steps', (
   const shown = received(jobSpecToWire(withoutSecrets(spec)));
   expect(hasMasks(shown)).toBe(true);
   expect(jobSpecFromWire(withKeptSecrets(shown, spec))).toEqual(spec);
+});
+
+describe('a workflow whose steps were read ahead', () => {
+  const chain = Array.from({ length: 600 }, (_, at) => (at === 0 ? {} : after(`s${at - 1}`)));
+
+  function outcomeOf(wire: ReturnType<typeof received>): unknown {
+    try {
+      return jobSpecFromWire(wire);
+    } catch (error) {
+      return (error as Error).message;
+    }
+  }
+
+  it.each<[string, WireJobSpecInput]>([
+    ['is valid', flow(...chain)],
+    ['begins with an invalid step', flow({ job: {} }, ...chain.slice(1))],
+    ['has more problems than an error lists', flow(...chain.map(() => ({ job: {} })))],
+    ['has a cycle', flow(after('s599'), ...chain.slice(1))],
+  ])('and that %s has the same outcome, and no step is read again', (_what, spec) => {
+    const wire = received(spec);
+    expect([...readStepsAhead(wire)].length).toBeGreaterThanOrEqual(chain.length);
+    const readSteps = jest.fn();
+    Object.defineProperty(wire.workflow, 'steps', { get: readSteps });
+    expect(outcomeOf(wire)).toEqual(outcomeOf(received(spec)));
+    expect(readSteps).not.toHaveBeenCalled();
+  });
 });

@@ -10,6 +10,7 @@ import {
   STEPS_MAX,
 } from '@synod/wire';
 import { integer, messageReader } from './reader.js';
+import { measureStepsAhead } from './spec-bytes.js';
 import { pathOf, shown, Violations } from './violations.js';
 
 /**
@@ -42,34 +43,54 @@ export function readWorkflowTask(
   violations: Violations,
   readJob: StepJobReader,
 ): WorkflowTask {
-  const at = pathOf(prefix, 'workflow');
-  const given = wire.workflow?.steps ?? [];
-  if (given.length === 0) violations.add(at, 'steps', 'is empty: give at least one');
-  const wires = violations.messages(at, 'steps', given, STEPS_MAX) as readonly WireStep[];
-  const reader = inQueueOf(wire, readJob);
-  const steps = wires.flatMap(
-    (step, index) => readAhead.get(step) ?? readStep(step, `${at}.steps[${index}]`, violations, reader) ?? [],
-  );
-  if (!violations.any) checkNames(steps, at, violations);
-  if (!violations.any) checkCycles(steps, at, violations);
-  return { kind: 'workflow', steps };
+  const read = readAhead.get(wire) ?? readAtOnce(wire, readJob);
+  violations.addAll(pathOf(prefix, 'workflow'), read.violations);
+  return { kind: 'workflow', steps: read.steps };
 }
 
-const readAhead = new WeakMap<WireStep, Step>();
+interface ReadSteps {
+  readonly steps: readonly Step[];
+  /** The problems of the steps. Their paths are relative to the workflow. */
+  readonly violations: Violations;
+}
+
+const readAhead = new WeakMap<WireJobSpec, ReadSteps>();
 
 /**
- * Parses a workflow's steps ahead of time, so that a later {@link readWorkflowTask} is fast. Yields after each step, to
- * let the caller run other work. Stops at the first invalid step.
+ * Reads a workflow's steps ahead of time, so that a later {@link readWorkflowTask} of the same `wire` is fast. The
+ * generator yields the number of steps that it has just worked on, to let the caller run other work.
  */
-export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<void> {
+export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<number, void> {
+  const read = yield* readSteps(wire, readJob);
+  readAhead.set(wire, read);
+  if (!read.violations.any) yield* measureStepsAhead(read.steps);
+}
+
+function readAtOnce(wire: WireJobSpec, readJob: StepJobReader): ReadSteps {
+  const reading = readSteps(wire, readJob);
+  let progress = reading.next();
+  while (!progress.done) progress = reading.next();
+  return progress.value;
+}
+
+function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number, ReadSteps> {
   const violations = new Violations();
+  const given = wire.workflow?.steps ?? [];
+  if (given.length === 0) violations.add('', 'steps', 'is empty: give at least one');
+  const wires = violations.messages('', 'steps', given, STEPS_MAX) as readonly WireStep[];
   const reader = inQueueOf(wire, readJob);
-  for (const given of wire.workflow?.steps.slice(0, STEPS_MAX) ?? []) {
-    const step = readStep(given, '', violations, reader);
-    if (step === undefined || violations.any) return;
-    readAhead.set(given, step);
-    yield;
+  const steps: Step[] = [];
+  for (const [index, wireStep] of wires.entries()) {
+    const step = readStep(wireStep, `steps[${index}]`, violations, reader);
+    if (step !== undefined) steps.push(step);
+    yield 1;
   }
+  for (const check of [checkNames, checkCycles]) {
+    if (violations.any) break;
+    check(steps, '', violations);
+    yield steps.length;
+  }
+  return { steps, violations };
 }
 
 function inQueueOf({ queue }: WireJobSpec, readJob: StepJobReader): StepJobReader {

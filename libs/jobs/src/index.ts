@@ -162,6 +162,7 @@ export type {
   Alert,
 } from './features/notifications/records.js';
 export { successOwedAfterMs } from './features/schedules/schedule.js';
+export { LONG_LIST_ITEMS } from './record-declarations/records.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,
@@ -204,6 +205,6 @@ export {
   withResources,
 } from './features/placement/resources.js';
 export type { Resources } from './features/placement/resources.js';
-export { jobSpec } from './features/jobs/job.js';
+export { jobSpec, stepList } from './features/jobs/job.js';
 export { SpecsHasher } from './features/jobs/specs-hash.js';
 export type { SpecsHash } from './features/jobs/specs-hash.js';

@@ -1,7 +1,7 @@
 import { JobsError } from '../state-machine/jobs-error.js';
 import { count, flag, integer, labels, only, optional, orUndefined, text, texts, word } from './cells.js';
 import { HashLanes } from './hash-lanes.js';
-import { choice, list, record } from './records.js';
+import { choice, encodedOnce, list, LONG_LIST_ITEMS, record } from './records.js';
 import { readAll, readOne, writeOne } from './shape.js';
 import type { Shape } from './shape.js';
 
@@ -105,5 +105,43 @@ describe('a damaged column', () => {
     ['a place too few', orUndefined(text), [['a'], [1]], 2],
   ])('is found when it has %s', (_, shape, column, rows) => {
     expect(problemOf(() => readAll(shape, column, rows))).toBe('recordDamaged');
+  });
+});
+
+describe('a long list that is encoded once', () => {
+  const plain = list(fruit);
+  const fruits = (name: string) => Array.from({ length: LONG_LIST_ITEMS }, (_, weight) => ({ name, weight }));
+
+  function counted() {
+    const write = jest.fn((values: Parameters<typeof plain.write>[0]) => plain.write(values));
+    return { write, shape: encodedOnce({ ...plain, write }) };
+  }
+
+  it('gives the same column as any list, alone, with itself and with another list', () => {
+    const { shape } = counted();
+    const pears = fruits('pear');
+    for (const values of [[pears], [pears, pears], [pears, fruits('plum')], [pears, []], [pears]]) {
+      expect(shape.write(values)).toEqual(plain.write(values));
+    }
+  });
+
+  it('is not encoded again when it is written again', () => {
+    const { shape, write } = counted();
+    const pears = fruits('pear');
+    for (const values of [[pears], [pears], [pears, pears]]) shape.write(values);
+    expect(write).toHaveBeenCalledTimes(1);
+  });
+
+  it('is not encoded at all after it was decoded', () => {
+    const { shape, write } = counted();
+    const column = writeOne(plain, fruits('pear'));
+    expect(writeOne(shape, readOne(shape, column))).toEqual(column);
+    expect(write).not.toHaveBeenCalled();
+  });
+
+  it('keeps its own column when it was decoded together with another list', () => {
+    const { shape } = counted();
+    const read = readAll(shape, plain.write([fruits('pear'), fruits('plum')]), 2);
+    expect(shape.write(read.slice(0, 1))).toEqual(writeOne(plain, fruits('pear')));
   });
 });

@@ -254,3 +254,31 @@ export function hashedOnce<Value extends object>(shape: Shape<Value>): Shape<Val
     },
   };
 }
+
+/** The length from which {@link encodedOnce} caches a list. For a shorter list, the cache would mostly cost memory. */
+export const LONG_LIST_ITEMS = 500;
+
+/**
+ * Caches the encoding of a long immutable list, so that it isn't recomputed whenever the record that contains it is
+ * measured or written. A list that was decoded keeps the column that it came from. The cache applies only when the list
+ * is encoded without other lists, because different lists share their columns.
+ */
+export function encodedOnce<Item>(shape: Shape<readonly Item[]>): Shape<readonly Item[]> {
+  const columns = new WeakMap<readonly Item[], unknown>();
+  return {
+    mix: (lanes, value) => shape.mix(lanes, value),
+    equal: (left, right) => shape.equal(left, right),
+    write(values) {
+      const [first] = values as readonly [readonly Item[]];
+      if (first.length < LONG_LIST_ITEMS || values.some((value) => value !== first)) return shape.write(values);
+      if (!columns.has(first)) columns.set(first, shape.write([first]));
+      return columns.get(first);
+    },
+    read(column, count) {
+      const values = shape.read(column, count);
+      const [first] = values as readonly [readonly Item[]];
+      if (values.length === 1 && first.length >= LONG_LIST_ITEMS) columns.set(first, column);
+      return values;
+    },
+  };
+}

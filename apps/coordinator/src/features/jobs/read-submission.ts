@@ -1,9 +1,10 @@
-import { readStepsAhead, SubmissionReader } from '@synod/contracts';
+import { SubmissionReader } from '@synod/contracts';
 import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
 import { loadWire, messageFields, messageIn, STEPS_MAX } from '@synod/wire';
 import type { WireJobSpec, WireStep } from '@synod/wire';
 import type { Pacer } from '../../kernel/pacing.js';
+import { checkStepsInSlices } from '../workflows/index.js';
 import { MAX_UNSTAGED_JOBS } from './submissions.js';
 
 /** How many jobs are read before yielding to the event loop. Each takes about 10 µs. */
@@ -69,15 +70,6 @@ export async function readSubmission(
     reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
   }
   return reader.finish();
-}
-
-/**
- * Validates a workflow's steps in batches, yielding to the event loop between them. Call this before converting the
- * whole workflow, which would otherwise validate all steps at once and block the event loop.
- */
-export async function checkStepsInSlices(spec: WireJobSpec, defaults: SpecDefaults): Promise<void> {
-  const steps = readStepsAhead(spec, defaults);
-  for (let read = 1; !steps.next().done; read += 1) if (read % SLICE_JOBS === 0) await yieldToEventLoop();
 }
 
 async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {

@@ -4,6 +4,7 @@ import type { Command, CommandReply, JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { timesOfRequest } from './schedule-timing.js';
 import { readableBy } from '../../api/rpc-context.js';
+import { checkStepsInSlices } from '../workflows/index.js';
 
 export interface SetScheduleModules {
   readonly view: JobsView;
@@ -21,16 +22,18 @@ export async function setSchedule(
   request: WireSetScheduleRequest,
 ): Promise<CommandReply> {
   const { spec } = request;
-  if (!spec?.job || !hasMasks(spec.job)) return propose(commandOf(view, request));
+  if (!spec?.job || !hasMasks(spec.job)) return propose(await commandOf(view, request));
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
+  const command = await commandOf(view, { ...request, spec: { ...spec, job } });
   // The new spec contains secrets copied from the existing schedule. `ifRevision` makes the command fail if that
   // schedule has changed since. Otherwise the command could undo someone's concurrent update of a secret.
-  return propose({ ifRevision: kept?.revision ?? 0, ...commandOf(view, { ...request, spec: { ...spec, job } }) });
+  return propose({ ifRevision: kept?.revision ?? 0, ...command });
 }
 
-function commandOf(view: JobsView, request: WireSetScheduleRequest): SetSchedule {
+async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promise<SetSchedule> {
+  if (request.spec?.job?.workflow) await checkStepsInSlices(request.spec.job);
   const query = setScheduleFromWire(request);
   timesOfRequest(query.when);
   return readableBy(view, query.command(formatTiming(query.when.timing)));

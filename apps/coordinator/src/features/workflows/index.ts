@@ -4,6 +4,7 @@ import type { Feature } from '../feature.js';
 import { findingChildren } from './child-reader.js';
 
 export { cancelOfChild, changeOfChild, isChildName, retryOfChild } from './change-children.js';
+export { checkStepsInSlices } from './check-steps.js';
 export { listChildren } from './list-children.js';
 
 /** Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`. */

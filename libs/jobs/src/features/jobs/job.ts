@@ -15,7 +15,7 @@ import {
   texts,
   word,
 } from '../../record-declarations/cells.js';
-import { choice, hashedOnce, list, record } from '../../record-declarations/records.js';
+import { choice, encodedOnce, hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
@@ -272,7 +272,9 @@ const step = record({
 });
 export type Step = ValueOf<typeof step>;
 
-const workflowTask = record({ kind: only('workflow'), steps: hashedOnce(list(step)) });
+export const stepList = hashedOnce(encodedOnce(list(step)));
+
+const workflowTask = record({ kind: only('workflow'), steps: stepList });
 /**
  * A task that consists of one or more steps. Steps may depend on each other, but not in a cycle. Available since
  * feature level 8.

@@ -26,17 +26,19 @@ export function queuesOfSpec(spec: JobSpec): readonly string[] {
 export function graphOf(steps: readonly Step[]): StepGraph {
   const known = graphs.get(steps);
   if (known !== undefined) return known;
-  const indexOf = new Map(steps.map(({ name }, index) => [name, index]));
-  const before = steps.map(({ needs }) =>
-    Object.keys(needs)
-      .flatMap((name) => indexOf.get(name) ?? [])
-      .sort((left, right) => left - right),
-  );
+  const indexOf = new Map<string, number>();
+  for (const [index, { name }] of steps.entries()) indexOf.set(name, index);
+  const before = steps.map(({ needs }) => indexesOf(Object.keys(needs), indexOf));
   const behind = steps.map((): number[] => []);
   for (const [index, needed] of before.entries()) for (const other of needed) behind[other]?.push(index);
   const graph = { indexOf, before, behind };
   graphs.set(steps, graph);
   return graph;
+}
+
+function indexesOf(names: readonly string[], indexOf: StepGraph['indexOf']): number[] {
+  const indexes = names.map((name) => indexOf.get(name)).filter((index) => index !== undefined);
+  return indexes.length > 1 ? indexes.sort((left, right) => left - right) : indexes;
 }
 
 /**
@@ -45,7 +47,8 @@ export function graphOf(steps: readonly Step[]): StepGraph {
  */
 export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, number> {
   const unmet = before.map(({ length }) => length);
-  const stages = new Map(unmet.flatMap((count, index): [number, number][] => (count === 0 ? [[index, 0]] : [])));
+  const stages = new Map<number, number>();
+  for (const [index, count] of unmet.entries()) if (count === 0) stages.set(index, 0);
   // The loop adds steps to `stages`. Those steps are visited too, because a Map's iterator sees new entries.
   for (const [index, stage] of stages) {
     for (const next of behind[index] ?? []) {
