@@ -1,7 +1,7 @@
 import type { ExecTask } from '@synod/jobs';
 import { readExecLimits } from './exec-limits.js';
 import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
-import { base64, inside, messageReader, text } from './reader.js';
+import { base64, inside, messageReader, orNone, text } from './reader.js';
 import type { Rule } from './reader.js';
 import { USER_RULE } from './rules.js';
 import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
@@ -20,7 +20,7 @@ const path =
 
 const readFields = messageReader<ExecTask>('ExecTask', {
   kind: () => 'exec',
-  command: path(text({ ...ANY_TEXT, required: true })),
+  command: path(text(ANY_TEXT)),
   args: readArguments,
   env: (value, violations, prefix, field) => violations.map(prefix, field, value, ENV_MAX, envProblem),
   cwd: path(text(ANY_TEXT)),
@@ -29,15 +29,40 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   limits: inside(readExecLimits),
   secrets: secretFiles(secretVariableProblem),
   secretEnv: secretNames(secretVariableProblem),
+  script: orNone(readScript),
 });
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
   const task = readFields(wire, prefix, violations);
+  if (task.script === undefined) {
+    violations.text(prefix, 'command', task.command, { ...ANY_TEXT, required: true });
+  } else if (task.command !== '') {
+    violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
+  }
   if (task.cwd !== '' && !task.cwd.startsWith('/')) {
     violations.add(prefix, 'cwd', 'is relative: give an absolute path, or none for a directory of the attempt');
   }
   checkNamedValues({ field: 'env', values: task.env, marked: task.secretEnv, files: task.secrets }, prefix, violations);
   return task;
+}
+
+function readScript(value: unknown, violations: Violations, prefix: string, field: string): string {
+  if (value === undefined || value === null || value === '') return '';
+  const problem = scriptProblem(value);
+  if (problem !== undefined) violations.add(prefix, field, problem);
+  return value as string;
+}
+
+function scriptProblem(value: unknown): string | undefined {
+  if (typeof value !== 'string') return `must be text, not ${typeof value}`;
+  if (value.includes('\0')) return 'contains a NUL byte: a script must be text';
+  if (longerThan(value, ARGUMENT_MAX_BYTES)) {
+    return `is longer than ${ARGUMENT_MAX_BYTES} bytes: install it on the workers, and run it as a command`;
+  }
+  if (value.trim() === '') return 'is empty: write the commands to run';
+  return /^\s*#![ \t]*(\r?\n|$)/.test(value)
+    ? 'names no interpreter after #!: write one, such as #!/bin/bash'
+    : undefined;
 }
 
 function readArguments(value: unknown, violations: Violations, prefix: string, field: string): readonly string[] {

@@ -1,5 +1,12 @@
 import type { HandlerTask, JobSpec, Task } from '@synod/jobs';
-import { namesSecrets, CHILD_JOBS_LABEL, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
+import {
+  featureLabels,
+  neededFeatures,
+  namesSecrets,
+  CHILD_JOBS_LABEL,
+  SECRETS_LABEL,
+  SECRETS_LABELS,
+} from '@synod/jobs';
 import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import { constraints, wantedResources } from './demands.js';
@@ -16,6 +23,7 @@ import {
   LOST_AFTER_MIN_MS,
   LOST_ATTEMPTS_DEFAULT,
   LOST_ATTEMPTS_MAX,
+  NEEDS_SCRIPTS_LABEL,
   NEEDS_SECRETS_LABEL,
   ON_FAILURE_ENV_MAX,
   ON_FAILURE_HEADERS_MAX,
@@ -65,8 +73,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
   {
     queue: text(QUEUE_RULE, DEFAULT_QUEUE),
     labels,
-    workerLabels: (value, violations, prefix, field) =>
-      labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
+    workerLabels: (value, violations, prefix, field) => labels(withoutMarkers(value), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: enumValue(executionModes, 'oneLiveHolder'),
     // An unset value becomes 0 here. `readJobSpec` later replaces that 0 with the queue's default.
@@ -115,6 +122,8 @@ export function readJobSpec(
   const onFailure = wire.onFailure ? readOnFailure(wire.onFailure, prefix, violations, defaults) : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
+  const features = neededFeatures(task);
+  if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
   checkTogether(spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
@@ -219,6 +228,12 @@ function checkRoom(violations: Violations, prefix: string, field: string, map: o
     violations.add(prefix, field, `has ${count} entries: at most ${most} here, as one more says which job failed`);
 }
 
+/** Removes the labels that clients add only so that older coordinators reject the job. */
+function withoutMarkers(workerLabels: unknown): unknown {
+  const markers = [NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, NEEDS_SCRIPTS_LABEL];
+  return markers.reduce((rest, marker) => without(marker, rest), workerLabels);
+}
+
 function without<Labels>(name: string, given: Labels): Labels {
   if (typeof given !== 'object' || given === null || !(name in given)) return given;
   return Object.fromEntries(Object.entries(given).filter(([key]) => key !== name)) as Labels;
@@ -237,6 +252,7 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
   if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
   wire.workerLabels = without(CHILD_JOBS_LABEL, wire.workerLabels);
+  for (const label in featureLabels(neededFeatures(task))) wire.workerLabels = without(label, wire.workerLabels);
   if (isPlacementOpen(spec)) wire.placement = undefined;
   if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
   return wire;

@@ -1,5 +1,5 @@
 import type { AttemptRef, NodeRecord, SetWorkerScheduling, WorkerDescription, WorkerRecord } from '@synod/jobs';
-import { offeredResources, offerLabels, CHILD_JOBS_LABEL, visibleLabels } from '@synod/jobs';
+import { featureLabels, offeredResources, offerLabels, CHILD_JOBS_LABEL, visibleLabels } from '@synod/jobs';
 import { writeNode, writeWorker } from '@synod/wire';
 import type {
   WireHello,
@@ -22,6 +22,7 @@ import {
   NODE_TTL_DEFAULT_MS,
   NODE_TTL_MAX_MS,
   NODE_TTL_MIN_MS,
+  WORKER_FEATURES_MAX,
 } from '@synod/wire';
 import { ADDRESS_RULE, HANDLER_RULE, HOST_RULE, NODE_ID_RULE, readLabels, REASON_RULE, VERSION_RULE } from './rules.js';
 import { Violations } from './violations.js';
@@ -33,6 +34,9 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
   const violations = new Violations();
   const handlers = violations.list('hello', 'handlers', hello.handlers, HANDLERS_MAX);
   handlers.forEach((name, index) => violations.text('hello', `handlers[${index}]`, name, HANDLER_RULE));
+  const features = violations
+    .list('hello', 'features', hello.features, WORKER_FEATURES_MAX)
+    .map((name, index) => violations.text('hello', `features[${index}]`, name, HANDLER_RULE));
   const description: WorkerDescription = {
     workerId: violations.text('hello', 'worker_id', hello.workerId, NODE_ID_RULE),
     incarnation: violations.unsigned('hello', 'incarnation', hello.incarnation, 1),
@@ -40,6 +44,7 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
       ...readLabels(violations, 'hello', 'labels', hello.labels),
       ...offerLabels(workerResources(hello.resources, violations, 'hello', 'resources') ?? {}),
       ...(hello.runsParts ? { [CHILD_JOBS_LABEL]: '' } : {}),
+      ...featureLabels(features),
     },
     capacity: violations.integer('hello', 'capacity', hello.capacity, { min: 1, max: CAPACITY_MAX, unit: 'attempts' }),
     runsExec: violations.flag('hello', 'runs_exec', hello.runsExec),

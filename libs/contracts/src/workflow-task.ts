@@ -1,4 +1,4 @@
-import { graphOf, MAX_ITEMS, parseCondition, parseResultPath, stagesOf } from '@synod/jobs';
+import { graphOf, MAX_ITEMS, parseCondition, parseResultPath, stagesOf, visibleLabels } from '@synod/jobs';
 import type { ArraySpec, InnerSpec, JobSpec, Step, WorkflowTask } from '@synod/jobs';
 import type { WireJobSpec, WireStep } from '@synod/wire';
 import {
@@ -238,7 +238,9 @@ export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: str
     ['worker_labels', 'workerLabels'],
   ] as const) {
     if (Object.keys(spec[name]).length === 0) continue;
-    const crowded = steps.find(({ job }) => Object.keys({ ...spec[name], ...job[name] }).length > LABELS_MAX);
+    const crowded = steps.find(
+      ({ job }) => Object.keys({ ...spec[name], ...visibleLabels(job[name]) }).length > LABELS_MAX,
+    );
     if (crowded !== undefined)
       violations.add(prefix, field, `are more than ${LABELS_MAX} with those of step ${crowded.name}: remove some`);
   }

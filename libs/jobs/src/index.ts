@@ -177,6 +177,8 @@ export {
   withoutSecrets,
 } from './features/jobs/secrets.js';
 export { isAuditPage } from './features/access/audit-table.js';
+export { featureLabels, featureOfLabel, neededFeatures } from './features/placement/worker-features.js';
+export type { WorkerFeature } from './features/placement/worker-features.js';
 export { workerFits } from './features/placement/worker-fit.js';
 export type { WorkerNeeds } from './features/placement/worker-fit.js';
 export type { AccessView } from './features/access/access-view.js';

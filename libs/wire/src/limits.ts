@@ -45,6 +45,9 @@ export const GPUS_MAX = 1_024;
  */
 export const NEEDS_PARTS_LABEL = '!parts';
 
+/** Like {@link NEEDS_PARTS_LABEL}, for a job that runs a script. Coordinators of version 0.2 and older reject it. */
+export const NEEDS_SCRIPTS_LABEL = '!scripts';
+
 /**
  * The maximum number of labels in one set. It applies separately to a job's labels, its required worker labels, and a
  * node's labels.
@@ -59,6 +62,8 @@ export const DEFAULT_QUEUE = 'default';
 export const HANDLER_NAME_MAX_CHARACTERS = 128;
 /** The maximum number of handlers that one worker registers. */
 export const HANDLERS_MAX = 1_000;
+/** The maximum number of optional features that one worker lists. */
+export const WORKER_FEATURES_MAX = 64;
 
 /** The maximum length of a worker id or a node id. */
 export const NODE_ID_MAX_CHARACTERS = 128;

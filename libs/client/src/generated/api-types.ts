@@ -277,8 +277,12 @@ export interface ExecLimits {
   readonly policy?: LimitsPolicy;
 }
 
-/** A task that runs a command on a worker agent. The process starts as the leader of its own process group. */
+/**
+ * A task that runs a command or a script on a worker agent. The process starts as the leader of its own process
+ * group.
+ */
 export interface ExecTaskSpec {
+  /** The program to run. Empty if the task has a `script`. */
   readonly command: string;
   readonly args?: readonly string[];
   /**
@@ -307,6 +311,12 @@ export interface ExecTaskSpec {
   readonly secretEnv?: readonly string[];
   /** Marks `stdin` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
   readonly secretStdin?: boolean;
+  /**
+   * The text of a script to run in place of `command`, of less than 128 KiB. It gets `args` as its arguments. If
+   * it begins with `#!`, that line names its interpreter. Otherwise `/bin/sh -e` runs it, which stops at the
+   * first command that fails. The job waits for an agent that supports scripts. Needs feature level 10.
+   */
+  readonly script?: string;
 }
 
 /**

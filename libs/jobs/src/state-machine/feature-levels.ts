@@ -106,11 +106,20 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
   return spec.onFailure !== undefined && needsWorkflowsLevel(spec.onFailure);
 }
 
+/** Whether the job, one of its steps or its `onFailure` job uses something that version 0.2 doesn't know. */
+function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
+  if (task.kind === 'exec' && task.script !== undefined) return true;
+  if (task.kind === 'workflow' && task.steps.some(({ job }) => needsCorrectionsLevel(job))) return true;
+  return onFailure !== undefined && needsCorrectionsLevel(onFailure);
+}
+
 /**
  * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if ('specs' in command && command.specs.some(needsCorrectionsLevel)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (command.type === 'setSchedule' && needsCorrectionsLevel(command.spec.job)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;

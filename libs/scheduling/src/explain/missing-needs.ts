@@ -1,6 +1,14 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
-import { offeredResources, CHILD_JOBS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
+import {
+  featureLabels,
+  neededFeatures,
+  offeredResources,
+  CHILD_JOBS_LABEL,
+  SECRETS_LABEL,
+  visibleLabels,
+  workerFits,
+} from '@synod/jobs';
 import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
 
 /**
@@ -14,7 +22,15 @@ export function missingNeeds(
   const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
-  if (spec.resources !== undefined || spec.constraints !== undefined || CHILD_JOBS_LABEL in workerLabels) {
+  const features = neededFeatures(task);
+  if (!able.some((worker) => workerFits(worker, { task, workerLabels: featureLabels(features) }))) {
+    return {
+      message: `the online workers are too old to support ${features.join(' and ')}`,
+      remedy: `upgrade a worker agent, or start an upgraded one${flagsOf(labelsFor(spec))}`,
+    };
+  }
+  const hasInternalNeeds = features.length > 0 || CHILD_JOBS_LABEL in workerLabels;
+  if (spec.resources !== undefined || spec.constraints !== undefined || hasInternalNeeds) {
     const areOld = CHILD_JOBS_LABEL in workerLabels && able.every(({ labels }) => !(CHILD_JOBS_LABEL in labels));
     return {
       message: `no online worker could hold it: ${rejectionsText(workers, spec)}`,

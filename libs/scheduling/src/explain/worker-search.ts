@@ -1,4 +1,5 @@
 import {
+  featureOfLabel,
   freeAmount,
   hasResources,
   meetsConstraint,
@@ -65,7 +66,7 @@ function eachNeed({ task, queue = '', workerLabels, constraints = [], resources 
     ],
     [`queue ${queue}`, ({ token }) => token === undefined || token.queues.length === 0 || token.queues.includes(queue)],
     ...Object.entries(workerLabels).map(([name, value]): Need => [
-      name === CHILD_JOBS_LABEL ? 'support for workflows and arrays' : `${name}=${value}`,
+      labelText(name, value),
       ({ labels }) => labels[name] === value,
     ]),
     ...constraints.map((text): Need => [text, (worker) => meetsConstraint(worker, text)]),
@@ -74,6 +75,11 @@ function eachNeed({ task, queue = '', workerLabels, constraints = [], resources 
       ({ labels }) => hasResources(labels, { [name]: amount }),
     ]),
   ];
+}
+
+function labelText(name: string, value: string): string {
+  const feature = name === CHILD_JOBS_LABEL ? 'workflows and arrays' : featureOfLabel(name);
+  return feature === undefined ? `${name}=${value}` : `support for ${feature}`;
 }
 
 /** How many more attempts with these resources the worker can hold. */

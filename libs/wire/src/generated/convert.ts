@@ -632,6 +632,7 @@ export interface ReadExecTask {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly secretEnv?: readonly (string)[];
   readonly secretStdin?: boolean;
+  readonly script?: string;
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -644,6 +645,7 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (isFilled(wire.secrets)) read.secrets = wire.secrets;
   if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
   if (wire.secretStdin) read.secretStdin = wire.secretStdin;
+  if (wire.script) read.script = wire.script;
   return read;
 }
 
@@ -1902,6 +1904,7 @@ export interface GivenExecTask {
   readonly secrets?: Readonly<Record<string, string>> | undefined;
   readonly secretEnv?: readonly (string)[] | undefined;
   readonly secretStdin?: boolean | undefined;
+  readonly script?: string | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -1916,6 +1919,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     secrets: given.secrets,
     secretEnv: given.secretEnv,
     secretStdin: given.secretStdin,
+    script: given.script,
   };
 }
 

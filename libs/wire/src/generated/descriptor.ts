@@ -1051,6 +1051,10 @@ const schema: unknown = {
                 "secretStdin": {
                   "type": "bool",
                   "id": 10
+                },
+                "script": {
+                  "type": "string",
+                  "id": 11
                 }
               }
             },
@@ -2995,6 +2999,11 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "double",
                   "id": 15
+                },
+                "features": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 16
                 }
               }
             },

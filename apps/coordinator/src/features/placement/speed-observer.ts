@@ -74,7 +74,7 @@ function durationOf({ attempts }: JobRecord, number: number): number | undefined
 function taskKeyOf({ queue, task }: JobSpec): string {
   switch (task.kind) {
     case 'exec':
-      return `${queue} exec ${task.command}`;
+      return `${queue} exec ${task.script === undefined ? task.command : 'script'}`;
     case 'handler':
       return `${queue} handler ${task.handler}`;
     default:

@@ -31,7 +31,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
 /** Returns the text that a search covers. It contains no field that can be marked as secret. */
 function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
   const parts = [firing?.scheduleId ?? '', ...Object.values(labels)];
-  if (task.kind === 'exec') parts.push([task.command, ...task.args].join(' '));
+  if (task.kind === 'exec') parts.push([task.script ?? task.command, ...task.args].join(' '));
   if (task.kind === 'handler') parts.push(task.handler);
   if (task.kind === 'http') parts.push(task.url);
   return parts.join('\n');

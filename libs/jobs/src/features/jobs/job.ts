@@ -93,6 +93,8 @@ const execTask = record({
    */
   secretEnv: added(secretMark(texts)),
   secretStdin: added(secretMark(only(true))),
+  /** The text of a script that runs in place of `command`, which is then empty. Available since feature level 10. */
+  script: added(text),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;

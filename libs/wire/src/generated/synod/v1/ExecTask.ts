@@ -13,6 +13,7 @@ export interface ExecTask {
   'secrets'?: ({[key: string]: string}) | undefined;
   'secretEnv'?: readonly (string)[] | undefined;
   'secretStdin'?: (boolean) | undefined;
+  'script'?: (string) | undefined;
 }
 
 export interface ExecTask__Output {
@@ -26,4 +27,5 @@ export interface ExecTask__Output {
   'secrets': ({[key: string]: string});
   'secretEnv': (string)[];
   'secretStdin': (boolean);
+  'script': (string);
 }

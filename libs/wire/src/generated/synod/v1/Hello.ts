@@ -19,6 +19,7 @@ export interface Hello {
   'servedBase'?: (number | string | Long) | undefined;
   'runsParts'?: (boolean) | undefined;
   'resources'?: ({[key: string]: number | string}) | undefined;
+  'features'?: readonly (string)[] | undefined;
 }
 
 export interface Hello__Output {
@@ -37,4 +38,5 @@ export interface Hello__Output {
   'servedBase': (string);
   'runsParts': (boolean);
   'resources': ({[key: string]: number});
+  'features': (string)[];
 }

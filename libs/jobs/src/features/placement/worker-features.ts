@@ -1,0 +1,31 @@
+import type { Task } from '../jobs/job.js';
+
+// A worker lists the features that it supports when it connects, and a job that needs a feature runs only on such a
+// worker. Both sides are stored as internal labels, which users can neither set nor see. Labels exist at every feature
+// level, so a worker that connected before the level rose need not reconnect, and everything that matches jobs with
+// workers respects them.
+
+type Labels = Readonly<Record<string, string>>;
+
+/**
+ * The features that older workers lack, by the name that workers send in `Hello.features`. To add one, list it here,
+ * return it from {@link neededFeatures}, and have the workers that support it send its name.
+ */
+export type WorkerFeature = 'scripts';
+
+const FEATURE_PREFIX = '!supports.';
+
+/** Returns the features that a worker must support to run this task. */
+export function neededFeatures(task: Task): readonly WorkerFeature[] {
+  return task.kind === 'exec' && task.script !== undefined ? ['scripts'] : [];
+}
+
+/** Returns the labels of a worker that supports these features, which are also the labels that a job requires. */
+export function featureLabels(features: readonly string[]): Labels {
+  return Object.fromEntries(features.map((feature) => [FEATURE_PREFIX + feature, '']));
+}
+
+/** Returns the feature that a label stands for, or undefined for any other label. */
+export function featureOfLabel(label: string): string | undefined {
+  return label.startsWith(FEATURE_PREFIX) ? label.slice(FEATURE_PREFIX.length) : undefined;
+}
