@@ -10,6 +10,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import protobuf from 'protobufjs';
+import { addedFieldsModule } from './lib/added-fields.mjs';
 import { clientTypesModule } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
 import { formatted } from './lib/formatted.mjs';
@@ -139,6 +140,7 @@ try {
   writeFileSync(join(fresh, 'convert.ts'), convertersModule(root));
   writeFileSync(join(fresh, 'comments.ts'), commentsModule());
   writeFileSync(join(fresh, 'file_descriptors.ts'), fileDescriptorsModule());
+  writeFileSync(join(fresh, 'added_fields.ts'), addedFieldsModule());
   rmSync(wireDir, { recursive: true, force: true });
   renameSync(fresh, wireDir);
 } finally {

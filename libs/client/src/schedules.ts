@@ -1,4 +1,4 @@
-import { callUnary } from '@synod/rpc';
+import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import {
   readCalendarRow,
   readTriggerScheduleResponse,
@@ -53,7 +53,8 @@ export class Schedules {
     const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
     const { revision, change } = await this.calls.change(
-      ({ schedules }, once) => callUnary(schedules, 'setSchedule', request, once),
+      ({ schedules }, once) =>
+        callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
       options,
     );
     return { revision: Number(revision), change };

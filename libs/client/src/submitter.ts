@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { decodeStatus } from '@synod/rpc';
-import { SUBMIT_MAX_JOBS } from '@synod/wire';
+import { callUnary, decodeStatus } from '@synod/rpc';
+import { addedFieldsIn, SUBMIT_MAX_JOBS } from '@synod/wire';
 import type {
   WireJobSpecInput,
   WireSubmissionAnswer,
@@ -82,6 +82,11 @@ interface Batch {
   readonly requestId: string;
   readonly idempotencyKey: string;
   readonly units: readonly Unit[];
+  /**
+   * False if a job uses a field that version 0.2 doesn't have. An older coordinator would ignore that field in a stream,
+   * so the batch is sent as a call of its own, which such a coordinator refuses.
+   */
+  readonly isStreamed: boolean;
 }
 
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
@@ -179,16 +184,34 @@ export class Submitter {
       this.inFlight.set(batch.requestId, batch);
       batches.push(batch);
     }
-    this.write(batches);
+    this.start(batches);
   }
 
-  /** Writes batches to the stream, packing as many into each message as `MAX_BUNDLE_BYTES` allows. */
+  /** Sends batches for the first time. */
+  private start(batches: readonly Batch[]): void {
+    this.write(batches);
+    for (const batch of batches) if (!batch.isStreamed) void this.call(batch);
+  }
+
+  /** Submits a batch outside the stream, with retries of its own. */
+  private async call(batch: Batch): Promise<void> {
+    const request = submissionOf(batch, this.submittedBy);
+    try {
+      const { jobIds } = await this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
+      this.accepted(batch, jobIds);
+    } catch (error) {
+      this.rejected(batch, toClientError(error));
+    }
+  }
+
+  /** Writes the streamed batches, packing as many into each message as `MAX_BUNDLE_BYTES` allows. */
   private write(batches: Iterable<Batch>): void {
     const { stream } = this;
     if (stream === undefined) return;
     let submissions: WireSubmissionInput[] = [];
     let bytes = 0;
     for (const batch of batches) {
+      if (!batch.isStreamed) continue;
       const size = batch.units.reduce((sum, unit) => sum + unit.bytes, 0);
       if (submissions.length > 0 && bytes + size > MAX_BUNDLE_BYTES) {
         stream.write({ submissions });
@@ -216,7 +239,8 @@ export class Submitter {
   private batchOf(units: readonly Unit[]): Batch {
     const requestId = String(this.nextRequest);
     this.nextRequest += 1;
-    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units };
+    const isStreamed = units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
+    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed };
   }
 
   private open(): Stream {
@@ -255,9 +279,13 @@ export class Submitter {
     this.calls.answered();
     const batch = this.inFlight.get(requestId);
     if (batch === undefined) return;
-    if (error) return this.refused(batch, toClientError(decodeStatus(error)));
+    if (error) this.refused(batch, toClientError(decodeStatus(error)));
+    else this.accepted(batch, jobIds);
+  }
+
+  private accepted(batch: Batch, jobIds: readonly string[]): void {
+    if (!this.inFlight.delete(batch.requestId)) return;
     this.outage.reset();
-    this.inFlight.delete(requestId);
     let from = 0;
     for (const unit of batch.units) {
       const ids = batch.units.length === 1 ? jobIds : jobIds.slice(from, from + unit.specs.length);
@@ -276,8 +304,13 @@ export class Submitter {
       });
       return;
     }
-    this.inFlight.delete(batch.requestId);
-    if (fault.code === 'invalidArgument' && batch.units.length > 1) this.sendApart(batch);
+    this.rejected(batch, fault);
+  }
+
+  private rejected(batch: Batch, fault: SynodClientError): void {
+    if (!this.inFlight.delete(batch.requestId)) return;
+    const isAboutAJob = fault.code === 'invalidArgument' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW';
+    if (isAboutAJob && batch.units.length > 1) this.sendApart(batch);
     else for (const unit of batch.units) this.fail(unit, fault);
     this.proceed();
   }
@@ -290,7 +323,7 @@ export class Submitter {
     for (const unit of batch.units) {
       const single = this.batchOf([unit]);
       this.inFlight.set(single.requestId, single);
-      this.write([single]);
+      this.start([single]);
     }
   }
 

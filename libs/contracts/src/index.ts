@@ -75,6 +75,7 @@ export {
   pauseScheduleFromWire,
   previewScheduleFromWire,
   scheduleIdFromWire,
+  scheduleSpecToWire,
   scheduleToWire,
   setScheduleFromWire,
   timingToWire,

@@ -28,6 +28,7 @@ import { rpcError, unavailable } from './rpc-error.js';
 import { channelCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toRpcError } from './status-details.js';
+import { strictWhenNeeded } from './strict-calls.js';
 
 export interface ConnectOptions {
   /**
@@ -87,7 +88,11 @@ export function connect<C extends Client>(
     limitWaitForConnection(() => client.getChannel().getTarget()),
   ];
   const credentials = new HandshakeLimitedCredentials(channelCredentials(address, security));
-  const client: C = new service(address, credentials, { ...channelOptions, interceptors });
+  const client: C = new service(address, credentials, {
+    ...channelOptions,
+    interceptors,
+    callInvocationTransformer: strictWhenNeeded(interceptors),
+  });
   return client;
 }
 

@@ -11,6 +11,13 @@ export { AddressRotation, backoffMs, withFailover } from './failover.js';
 export type { FailoverTime } from './failover.js';
 export { bidi, clientStream, encodedUnary, serverStream, unary, unimplemented } from './handlers.js';
 export type { AnyHandler, Handlers, ServiceConstructor, UnaryHandler } from './handlers.js';
+export {
+  ALL_FIELDS,
+  droppedFields,
+  fieldsUnknownTo,
+  KNOWN_FIELDS_HEADER,
+  knownFieldsMetadata,
+} from './known-fields.js';
 export { callOnOwnConnection } from './own-connection.js';
 export {
   failedPrecondition,

@@ -23,6 +23,7 @@ import { serverCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toGrpcHandler } from './server-methods.js';
 import type { MethodSettings } from './server-methods.js';
+import { strictGuard, strictPathOf } from './strict-calls.js';
 
 export interface RpcServerOptions {
   readonly security: RpcSecurity;
@@ -98,10 +99,16 @@ class GrpcServer implements RpcServer {
       const { path, originalName } = method;
       const handler = byName[originalName ?? name];
       if (handler === undefined) throw new TypeError(`no handler for ${path}`);
-      if (handler.kind === 'unary' && handler.takesBytes === true)
-        definition[name] = { ...method, requestDeserialize: (bytes) => bytes };
-      const call = toGrpcHandler(path, handler, { describe, logger, failed, guard: guard?.(path) });
-      if (call !== undefined) implementation[name] = call;
+      const takesBytes = handler.kind === 'unary' && handler.takesBytes === true;
+      const served = takesBytes ? { ...method, requestDeserialize: (bytes: Buffer) => bytes } : method;
+      const serve = (key: string, at: string, callGuard: CallGuard | undefined): void => {
+        definition[key] = { ...served, path: at };
+        const call = toGrpcHandler(path, handler, { describe, logger, failed, guard: callGuard });
+        if (call !== undefined) implementation[key] = call;
+      };
+      const accessGuard = guard?.(path);
+      serve(name, path, accessGuard);
+      if (!method.requestStream) serve(`${name}Strict`, strictPathOf(path), strictGuard(accessGuard));
     }
     this.#server.addService(definition, implementation);
     return this;

@@ -1,3 +1,4 @@
+export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageFields, messageIn } from './message-fields.js';

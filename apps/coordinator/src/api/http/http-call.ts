@@ -1,7 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 import type { FastifyRequest } from 'fastify';
-import { CallContext, peerIdentity } from '@synod/rpc';
+import { ALL_FIELDS, CallContext, KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
 
 /**
  * How long a request may wait for a leader by default. Handlers give up slightly earlier, to have time to report why.
@@ -30,6 +30,8 @@ export function httpCall(
 ): CallContext {
   const deadline = new Date(Date.now() + timeoutMsOf(headers['prefer']));
   const metadata = new Metadata();
+  // JSON keeps the fields that a client doesn't know, so an HTTP request that lacks a field is meant to remove it.
+  metadata.set(KNOWN_FIELDS_HEADER, ALL_FIELDS);
   const authorization = headers.authorization || bearerIn(headers.cookie, cookieName);
   // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
   if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));

@@ -26,6 +26,7 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { calendar } from './calendar.js';
+import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { setSchedule } from './set-schedule.js';
@@ -69,6 +70,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       },
       handler: unary(async (request, call) => {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
+        await refuseDroppedFields({ view, readPoint }, request, call);
         const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
         const { revision, change: what } = expectReply(reply, 'scheduleChanged');
         return { revision, change: what };

@@ -1,0 +1,39 @@
+import { scheduleSpecToWire } from '@synod/contracts';
+import type { JobsView } from '@synod/jobs';
+import { droppedFields, failedPrecondition, fieldsUnknownTo, KNOWN_FIELDS_HEADER } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireSetScheduleRequest } from '@synod/wire';
+import { checkSpec } from '../../api/access/caller.js';
+import { timingOfRecord } from './schedule-timing.js';
+
+interface Modules {
+  readonly view: JobsView;
+  /** Resolves once `view` includes every write that was acknowledged before the call. */
+  readonly readPoint: () => Promise<unknown>;
+}
+
+/**
+ * Rejects with `CLIENT_TOO_OLD` if the request would remove fields from a schedule that the caller doesn't know. An
+ * older client loses such fields when it reads the schedule, and its user can't see that they are gone.
+ */
+export async function refuseDroppedFields(
+  { view, readPoint }: Modules,
+  { scheduleId, spec: replacement }: WireSetScheduleRequest,
+  call: CallContext,
+): Promise<void> {
+  const unknown = fieldsUnknownTo(call, 'ScheduleSpec');
+  if (unknown.length === 0 || replacement === null) return;
+  await readPoint();
+  const spec = view.schedule(scheduleId)?.spec;
+  if (spec === undefined) return;
+  const stored = scheduleSpecToWire(spec, timingOfRecord(spec.timing));
+  const dropped = droppedFields(unknown, 'ScheduleSpec', { stored, replacement });
+  if (dropped.length === 0) return;
+  // The message describes the stored schedule, so the caller must be allowed to see that schedule.
+  checkSpec(call, spec.job);
+  throw failedPrecondition(
+    'CLIENT_TOO_OLD',
+    `Schedule ${scheduleId} uses ${dropped.join(', ')}, which this client doesn't know and would remove. Nothing was ` +
+      `changed: upgrade the client. Your own gRPC client can send the header "${KNOWN_FIELDS_HEADER}: ${dropped.join(',')}".`,
+  );
+}

@@ -1,0 +1,36 @@
+/**
+ * Keeps an older client from dropping new fields when it reads a definition, edits it and writes it back (ADR 0025).
+ * Such a write looks like one that removes the fields on purpose, so a client says in a header which fields it knows.
+ */
+import { Metadata } from '@grpc/grpc-js';
+import { addedFieldsIn, addedFieldsOf } from '@synod/wire';
+import type { CallContext } from './call-context.js';
+import { fieldsInHeader } from './strict-calls.js';
+
+export const KNOWN_FIELDS_HEADER = 'synod-known-fields';
+
+/** The header value of a caller that sees every field, whatever its version. */
+export const ALL_FIELDS = '*';
+
+/** Returns the metadata for a call that replaces a stored message of this type, such as `ScheduleSpec`. */
+export function knownFieldsMetadata(message: string): Metadata {
+  const metadata = new Metadata();
+  metadata.set(KNOWN_FIELDS_HEADER, addedFieldsOf(message).join(','));
+  return metadata;
+}
+
+/** Returns the fields that a message of this type can hold, and that the caller doesn't say it knows. */
+export function fieldsUnknownTo(call: Pick<CallContext, 'metadata'>, message: string): string[] {
+  const known = fieldsInHeader(call, KNOWN_FIELDS_HEADER);
+  return known.includes(ALL_FIELDS) ? [] : addedFieldsOf(message).filter((name) => !known.includes(name));
+}
+
+/** Returns those of `fields` that are set somewhere in `stored`, and nowhere in its replacement. */
+export function droppedFields(
+  fields: readonly string[],
+  message: string,
+  { stored, replacement }: { readonly stored: object; readonly replacement: object },
+): string[] {
+  const kept = addedFieldsIn(message, replacement);
+  return addedFieldsIn(message, stored).filter((name) => fields.includes(name) && !kept.includes(name));
+}

@@ -1,0 +1,98 @@
+/**
+ * Keeps an older server from ignoring a request's new fields, as protobuf would (ADR 0025).
+ *
+ * A request that sets a field added after version 0.2 goes to the method's strict path, and names those fields in a
+ * header. Version 0.2 has no such path and answers UNIMPLEMENTED. Later versions refuse the call unless they know every
+ * named field. All other requests go to the usual path.
+ */
+import { InterceptingCall, status } from '@grpc/grpc-js';
+import type { ClientOptions, Interceptor } from '@grpc/grpc-js';
+import { addedFieldsIn, isAddedField, methodShape } from '@synod/wire';
+import type { CallGuard } from './admission.js';
+import { withHeader } from './bearer.js';
+import type { CallContext } from './call-context.js';
+import { failedPrecondition } from './rpc-error.js';
+import type { RpcError } from './rpc-error.js';
+import { toGrpcStatus } from './status-details.js';
+
+const USED_FIELDS_HEADER = 'synod-used-fields';
+
+/**
+ * The services whose calls are never strict. Their messages must get through to an older coordinator during an upgrade,
+ * and their new fields are optional offers, such as a worker's capabilities, or wait for a feature level.
+ */
+const LENIENT_SERVICES: ReadonlySet<string> = new Set(['AgentService', 'PaxosService']);
+
+/** Returns the strict path of a method, such as `/synod.v1.JobService/SubmitJobStrict`. */
+export function strictPathOf(path: string): string {
+  return `${path}Strict`;
+}
+
+/** Returns the names in a header that holds a comma-separated list of fields. */
+export function fieldsInHeader({ metadata }: Pick<CallContext, 'metadata'>, header: string): string[] {
+  const names = metadata.get(header).flatMap((value) => value.toString().split(','));
+  return names.map((name) => name.trim()).filter((name) => name !== '');
+}
+
+/** Extends a method's guard for its strict path: a call that uses a field unknown to this server is refused. */
+export function strictGuard(guard: CallGuard | undefined): CallGuard {
+  return (call) => {
+    const unknown = fieldsInHeader(call, USED_FIELDS_HEADER).filter((name) => !isAddedField(name));
+    if (unknown.length > 0) throw serverTooOld(unknown);
+    return guard?.(call);
+  };
+}
+
+/**
+ * Creates the client hook that sends requests with new fields to the strict path. `interceptors` are the client's own.
+ * A stream of requests is never strict, because its path is chosen before its messages are known.
+ */
+export function strictWhenNeeded(
+  interceptors: readonly Interceptor[],
+): NonNullable<ClientOptions['callInvocationTransformer']> {
+  return (call) => {
+    const { methodDefinition: method, callOptions } = call;
+    const request: unknown = call.argument;
+    const message = requestTypeAt(method.path);
+    if (message === undefined || typeof request !== 'object' || request === null) return call;
+    const fields = addedFieldsIn(message, request);
+    if (fields.length === 0) return call;
+    const strict = [withHeader(USED_FIELDS_HEADER, fields.join(',')), explainUnimplemented(fields)];
+    return {
+      ...call,
+      // The interceptors add headers, and the caller may use its metadata again for another request.
+      metadata: call.metadata.clone(),
+      methodDefinition: { ...method, path: strictPathOf(method.path) },
+      // In grpc-js, the interceptors of a call replace those of its client.
+      callOptions: { ...callOptions, interceptors: [...interceptors, ...strict] },
+    };
+  };
+}
+
+/** Returns the name of the request message of the method at `path`, or undefined if its calls are never strict. */
+function requestTypeAt(path: string): string | undefined {
+  const [, service, method] = /^\/synod\.v1\.(\w+)\/(\w+)$/.exec(path) ?? [];
+  if (service === undefined || method === undefined || LENIENT_SERVICES.has(service)) return undefined;
+  return methodShape(service, method).request;
+}
+
+/** Turns the UNIMPLEMENTED with which version 0.2 answers a strict call into the refusal that later versions send. */
+function explainUnimplemented(fields: readonly string[]): Interceptor {
+  return (options, nextCall) =>
+    new InterceptingCall(nextCall(options), {
+      start: (metadata, _listener, next) => {
+        next(metadata, {
+          onReceiveStatus: (received, passOn) => {
+            passOn(received.code === status.UNIMPLEMENTED ? toGrpcStatus(serverTooOld(fields).facts) : received);
+          },
+        });
+      },
+    });
+}
+
+function serverTooOld(fields: readonly string[]): RpcError {
+  return failedPrecondition(
+    'FEATURE_LEVEL_TOO_LOW',
+    `This coordinator is too old to support ${fields.join(', ')}, and has done nothing: upgrade all coordinators first.`,
+  );
+}
