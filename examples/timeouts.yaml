@@ -8,13 +8,15 @@ labels: { example: stubborn }
 exec: 'echo x >> "$OUT/hangs"; sleep 600'
 timeout: 500ms
 killGrace: 100ms
-retry: { maxAttempts: 2, initial: 100ms }
+retries: 1
+retry: { initial: 100ms }
 labels: { example: hangs }
 ---
 exec: 'echo x >> "$OUT/hangs-once"; sleep 600'
 timeout: 500ms
 killGrace: 100ms
-retry: { maxAttempts: 2, initial: 100ms, notRetriedErrors: [timedOut] }
+retries: 1
+retry: { initial: 100ms, notRetriedErrors: [timedOut] }
 labels: { example: hangs-once }
 ---
 # A job that hasn't started by `expiresAt` never starts.

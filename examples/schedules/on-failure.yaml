@@ -4,5 +4,6 @@ schedules:
     cron: '@yearly'
     job:
       exec: 'echo x >> "$OUT/failing"; exit 3'
-      retry: { maxAttempts: 2, initial: 100ms }
+      retries: 1
+      retry: { initial: 100ms }
       onFailure: { exec: 'echo $SYNOD_FAILED_JOB_ID > "$OUT/told"' }

@@ -10,7 +10,8 @@ schedules:
       sleep:
         needs: [print-date]
         exec: sleep 0.2
-        retry: { maxAttempts: 4, backoff: fixed, initial: 5m }
+        retries: 3
+        retry: { backoff: fixed, initial: 5m }
       templated:
         needs: [print-date]
         # Prints the run's nominal date, and the date a week later.

@@ -2,5 +2,6 @@
 jobs:
   flaky:
     exec: test "$SYNOD_ATTEMPT" -ge 3
-    retry: { maxAttempts: 10, backoff: exponential, initial: 50ms, max: 1m }
+    retries: 9
+    retry: { backoff: exponential, initial: 50ms, max: 1m }
   next: { needs: [flaky], exec: echo through }

@@ -38,7 +38,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     ['synod plan --resource gpu=1 --array 100 -- ./train.sh', 'show how many array tasks would start at once'],
   ]);
   command.action(async (words: string[], flags: SubmitFlags) => {
-    const files = filesOf(words, flags);
+    const files = filesOf(session, words, flags);
     if (files !== undefined && Object.keys(flags).some((flag) => flag !== 'file')) {
       throw new UsageError(
         { code: 'invalidCombination', option: '--file' },

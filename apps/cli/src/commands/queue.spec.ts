@@ -171,7 +171,7 @@ describe('a job file', () => {
       '---',
       'exec: echo 1',
       'delay: 5s',
-      'retry: 3',
+      'retries: 2',
       '---',
       'jobs:',
       '  - exec: echo 2',

@@ -6,6 +6,7 @@ import { withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
+import { refuseFolderAsCommand } from '../job-file/folder.js';
 import { execSpec } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
@@ -50,6 +51,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (words: string[], flags: JobFlags & HttpFlags & { readonly stdin?: boolean }) => {
     refuseDataFile(words);
+    refuseFolderAsCommand(session, words);
     const request = await httpSpec(session, words, flags);
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;
     session.exitStatus = await new JobRun(session).run(request ?? execSpec(words, flags, stdin), keyOptions(flags));

@@ -164,7 +164,7 @@ describe('a file with schedules', () => {
         '    timeZone: Europe/Berlin',
         '    dst: both',
         '    catchUp: all',
-        '    job: { exec: [backup, --all], retry: 3 }',
+        '    job: { exec: [backup, --all], retries: 2 }',
         '  other: { <<: *nightly, paused: true, from: 2026-12-01T00:00:00Z }',
         '  often: { every: 90s, offset: 1s, jitter: 2s, overlap: allowAll, window: 1h, job: { http: "http://x/y" } }',
       ].join('\n'),

@@ -3,6 +3,7 @@ import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
+import { refuseFolderAsCommand } from '../job-file/folder.js';
 import { FILE_NAME } from '../job-file/job-file.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
@@ -66,7 +67,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     ],
   ]);
   command.action(async (words: string[], flags: SubmitFlags) => {
-    const files = filesOf(words, flags);
+    const files = filesOf(session, words, flags);
     if (files === undefined) return submitOne(session, await specOf(session, words, flags), flags);
     if (Object.keys(flags).some((flag) => !FLAGS_OF_FILES.includes(flag)))
       throw conflict('--file', 'says everything about its jobs: only --wait and --idempotency-key go with it');
@@ -75,9 +76,16 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
 }
 
 /** Returns the job files named on the command line, or undefined if the arguments are a command to run. */
-export function filesOf(words: readonly string[], { file, handler }: SubmitFlags): readonly string[] | undefined {
+export function filesOf(
+  session: CliSession,
+  words: readonly string[],
+  { file, handler }: SubmitFlags,
+): readonly string[] | undefined {
   const [first = ''] = words;
-  if (file === undefined && handler === undefined && !FILE_NAME.test(first)) refuseDataFile(words);
+  if (file === undefined && handler === undefined && !FILE_NAME.test(first)) {
+    refuseDataFile(words);
+    refuseFolderAsCommand(session, words);
+  }
   if (file === undefined && (handler !== undefined || !FILE_NAME.test(first))) return undefined;
   const stray = words.find((word) => !FILE_NAME.test(word));
   if (stray === undefined) return file === undefined ? words : [file, ...words];

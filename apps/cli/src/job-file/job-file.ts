@@ -1,12 +1,10 @@
-import type { JobOptions, JobSpec, RetryPolicy } from '@synod/client';
+import type { JobOptions, JobSpec } from '@synod/client';
 import { readYaml } from '@synod/config';
 import { SUBMIT_MAX_JOBS } from '@synod/wire';
 import {
   duration,
   flag,
-  integer,
   isFields,
-  isNumber,
   keysOf,
   malformed,
   messageOf,
@@ -17,12 +15,14 @@ import {
 } from './fields.js';
 import type { Fields } from './fields.js';
 import { FilePlace } from './file-place.js';
+import { refuseKeysOfJobs } from './foreign-keys.js';
 import { bytesOrJson } from './json-text.js';
 import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
+import { parseRetries } from './retries.js';
 import { parseSchedules } from './schedules.js';
 import type { ScheduleOfFile } from './schedules.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
@@ -39,6 +39,7 @@ const JOB_KEYS: readonly string[] = [
   'handler',
   'payload',
   'secretPayload',
+  'retries',
   ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
   'jobs',
   ...STEP_KEYS,
@@ -102,6 +103,7 @@ export function parseJobFile(text: string, name: string): JobFile {
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
     const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
     const areSteps = isWorkflow(listed);
+    if (isWhole) refuseKeysOfJobs(value, place);
     if (isWhole) refuseUnknown(value, [...WHOLE_KEYS, ...KEY_FIELDS, ...(areSteps ? WORKFLOW_KEYS : [])], place);
     if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
       if (key !== undefined)
@@ -172,9 +174,9 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
  * is stored as a label on the job, except for workflow steps.
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
-  const { exec: _exec, http: _http, handler: _handler, ...options } = job;
-  const own = { placementOptions, retry: retryOf, onFailure: parseJob, ...DEMAND_READERS };
-  const read = messageOf<JobOptions>('JobSpec', options, place, own);
+  const { exec: _exec, http: _http, handler: _handler, retry: _retry, ...options } = job;
+  const own = { placementOptions, onFailure: parseJob, ...DEMAND_READERS };
+  const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
   if (job['name'] === undefined) return read;
   return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };
 }
@@ -194,14 +196,6 @@ function parseTask(job: Fields, place: FilePlace): JobSpec {
   }
   if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
   return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
-}
-
-/** Parses `retry`, which is either the maximum number of attempts or a full policy. */
-function retryOf(value: unknown, place: FilePlace): RetryPolicy {
-  if (isNumber(value)) return { maxAttempts: integer(value, place) };
-  if (!isFields(value)) throw malformed(place, 'needs a mapping');
-  refuseUnknown(value, keysOf('RetryPolicy'), place);
-  return messageOf('RetryPolicy', value, place);
 }
 
 function refuseTooMany(count: number, name: string): void {

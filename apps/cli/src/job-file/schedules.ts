@@ -14,6 +14,7 @@ import {
   type Reader,
 } from './fields.js';
 import type { FilePlace } from './file-place.js';
+import { refuseKeysOfJobs } from './foreign-keys.js';
 
 /** A schedule defined in a job file. */
 export interface ScheduleOfFile {
@@ -65,6 +66,7 @@ export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: J
 /** Parses the definition of one schedule. */
 export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReader): ScheduleDefinition {
   if (!isFields(fields)) throw malformed(at, 'needs a mapping');
+  refuseKeysOfJobs(fields, at);
   refuseUnknown(fields, KEYS, at);
   const { job, jobs, timing, ...rules } = fields;
   if (job === undefined && jobs === undefined) throw malformed(at, 'has no job: say what it runs');

@@ -1,36 +1,19 @@
-import type { ArraySpec, JobSpec, NeededEnd, Resources, StepSpec, WorkflowTaskSpec } from '@synod/client';
+import type { JobSpec, NeededEnd, Resources, StepSpec, WorkflowTaskSpec } from '@synod/client';
 import { Literal } from '@synod/config';
 import { STEPS_MAX } from '@synod/wire';
 import { parseAmount } from '../job-options/array-and-resource-options.js';
 import { plainName } from '../text/field-names.js';
-import {
-  flag,
-  isFields,
-  keysOf,
-  malformed,
-  messageOf,
-  parsed,
-  refuseUnknown,
-  scalar,
-  textMap,
-  wholeNumber,
-} from './fields.js';
+import { parseArray } from './arrays.js';
+import { flag, isFields, malformed, parsed, scalar, textMap } from './fields.js';
 import type { Fields, Reader } from './fields.js';
 import type { FilePlace } from './file-place.js';
+import { refuseForeignKeys } from './foreign-keys.js';
 import { jsonText } from './json-text.js';
 import type { JobReader } from './schedules.js';
 
 const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
 const TASK_KEYS: readonly string[] = ['exec', 'http', 'handler', 'jobs'];
-
-/** Keys from other workflow systems, each with the equivalent to suggest in the error message. */
-const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
-  [/^(after|depends|depends_on|dependsOn|dependencies|requires)$/, 'needs: [extract]'],
-  [/^(withItems|withParam|for_each|matrix)$/, 'forEach: [a, b], or forEach: extract.files'],
-  [/^if$/, 'when: extract.rows > 0'],
-  [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
-];
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
@@ -124,12 +107,9 @@ function filled(value: unknown, place: FilePlace): string {
  * `depends_on`, or a key that only workflow steps may have.
  */
 export function refuseMisplaced(job: Fields, place: FilePlace): void {
-  for (const key of Object.keys(job)) {
-    const [, here] = FOREIGN_KEYS.find(([keys]) => keys.test(key)) ?? [];
-    if (here !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: write ${here}`);
-    if (ORDER_KEYS.includes(key))
-      throw malformed(place.at(key, ''), `has the key ${key}, which is for the steps under jobs:`);
-  }
+  refuseForeignKeys(job, place);
+  const key = Object.keys(job).find((name) => ORDER_KEYS.includes(name));
+  if (key !== undefined) throw malformed(place.at(key, ''), `has the key ${key}, which is for the steps under jobs:`);
 }
 
 /**
@@ -147,11 +127,7 @@ export const DEMAND_READERS: Readonly<Record<string, Reader>> = {
   broadcast: flag,
   waitForWorker: flag,
   constraints: (value, place) => [value].flat().map((text) => scalar(text, place)),
-  array(value, place): ArraySpec {
-    if (!isFields(value)) return { size: wholeNumber(value, place) };
-    refuseUnknown(value, keysOf('ArraySpec'), place);
-    return messageOf('ArraySpec', value, place);
-  },
+  array: parseArray,
   resources: parseResources,
 };
 

@@ -4,6 +4,7 @@ import { ARRAY_MAX_SIZE } from '@synod/wire';
 import { Option } from 'commander';
 import type { Command } from 'commander';
 import { checked, flagParser, InvalidValue } from '../flags/flags.js';
+import { parseIndexes, UnsupportedIndexes } from './array-indexes.js';
 import { parseSize } from './limit-options.js';
 
 /**
@@ -11,7 +12,7 @@ import { parseSize } from './limit-options.js';
  * other flags that {@link addDemandFlags} adds are job fields already.
  */
 export interface DemandFlags {
-  readonly array?: number;
+  readonly array?: ArraySpec;
   readonly maxRunning?: number;
   readonly maxFailed?: number;
   readonly broadcast?: boolean;
@@ -25,8 +26,8 @@ export function addDemandFlags(command: Command): void {
   const options = [
     new Option(
       '--array <size>',
-      'run the job as an array of this many tasks, with $SYNOD_ARRAY_INDEX counting from 0',
-    ).argParser(checked('--array', indexes)),
+      'run the job as an array of this many tasks, with $SYNOD_ARRAY_INDEX counting from 0; also a range from 0, such as 0-14, or 0-99%10 to run 10 at once',
+    ).argParser(parseArrayFlag),
     new Option('--broadcast', 'run the job once on every matching worker'),
     new Option(
       '--max-running <count>',
@@ -48,15 +49,30 @@ export function addDemandFlags(command: Command): void {
   for (const flag of options) command.addOption(flag.helpGroup('Arrays and resources:'));
 }
 
+function parseArrayFlag(text: string): ArraySpec {
+  try {
+    return parseIndexes(text, 'flag') ?? { size: checked('--array', indexes)(text) ?? 1 };
+  } catch (error) {
+    if (!(error instanceof UnsupportedIndexes)) throw error;
+    throw new UsageError({ code: 'invalidValue', option: '--array' }, `--array ${text} ${error.message}`);
+  }
+}
+
 /** Converts the array and constraint flags to job options. @throws UsageError */
-export function demandOptions({ array: size, maxRunning, maxFailed, broadcast, constraint }: DemandFlags): JobOptions {
+export function demandOptions({ array: given, maxRunning, maxFailed, broadcast, constraint }: DemandFlags): JobOptions {
+  if (maxRunning !== undefined && maxRunning !== (given?.maxRunning ?? maxRunning)) {
+    throw new UsageError(
+      { code: 'invalidCombination', option: '--max-running' },
+      `--array says %${given?.maxRunning} and --max-running says ${maxRunning}: give one of them`,
+    );
+  }
   const array: ArraySpec = {
-    ...(size && { size }),
+    ...given,
     ...(maxRunning && { maxRunning }),
     ...(maxFailed && { maxFailed }),
   };
   const isArray = Object.keys(array).length > 0;
-  if (isArray && size === undefined && !broadcast) {
+  if (isArray && given === undefined && !broadcast) {
     throw new UsageError(
       { code: 'invalidCombination', option: '--array' },
       '--max-running and --max-failed need --array or --broadcast',
