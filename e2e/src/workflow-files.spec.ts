@@ -178,6 +178,7 @@ it('secrets of a step are in no spec and no result that is read', async () => {
     .step('never', { exec }, { needs: { a: 'failed' } });
   const { jobId } = await client.submit(flow.job());
   expect(await flow.result(client, jobId, 'a')).toBe('[synod:secret]');
+  expect((await client.wait(jobId)).parts?.steps[0]?.warning).toContain('a secret was masked');
   expect(JSON.stringify([await client.wait(jobId), await listed({ parent: jobId })])).not.toContain('sesame');
 });
 

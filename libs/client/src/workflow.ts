@@ -25,12 +25,19 @@ type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []
 
 type ResultPath<Results, Wanted> = { [Name in Names<Results>]: PathsTo<Wanted, Results[Name], Name> }[Names<Results>];
 
+type Comparison<Results> =
+  | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
+  | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
+
 /** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
 export interface StepOptions<Results> {
   readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
+  /** Comparisons, combined with `and`, `or`, `not` and parentheses. Only a leading comparison is type-checked. */
   readonly when?:
-    | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
-    | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
+    | Comparison<Results>
+    | `${Comparison<Results>} ${'and' | 'or'} ${string}`
+    | `not ${string}`
+    | `${'not' | ''}(${string}`;
   /**
    * Runs the step's job once for each item of a list. Give the list itself, or the path to a list in an earlier step's
    * result. Items that aren't strings are passed to the job as JSON.
@@ -108,5 +115,9 @@ function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: Pl
   if (forEach === undefined) return step;
   if (typeof forEach === 'string') return { ...step, forEach };
   if (forEach.length === 0) throw invalid('forEach', `of ${name} is empty: leave the step out`);
-  return { ...step, items: forEach.map((item) => (typeof item === 'string' ? item : JSON.stringify(item))) };
+  return { ...step, items: forEach.map(itemText) };
+}
+
+function itemText(item: unknown): string {
+  return typeof item === 'string' || typeof item === 'bigint' ? String(item) : JSON.stringify(item);
 }

@@ -1,4 +1,4 @@
-import { graphOf, ChildStates, stagesOf } from '@synod/jobs';
+import { graphOf, ChildStates, resultWarning, stagesOf } from '@synod/jobs';
 import type { ChildrenRecord, Step } from '@synod/jobs';
 import { ENUM_NAMES } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
@@ -17,9 +17,11 @@ export function childrenToWire(parts: ChildrenRecord, steps: readonly Step[] | u
 function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly Step[]): WireStepStatusInput[] {
   const stages = stagesOf(graphOf(steps));
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
-  return steps.map(({ name, needs }, index) => {
-    const { jobId, reason } = notes.get(index) ?? {};
-    return { name, state: ENUM_NAMES.PartState[states.get(index)], needs, stage: stages.get(index), jobId, reason };
+  return steps.map((step, index) => {
+    const { name, needs } = step;
+    const { jobId, reason, result = '' } = notes.get(index) ?? {};
+    const state = ENUM_NAMES.PartState[states.get(index)];
+    return { name, state, needs, stage: stages.get(index), jobId, reason, warning: resultWarning(step, result) };
   });
 }
 

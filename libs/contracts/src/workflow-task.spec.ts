@@ -21,7 +21,9 @@ it.each<[string, WireJobSpecInput]>([
   ['is there twice', flow({}, { name: 's0' })],
   ['steps[0].name', flow({ name: 'a.b' })],
   ['succeeded, failed or finished', flow({}, { needs: { s0: 'done' } })],
-  ['one comparison', flow({}, { when: 's0 == 1 && s0 == 2' })],
+  ['write "and"', flow({}, { when: 's0 == 1 && s0 == 2' })],
+  ['"s8", which is no step', flow({}, { when: 's0 == 1 or not (s8 == 2)' })],
+  ['shorten it to 2048', flow({}, { when: `s0 == ${'x'.repeat(2_048)}` })],
   ['do not nest', flow({ job: flow({}) })],
   ['is empty', flow()],
   ['give it to its steps', { ...flow({}), retry: {} }],
@@ -34,6 +36,11 @@ it.each<[string, WireJobSpecInput]>([
   ['must be like', { ...job, constraints: ['os ~ linux'] }],
 ])('a submission is refused: %s', (why, spec) => {
   expect(() => read(spec)).toThrow(why);
+});
+
+it('a step depends on every step that its condition reads', () => {
+  const steps = stepsOf(read(flow({}, {}, { when: 's0.rows > 0 and not s1.dry == true', needs: { s1: 'finished' } })));
+  expect(steps[2]?.needs).toEqual({ s0: 'succeeded', s1: 'finished' });
 });
 
 it('a chain of 10,000 steps is taken, and one more is not', () => {

@@ -1,4 +1,13 @@
-import { graphOf, MAX_ITEMS, parseCondition, parseResultPath, stagesOf, visibleLabels } from '@synod/jobs';
+import {
+  comparisonsOf,
+  graphOf,
+  MAX_CONDITION_CHARACTERS,
+  MAX_ITEMS,
+  parseCondition,
+  parseResultPath,
+  stagesOf,
+  visibleLabels,
+} from '@synod/jobs';
 import type { ArraySpec, InnerSpec, JobSpec, Step, WorkflowTask } from '@synod/jobs';
 import type { WireJobSpec, WireStep } from '@synod/wire';
 import {
@@ -25,7 +34,8 @@ const NAME_RULE = {
   form: 'a letter or digit, then letters, digits, "_" or "-"',
   required: true,
 };
-const EXPRESSION_RULE = { maxCharacters: 256 };
+const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
+const PATH_RULE = { maxCharacters: 256 };
 const NEEDED_ENDS: readonly string[] = ['succeeded', 'failed', 'finished'];
 const MAX_SHOWN_STEPS = 10;
 
@@ -99,8 +109,8 @@ function inQueueOf({ queue }: WireJobSpec, readJob: StepJobReader): StepJobReade
 
 function readStep(wire: WireStep, prefix: string, violations: Violations, readJob: StepJobReader): Step | undefined {
   const name = violations.text(prefix, 'name', wire.name, NAME_RULE);
-  const when = violations.text(prefix, 'when', wire.when, EXPRESSION_RULE);
-  const forEach = violations.text(prefix, 'for_each', wire.forEach, EXPRESSION_RULE);
+  const when = violations.text(prefix, 'when', wire.when, CONDITION_RULE);
+  const forEach = violations.text(prefix, 'for_each', wire.forEach, PATH_RULE);
   const items = violations
     .list(prefix, 'items', wire.items, MAX_ITEMS)
     .map((item, index) => violations.text(prefix, `items[${index}]`, item, { maxCharacters: RESULT_MAX_BYTES }));
@@ -132,22 +142,22 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
 
 /** A step implicitly depends on the steps whose results its `when` and `forEach` expressions read. */
 function impliedNeeds(when: string, forEach: string, prefix: string, violations: Violations): Step['needs'] {
-  const most = EXPRESSION_RULE.maxCharacters;
-  const condition = parseCondition(when.slice(0, most));
-  const path = parseResultPath(forEach.slice(0, most));
-  if (when !== '' && condition === undefined) {
-    violations.add(
-      prefix,
-      'when',
-      `must be one comparison such as "extract.rows > 0" or "flip == heads", not ${shown(when)}`,
-    );
-  }
-  if (forEach !== '' && path === undefined) {
+  const needed = [...stepsInCondition(when, prefix, violations)];
+  const path = parseResultPath(forEach.slice(0, PATH_RULE.maxCharacters));
+  if (path !== undefined) needed.push(path.step);
+  else if (forEach !== '') {
     violations.add(prefix, 'for_each', `must name a result, such as "extract.files", not ${shown(forEach)}`);
   }
-  return Object.fromEntries(
-    [condition, path].flatMap((read) => (read === undefined ? [] : [[read.step, 'succeeded']])),
-  );
+  return Object.fromEntries(needed.map((step) => [step, 'succeeded']));
+}
+
+function stepsInCondition(when: string, prefix: string, violations: Violations): readonly string[] {
+  // A condition that is too long has been reported already.
+  if (when === '' || when.length > CONDITION_RULE.maxCharacters) return [];
+  const condition = parseCondition(when);
+  if (condition.kind !== 'invalid') return comparisonsOf(condition).map(({ step }) => step);
+  violations.add(prefix, 'when', condition.problem);
+  return [];
 }
 
 function checkNames(steps: readonly Step[], prefix: string, violations: Violations): void {

@@ -1,7 +1,7 @@
 import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
-import { progressText } from '../output/child-jobs-text.js';
+import { progressText, stepWarnings } from '../output/child-jobs-text.js';
 import { graphSvg } from '../output/graph-svg.js';
 import { graphText } from '../output/graph-text.js';
 import type { CliSession } from '../session/session.js';
@@ -34,9 +34,10 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
         );
       }
       if (flags.svg) return session.print(graphSvg(parts.steps));
+      const warnings = stepWarnings(parts).map((warning) => `warning: ${warning}\n`);
       await session.show(
         { jobId, state, ...parts },
-        ({ steps }) => `${graphText(steps, session.paint)}${state}: ${progressText(parts)}\n`,
+        ({ steps }) => `${graphText(steps, session.paint)}${warnings.join('')}${state}: ${progressText(parts)}\n`,
       );
     }),
   );

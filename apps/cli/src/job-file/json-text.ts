@@ -4,6 +4,7 @@ import type { FilePlace } from './file-place.js';
 
 /** Matches a number in JSON syntax. */
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/i;
+const HEX_OR_OCTAL = /^0(?:x[\da-fA-F]+|o[0-7]+)$/;
 
 /**
  * Converts a payload or body in a job file to bytes. Text and binary values are used as they are. Anything else becomes
@@ -29,6 +30,7 @@ export function jsonText(value: unknown, place: FilePlace): string {
  */
 function literalText({ text, value }: Literal, place: FilePlace): string {
   if (NUMBER.test(text)) return text;
+  if (HEX_OR_OCTAL.test(text)) return BigInt(text).toString();
   const isClear = typeof value === 'boolean' || (Number.isFinite(value) && !/^(?:\+|[-]?0\d)/.test(text));
   if (isClear) return JSON.stringify(value);
   throw malformed(place, `has the number ${text}: put it in quotes if it is a text`);

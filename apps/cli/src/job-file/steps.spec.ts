@@ -24,6 +24,14 @@ it.each(['after', 'depends_on', 'dependencies'])('%s is refused with its line an
   );
 });
 
+it.each([
+  ['[1.10, 007, 1e3, true, 1234567890123456789]', ['1.10', '007', '1e3', 'true', '1234567890123456789']],
+  ['[{id: 1234567890123456789, version: 3.10}]', ['{"id":1234567890123456789,"version":3.10}']],
+  ['[[0x112210f47de98115, "007"]]', ['[1234567890123456789,"007"]']],
+])('the items %s keep their digits', (list, items) => {
+  expect(read(`jobs: {a: {exec: a, forEach: ${list}}}`).jobs[0]?.workflow?.steps[0]?.items).toEqual(items);
+});
+
 it('a validation error in a step is reported with its line', () => {
   const placeOf = placesOf([read('jobs:\n  a: {exec: a}\n  b:\n    exec: b\n    forEach: a b')]);
   expect(placeOf('specs[0].workflow.steps[1].for_each')).toBe('f.yaml:5: step b: forEach');

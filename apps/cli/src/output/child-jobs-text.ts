@@ -2,6 +2,7 @@ import type { Job, Parts } from '@synod/client';
 import { resourcesText } from './resources-text.js';
 
 const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
+const MAX_WARNINGS = 10;
 
 /** Returns a job's display name: `PARENT.NAME` for a workflow step or array task, and otherwise the job's id. */
 export function jobName({ jobId, parent, part }: Job): string {
@@ -18,6 +19,14 @@ export function progressText(parts: Parts): string {
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 
+/** Returns the warnings about a workflow's steps, such as a result that was handed on with a secret masked in it. */
+export function stepWarnings(parts: Parts | undefined): string[] {
+  const warned = parts?.steps.filter(({ warning }) => warning !== '') ?? [];
+  const lines = warned.slice(0, MAX_WARNINGS).map(({ name, warning }) => `step ${name}: ${warning}`);
+  const moreCount = warned.length - lines.length;
+  return moreCount === 0 ? lines : [...lines, `${moreCount} more steps have warnings; --output json lists them`];
+}
+
 /**
  * Returns the label and value of each line that `synod job show` prints about child jobs, resources and constraints.
  */
@@ -28,6 +37,7 @@ export function childJobLines(job: Job): [string, string][] {
     ['child jobs', parts === undefined ? '' : `${progressText(parts)}; see: synod jobs --parent ${job.jobId}`],
     ['failure', parts?.failure ?? ''],
     ['failed', parts?.failedIndexes ?? ''],
+    ...stepWarnings(parts).map((warning): [string, string] => ['warning', warning]),
     ['resources', resourcesText(spec.resources)],
     ['constraint', spec.constraints?.join('; ') ?? ''],
   ];

@@ -2,7 +2,7 @@ import type { StepStatus } from '@synod/client';
 import { graphSvg } from './graph-svg.js';
 import { graphText } from './graph-text.js';
 
-const plain = { jobId: '', reason: '' };
+const plain = { warning: '', jobId: '', reason: '' };
 const DIAMOND: readonly StepStatus[] = [
   { ...plain, name: 'd', stage: 2, state: 'waiting', needs: { b: 'finished', c: 'succeeded' } },
   { ...plain, name: 'a', stage: 0, state: 'succeeded', needs: {} },

@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import type { Job } from '@synod/client';
 import { EXIT } from '../errors/failure.js';
+import { stepWarnings } from '../output/child-jobs-text.js';
 import { failureTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
 
@@ -55,6 +56,7 @@ function outcomeOf(job: Job): JobOutcome {
 export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
   const { status, line } = outcomeOf(job);
   const message = job.attempts.at(-1)?.message ?? '';
+  for (const warning of stepWarnings(job.parts)) session.note(`warning: job ${job.jobId}, ${warning}`);
   if (line !== undefined) session.note(line);
   else if (missesOutput && message !== '') session.note(`job ${job.jobId}: ${message}`);
   return status;

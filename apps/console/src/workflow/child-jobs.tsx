@@ -73,6 +73,13 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
           Failed indexes: <code>{failedIndexes}</code>
         </p>
       )}
+      {steps
+        .filter(({ warning }) => warning)
+        .map(({ name, warning }) => (
+          <p key={name} class="note warn">
+            Step <strong>{name}</strong>: {warning}.
+          </p>
+        ))}
       {steps.length > 0 && <Graph jobId={jobId} steps={steps} />}
     </Card>
   );

@@ -659,8 +659,9 @@ export interface StepSpec {
    */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
   /**
-   * A condition on an earlier step's result. It is a single comparison, such as `extract.rows > 0`, where
-   * `extract` is a step's name. This step is skipped if the condition is false.
+   * A condition on an earlier step's result. It is a comparison, such as `extract.rows > 0`, where `extract` is a
+   * step's name. Comparisons can be combined with `and`, `or`, `not` and parentheses. This step is skipped if the
+   * condition is false.
    */
   readonly when?: string;
   /**
@@ -1570,6 +1571,11 @@ export interface StepStatus {
   readonly jobId: string;
   /** Why the step didn't succeed. */
   readonly reason: string;
+  /**
+   * Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP
+   * response was truncated.
+   */
+  readonly warning: string;
 }
 
 /**

@@ -32,9 +32,11 @@ export interface HandlerContext {
   readonly spec: JobSpec;
   /**
    * If the job is a workflow step: the results of the earlier successful steps, by step name. JSON results are parsed,
-   * and other results stay strings.
+   * and other results stay strings. Parsing rounds numbers of more than 15 digits; `resultTexts` has all digits.
    */
   readonly results: Readonly<Record<string, unknown>>;
+  /** The same results as `results`, unparsed: exactly the text that each earlier step produced. */
+  readonly resultTexts: Readonly<Record<string, string>>;
   /** This task's zero-based index, if the job is one task of an array job, a `forEach` step or a broadcast. */
   readonly arrayIndex: number | undefined;
   readonly arraySize: number | undefined;
@@ -117,9 +119,13 @@ export class HeldAttempt implements HandlerContext {
 
   get results(): HandlerContext['results'] {
     this.earlier ??= Object.fromEntries(
-      Object.entries(this.assignment.part?.results ?? {}).map(([name, text]) => [name, resultValue(text)]),
+      Object.entries(this.resultTexts).map(([name, text]) => [name, resultValue(text)]),
     );
     return this.earlier;
+  }
+
+  get resultTexts(): HandlerContext['resultTexts'] {
+    return this.assignment.part?.results ?? {};
   }
 
   get arrayIndex(): number | undefined {

@@ -12,6 +12,7 @@ function context(payload: string | Uint8Array): HandlerContext {
     spec: { handler: { handler: 'work' } },
     signal: new AbortController().signal,
     results: {},
+    resultTexts: {},
     arrayIndex: undefined,
     arraySize: undefined,
     item: undefined,

@@ -86,6 +86,10 @@ class CheckedContext<Payload> implements TypedContext<Payload> {
     return this.context.results;
   }
 
+  get resultTexts(): HandlerContext['resultTexts'] {
+    return this.context.resultTexts;
+  }
+
   get arrayIndex(): HandlerContext['arrayIndex'] {
     return this.context.arrayIndex;
   }

@@ -2,6 +2,7 @@ import type { Command } from './commands.js';
 import { isNotificationCommand } from '../features/notifications/commands.js';
 import type { JobSpec } from '../features/jobs/job.js';
 import { isParent } from '../features/workflows/children-entry.js';
+import { isSimpleCondition } from '../features/workflows/conditions.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
 
 /**
@@ -109,6 +110,7 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 /** Whether the job, one of its steps or its `onFailure` job uses something that version 0.2 doesn't know. */
 function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
+  if (task.kind === 'workflow' && task.steps.some(({ when }) => when && !isSimpleCondition(when))) return true;
   if (task.kind === 'workflow' && task.steps.some(({ job }) => needsCorrectionsLevel(job))) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
 }

@@ -884,6 +884,7 @@ export interface ReadStepStatus {
   readonly stage: number;
   readonly jobId: string;
   readonly reason: string;
+  readonly warning: string;
 }
 
 export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
@@ -894,6 +895,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     stage: wire.stage,
     jobId: wire.jobId,
     reason: wire.reason,
+    warning: wire.warning,
   };
 }
 
@@ -2541,6 +2543,7 @@ export interface GivenStepStatus {
   readonly stage?: number | undefined;
   readonly jobId?: string | undefined;
   readonly reason?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
@@ -2551,6 +2554,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     stage: given.stage,
     jobId: given.jobId,
     reason: given.reason,
+    warning: given.warning,
   };
 }
 

@@ -1873,6 +1873,10 @@ const schema: unknown = {
                 "reason": {
                   "type": "string",
                   "id": 6
+                },
+                "warning": {
+                  "type": "string",
+                  "id": 7
                 }
               }
             },

@@ -1,5 +1,5 @@
-import { COMPARISON_SIGNS, isOrdering, literalOf, signHolds } from '../placement/comparison.js';
-import { plainText } from './result-values.js';
+import { COMPARISON_SIGNS, isOrdering, literalOf } from '../placement/comparison.js';
+import { isDecimal } from './decimals.js';
 
 /** A step and a path into the step's result, such as `extract.files`. */
 export interface ResultPath {
@@ -8,13 +8,25 @@ export interface ResultPath {
 }
 
 /** A comparison of a step's result with a literal, such as `extract.rows > 0`. */
-export interface Condition extends ResultPath {
+export interface Comparison extends ResultPath {
+  readonly kind: 'comparison';
   readonly sign: string;
   readonly literal: string;
+  readonly isQuoted: boolean;
+  /** The comparison as it was written. */
+  readonly text: string;
 }
 
-const CONDITION = new RegExp(`^([\\w.-]+) *(${COMPARISON_SIGNS})(.+)$`);
-const NUMBER = /^-?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/i;
+/** A parsed `when`. */
+export type Condition =
+  | Comparison
+  | { readonly kind: 'not'; readonly operand: Condition }
+  | { readonly kind: 'and' | 'or'; readonly operands: readonly Condition[] };
+
+/** The longest `when` that clusters below feature level 10 accept. */
+const MAX_SIMPLE_CHARACTERS = 256;
+
+const COMPARISON = new RegExp(`^([\\w.-]+) *(${COMPARISON_SIGNS})(.+)$`);
 
 /** Parses a result path. Returns undefined if the text is invalid. */
 export function parseResultPath(text: string): ResultPath | undefined {
@@ -22,22 +34,28 @@ export function parseResultPath(text: string): ResultPath | undefined {
   return /^[\w-]+(?:\.[\w-]+){0,16}$/.test(text) ? { step, path } : undefined;
 }
 
-/** Parses a `when` condition. Returns undefined if the text is invalid. */
-export function parseCondition(text: string): Condition | undefined {
-  const [, left = '', sign = '', right = ''] = CONDITION.exec(text.trim()) ?? [];
+/** Formats a result path the way it is written in a workflow. */
+export function pathText({ step, path }: ResultPath): string {
+  return [step, ...path].join('.');
+}
+
+/** Parses a text that is exactly one comparison. Returns undefined for any other text. */
+export function parseComparison(text: string): Comparison | undefined {
+  const [, left = '', sign = '', right = ''] = COMPARISON.exec(text.trim()) ?? [];
   const path = parseResultPath(left);
   const literal = literalOf(right);
   if (path === undefined || literal === undefined) return undefined;
-  return isOrdering(sign) && !NUMBER.test(literal) ? undefined : { ...path, sign, literal };
+  if (isOrdering(sign) && !isDecimal(literal)) return undefined;
+  return { kind: 'comparison', ...path, sign, literal, isQuoted: literal !== right.trim(), text };
 }
 
-/**
- * Evaluates a condition. Two numbers are compared numerically, anything else as text. Returns undefined if `<` or `>`
- * is applied to a value that is not a number.
- */
-export function conditionHolds({ sign, literal }: Condition, json: string): boolean | undefined {
-  const value = plainText(json);
-  if (value === literal) return signHolds(sign, 0);
-  if (NUMBER.test(value) && NUMBER.test(literal)) return signHolds(sign, Number(value) - Number(literal));
-  return isOrdering(sign) ? undefined : sign === '!=';
+/** Whether a `when` is one short comparison, which is all that clusters below feature level 10 can evaluate. */
+export function isSimpleCondition(when: string): boolean {
+  return when.length <= MAX_SIMPLE_CHARACTERS && parseComparison(when) !== undefined;
+}
+
+/** Lists the comparisons of a condition from left to right. */
+export function comparisonsOf(condition: Condition): readonly Comparison[] {
+  if (condition.kind === 'comparison') return [condition];
+  return condition.kind === 'not' ? comparisonsOf(condition.operand) : condition.operands.flatMap(comparisonsOf);
 }

@@ -63,7 +63,7 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
     const units = readUnitsOf(parts, index);
     entry.readUnits = (entry.readUnits ?? 0) + units;
-    const decision = decideStep(parts, index);
+    const decision = decideStep(parts, index, state.featureLevel);
     if (decision.state !== 'ready') {
       parts.end(index, decision.state, decision.reason);
       continue;

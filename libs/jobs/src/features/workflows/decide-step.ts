@@ -1,22 +1,24 @@
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { Step } from '../jobs/job.js';
-import { conditionHolds, parseCondition, parseResultPath } from './conditions.js';
+import { comparisonsOf, parseResultPath } from './conditions.js';
 import type { ResultPath } from './conditions.js';
 import type { ChildrenEntry } from './children-entry.js';
+import { evaluateCondition } from './evaluate-condition.js';
+import { isMalformedList } from './malformed-lists.js';
+import { parseCondition } from './parse-condition.js';
+import { readResult } from './read-result.js';
+import type { NotRun } from './read-result.js';
 import { MAX_ITEMS } from './records.js';
-import { asJson, itemsOf, valueAt } from './result-values.js';
+import { excerpt, itemsOf, plainText } from './result-values.js';
 import { graphOf } from './step-graph.js';
-
-interface NotRun {
-  readonly state: 'skipped' | 'cancelled' | 'failed';
-  readonly reason: string;
-}
 
 type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
 
 /** Decides whether a step whose dependencies have all finished runs, or is skipped, cancelled or failed. */
-export function decideStep(parts: ChildrenEntry, index: number): StepDecision {
+export function decideStep(parts: ChildrenEntry, index: number, featureLevel: number): StepDecision {
   const step = parts.steps[index] as Step;
-  return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
+  const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
+  return byNeeds(parts, step, index) ?? byCondition(parts, step, isExact) ?? byItems(parts, step, isExact);
 }
 
 /**
@@ -27,7 +29,10 @@ export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   const { when, forEach } = parts.steps[index] as Step;
   const lengthOf = (path: ResultPath | undefined): number =>
     path === undefined ? 0 : parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
-  return (when ? lengthOf(parseCondition(when)) : 0) + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
+  const condition = when ? parseCondition(when) : undefined;
+  const comparisons = condition === undefined || condition.kind === 'invalid' ? [] : comparisonsOf(condition);
+  const conditionUnits = comparisons.reduce((sum, comparison) => sum + lengthOf(comparison), 0);
+  return conditionUnits + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
 }
 
 /**
@@ -51,43 +56,24 @@ function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: numbe
   return skipped;
 }
 
-function byCondition(parts: ChildrenEntry, { when = '' }: Step): NotRun | undefined {
-  const condition = parseCondition(when);
-  if (condition === undefined) return undefined;
-  const value = read(parts, condition);
-  if (typeof value !== 'string') return value;
-  const holds = conditionHolds(condition, value);
-  if (holds === undefined) return { state: 'failed', reason: `${when} needs a number, not ${shown(value)}` };
-  return holds ? undefined : { state: 'skipped', reason: `${when} is not true of ${shown(value)}` };
+function byCondition(parts: ChildrenEntry, { when }: Step, isExact: boolean): NotRun | undefined {
+  return when === undefined ? undefined : evaluateCondition(parts, when, isExact);
 }
 
-function byItems(parts: ChildrenEntry, { forEach = '', items: listed }: Step): StepDecision {
+function byItems(parts: ChildrenEntry, { forEach = '', items: listed }: Step, isExact: boolean): StepDecision {
   const path = parseResultPath(forEach);
   if (path === undefined) return { state: 'ready', items: listed };
-  const value = read(parts, path);
+  const value = readResult(parts, path, isExact);
   if (typeof value !== 'string') return value;
+  const text = plainText(value).trim();
+  if (isExact && isMalformedList(text)) {
+    return {
+      state: 'failed',
+      reason: `${forEach} looks like a list but is not valid JSON: ${excerpt(text)}; write complete JSON with double quotes and no trailing comma (json.dumps in Python), or one item on each line`,
+    };
+  }
   const items = itemsOf(value);
-  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${shown(value)}` };
+  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${excerpt(value)}` };
   if (items.length <= MAX_ITEMS) return { state: 'ready', items };
   return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
-}
-
-/**
- * Reads a value from an earlier step's result. A missing field fails the step, so that a typo is not mistaken for a
- * false condition.
- */
-function read(parts: ChildrenEntry, { step, path }: ResultPath): string | NotRun {
-  const index = graphOf(parts.steps).indexOf.get(step) as number;
-  if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };
-  const result = asJson(parts.noteOf(index).result);
-  return (
-    valueAt(result, path) ?? {
-      state: 'failed',
-      reason: `the result of ${step} has no ${path.join('.')}: it is ${shown(result)}`,
-    }
-  );
-}
-
-function shown(json: string): string {
-  return json.length > 60 ? `${json.slice(0, 59)}…` : json;
 }

@@ -27,12 +27,22 @@ export function resultText(result: Base64): string | undefined {
  */
 export function asJson(result: string): string {
   const text = result.trim();
+  if (isJson(text)) return text;
+  return text === '' ? 'null' : JSON.stringify(text);
+}
+
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
-    return text;
+    return true;
   } catch {
-    return text === '' ? 'null' : JSON.stringify(text);
+    return false;
   }
+}
+
+/** Shortens a text for use in a message. */
+export function excerpt(text: string): string {
+  return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }
 
 /** Returns the value of a JSON string, and any other JSON text unchanged. */

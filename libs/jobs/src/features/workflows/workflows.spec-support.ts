@@ -6,7 +6,7 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { ChildStates } from './child-states.js';
 import { CHILD_JOBS_LABEL } from './records.js';
 
-export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { labels: { [CHILD_JOBS_LABEL]: '' } });
+export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { runsHttp: true, labels: { [CHILD_JOBS_LABEL]: '' } });
 
 export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Step> = {}): Step {
   return { name, needs, job: aSpec() as InnerSpec, ...more };
@@ -20,9 +20,9 @@ export const anArray = (size: number, maxRunning = 0, maxFailed = 0) => ({ array
  * restores a second state machine from a checkpoint, and expects the entry to have the same effect on both.
  */
 export class WorkflowDriver extends Driver {
-  constructor(options: Partial<JobsOptions> = {}) {
+  constructor(options: Partial<JobsOptions> = {}, level?: number) {
     super(options);
-    this.raiseLevel();
+    this.raiseLevel(level);
     this.open(aWorkflowWorker('w1'));
   }
 

@@ -9,6 +9,7 @@ export interface StepStatus {
   'stage'?: (number) | undefined;
   'jobId'?: (string) | undefined;
   'reason'?: (string) | undefined;
+  'warning'?: (string) | undefined;
 }
 
 export interface StepStatus__Output {
@@ -18,4 +19,5 @@ export interface StepStatus__Output {
   'stage': (number);
   'jobId': (string);
   'reason': (string);
+  'warning': (string);
 }

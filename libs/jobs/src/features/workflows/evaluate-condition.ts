@@ -1,0 +1,77 @@
+import { isOrdering, signHolds } from '../placement/comparison.js';
+import type { ChildrenEntry } from './children-entry.js';
+import { pathText } from './conditions.js';
+import type { Comparison, Condition } from './conditions.js';
+import { compareDecimals, isDecimal } from './decimals.js';
+import { parseCondition } from './parse-condition.js';
+import { readResult } from './read-result.js';
+import type { NotRun } from './read-result.js';
+import { excerpt, plainText } from './result-values.js';
+
+/** A condition is true, false, unknown because a step has no result (`skipped`), or an error (`failed`). */
+type Truth = boolean | NotRun;
+
+/**
+ * Evaluates a step's `when`. Returns undefined if the step may run. Without `isExact`, values are compared as they were
+ * before feature level 10.
+ */
+export function evaluateCondition(parts: ChildrenEntry, when: string, isExact: boolean): NotRun | undefined {
+  const condition = parseCondition(when);
+  if (condition.kind === 'invalid') return undefined;
+
+  const valuesRead = new Map<string, string>();
+  const truth = truthOf(condition, (comparison) => {
+    const value = readResult(parts, comparison, isExact);
+    if (typeof value !== 'string') return value;
+    valuesRead.set(pathText(comparison), excerpt(value));
+    const holds = comparisonHolds(comparison, plainText(value), isExact);
+    return holds ?? { state: 'failed', reason: `${comparison.text} needs a number, not ${excerpt(value)}` };
+  });
+
+  if (truth === true) return undefined;
+  if (truth !== false) return truth;
+  if (condition.kind === 'comparison') {
+    return { state: 'skipped', reason: `${when} is not true of ${valuesRead.get(pathText(condition))}` };
+  }
+  const values = [...valuesRead].map(([path, value]) => `${path} is ${value}`);
+  return { state: 'skipped', reason: `${excerpt(when)} is not true: ${values.join(', ')}` };
+}
+
+/**
+ * Evaluates from left to right, and stops at the first error or as soon as the answer is known. An unknown operand
+ * behaves like NULL in SQL: `unknown or true` is true, `unknown and false` is false, and anything else stays unknown.
+ */
+function truthOf(condition: Condition, compare: (comparison: Comparison) => Truth): Truth {
+  if (condition.kind === 'comparison') return compare(condition);
+  if (condition.kind === 'not') {
+    const truth = truthOf(condition.operand, compare);
+    return typeof truth === 'boolean' ? !truth : truth;
+  }
+  const decisive = condition.kind === 'or';
+  let unknown: NotRun | undefined;
+  for (const operand of condition.operands) {
+    const truth = truthOf(operand, compare);
+    if (truth === decisive) return truth;
+    if (typeof truth === 'boolean') continue;
+    if (truth.state === 'failed') return truth;
+    unknown ??= truth;
+  }
+  return unknown ?? !decisive;
+}
+
+/**
+ * Compares two numbers numerically, and anything else as text. For `==` and `!=`, a quoted literal is always text.
+ * Returns undefined if `<` or `>` is applied to a value that is not a number.
+ */
+function comparisonHolds(
+  { sign, literal, isQuoted }: Comparison,
+  value: string,
+  isExact: boolean,
+): boolean | undefined {
+  if (value === literal) return signHolds(sign, 0);
+  const isText = isExact && isQuoted && !isOrdering(sign);
+  if (!isText && isDecimal(value) && isDecimal(literal)) {
+    return signHolds(sign, isExact ? compareDecimals(value, literal) : Number(value) - Number(literal));
+  }
+  return isOrdering(sign) ? undefined : sign === '!=';
+}

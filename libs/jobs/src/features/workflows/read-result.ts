@@ -1,0 +1,46 @@
+import type { Step } from '../jobs/job.js';
+import { isMasked, readsTruncatedBody } from './altered-results.js';
+import type { ChildrenEntry } from './children-entry.js';
+import { pathText } from './conditions.js';
+import type { ResultPath } from './conditions.js';
+import { asJson, excerpt, valueAt } from './result-values.js';
+import { graphOf } from './step-graph.js';
+
+/** The decision that a step doesn't run. */
+export interface NotRun {
+  readonly state: 'skipped' | 'cancelled' | 'failed';
+  readonly reason: string;
+}
+
+/**
+ * Reads a value from an earlier step's result, as JSON text, for a `when` or `forEach`. A missing field fails the step,
+ * so that a typo is not mistaken for a false condition. With `isExact`, a masked or truncated value fails it too.
+ */
+export function readResult(parts: ChildrenEntry, source: ResultPath, isExact: boolean): string | NotRun {
+  const { step, path } = source;
+  const index = graphOf(parts.steps).indexOf.get(step) as number;
+  if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };
+  const result = asJson(parts.noteOf(index).result);
+  if (isExact && readsTruncatedBody(parts.steps[index] as Step, result, path)) {
+    return {
+      state: 'failed',
+      reason: `${pathText(source)} can't be used, because the response was truncated: request less, or fetch it in a command`,
+    };
+  }
+  const value = valueAt(result, path);
+  if (value === undefined) {
+    // A mask can replace a key, or make the JSON invalid by replacing a number.
+    const cause = isExact && isMasked(result) ? ', perhaps because a secret was masked in it' : '';
+    return {
+      state: 'failed',
+      reason: `the result of ${step} has no ${path.join('.')}${cause}: it is ${excerpt(result)}`,
+    };
+  }
+  if (isExact && isMasked(value)) {
+    return {
+      state: 'failed',
+      reason: `a secret was masked in ${pathText(source)}, which is now ${excerpt(value)}: keep secrets out of results, or use a secret that doesn't occur in the data`,
+    };
+  }
+  return value;
+}
