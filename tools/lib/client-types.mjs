@@ -81,7 +81,7 @@ const RESULTS = {
   RefusedCaller: {},
   SnapshotProgress: {},
   StatsPoint: {},
-  StepStatus: {},
+  StepStatus: { optional: ['always'] },
   StoreStatus: {},
   TestedReceiver: {},
   UnsentMessage: {},

@@ -89,9 +89,9 @@ export interface LogOptions {
 
 /**
  * How a workflow step must have ended for a step that depends on it to run. A skipped step counts as `succeeded`, and a
- * cancelled step as `failed`.
+ * cancelled step as `failed`. `ran` is like `succeeded`, except that a skipped step makes its dependent skip too.
  */
-export type NeededEnd = 'succeeded' | 'failed' | 'finished';
+export type NeededEnd = 'succeeded' | 'ran' | 'failed' | 'finished';
 
 /** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
 export type Resources = Readonly<Record<string, number>>;

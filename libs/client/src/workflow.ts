@@ -43,6 +43,11 @@ export interface StepOptions<Results> {
    * result. Items that aren't strings are passed to the job as JSON.
    */
   readonly forEach?: ResultPath<Results, readonly unknown[] | string> | readonly unknown[];
+  /**
+   * Runs the step also after the workflow was cancelled or timed out. The steps that `needs` gives as a list then only
+   * have to finish, with any outcome.
+   */
+  readonly always?: boolean;
 }
 
 type OneResult<Spec> = Spec extends { readonly '~result'?: infer Result } ? Result : unknown;
@@ -107,10 +112,12 @@ interface PlainOptions {
   readonly needs?: object;
   readonly when?: string;
   readonly forEach?: string | readonly unknown[];
+  readonly always?: boolean;
 }
 
 function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {
-  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, 'succeeded'])) : needs;
+  const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
+  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : needs;
   const step = { ...rest, name, job, needs: ends as Record<string, NeededEnd> };
   if (forEach === undefined) return step;
   if (typeof forEach === 'string') return { ...step, forEach };

@@ -18,10 +18,19 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
   const stages = stagesOf(graphOf(steps));
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
-    const { name, needs } = step;
+    const { name, needs, always } = step;
     const { jobId, reason, result = '' } = notes.get(index) ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
-    return { name, state, needs, stage: stages.get(index), jobId, reason, warning: resultWarning(step, result) };
+    return {
+      name,
+      state,
+      needs,
+      always,
+      stage: stages.get(index),
+      jobId,
+      reason,
+      warning: resultWarning(step, result),
+    };
   });
 }
 

@@ -36,7 +36,7 @@ const NAME_RULE = {
 };
 const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
 const PATH_RULE = { maxCharacters: 256 };
-const NEEDED_ENDS: readonly string[] = ['succeeded', 'failed', 'finished'];
+const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
 const MAX_SHOWN_STEPS = 10;
 
 const upToSize = integer({ min: 0, max: ARRAY_MAX_SIZE });
@@ -117,7 +117,7 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
   const needs = {
     ...impliedNeeds(when, forEach, prefix, violations),
     ...violations.map(prefix, 'needs', wire.needs, STEPS_MAX, (_, end) =>
-      NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, failed or finished, not ${shown(end)}`,
+      NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, ran, failed or finished, not ${shown(end)}`,
     ),
   };
   const isLoop = forEach !== '' || items.length > 0;
@@ -137,6 +137,7 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
     ...(when === '' ? {} : { when }),
     ...(forEach === '' ? {} : { forEach }),
     ...(items.length === 0 ? {} : { items }),
+    ...(wire.always ? { always: true } : {}),
   };
 }
 

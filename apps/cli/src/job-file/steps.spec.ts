@@ -36,3 +36,8 @@ it('a validation error in a step is reported with its line', () => {
   const placeOf = placesOf([read('jobs:\n  a: {exec: a}\n  b:\n    exec: b\n    forEach: a b')]);
   expect(placeOf('specs[0].workflow.steps[1].for_each')).toBe('f.yaml:5: step b: forEach');
 });
+
+it('a step with always only needs the steps that it lists to finish, unless it names an outcome', () => {
+  const { jobs } = read('jobs: {a: {exec: a}, b: {exec: b}, tidy: {exec: c, always: true, needs: [a, {b: ran}]}}');
+  expect(jobs[0]?.workflow?.steps[2]).toMatchObject({ always: true, needs: { a: 'finished', b: 'ran' } });
+});

@@ -11,7 +11,7 @@ import { refuseForeignKeys } from './foreign-keys.js';
 import { jsonText } from './json-text.js';
 import type { JobReader } from './schedules.js';
 
-const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach'];
+const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
 const TASK_KEYS: readonly string[] = ['exec', 'http', 'handler', 'jobs'];
 
@@ -44,8 +44,8 @@ function isByName(jobs: Fields): boolean {
 }
 
 /**
- * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when` or `forEach`. It is
- * also the case if there are several jobs and at least one has a `name`.
+ * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when`, `forEach` or
+ * `always`. It is also the case if there are several jobs and at least one has a `name`.
  */
 export function isWorkflow(jobs: readonly ListedJob[]): boolean {
   const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
@@ -61,15 +61,17 @@ export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, pars
 function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
   if (!isFields(fields))
     throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, http or handler');
-  const { name: given = `step${index + 1}`, needs, when, forEach, ...job } = fields;
+  const { name: given = `step${index + 1}`, needs, when, forEach, always: givenAlways, ...job } = fields;
   const name = scalar(given, unnamed.at('name'));
   const place = unnamed.called(`step ${name}`);
+  const always = givenAlways !== undefined && flag(givenAlways, place.at('always'));
   const step = {
     name,
     job: parseJob(job, place),
-    ...(needs === undefined ? {} : { needs: needsOf(needs, place.at('needs')) }),
+    ...(needs === undefined ? {} : { needs: needsOf(needs, always ? 'finished' : 'succeeded', place.at('needs')) }),
     ...(when === undefined ? {} : { when: filled(when, place.at('when')) }),
     ...(forEach === undefined ? {} : loopOf(forEach, place.at('forEach'))),
+    ...(always ? { always } : {}),
   };
   stepPlaces.set(step, place);
   return step;
@@ -77,12 +79,12 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
 
 /**
  * Parses a step's `needs`: the steps that it depends on, each with a required outcome. A step name without an outcome
- * means that the step must succeed. Outcomes are not checked here, because the coordinator validates them.
+ * gets `defaultEnd`. Outcomes are not checked here, because the coordinator validates them.
  */
-function needsOf(needs: unknown, place: FilePlace): Record<string, NeededEnd> {
+function needsOf(needs: unknown, defaultEnd: NeededEnd, place: FilePlace): Record<string, NeededEnd> {
   const pairs = [needs]
     .flat()
-    .flatMap((need) => (isFields(need) ? Object.entries(textMap(need, place)) : [[scalar(need, place), 'succeeded']]));
+    .flatMap((need) => (isFields(need) ? Object.entries(textMap(need, place)) : [[scalar(need, place), defaultEnd]]));
   return Object.fromEntries(pairs) as Record<string, NeededEnd>;
 }
 

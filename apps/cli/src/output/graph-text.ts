@@ -17,9 +17,13 @@ export function graphText(given: readonly StepStatus[], paint: Paint): string {
   const nameWidth = Math.max(...steps.map(({ name }) => name.length));
   const lines = steps.map((step, row) => {
     const state = paintState(paint, step.state) + ' '.repeat('succeeded'.length - step.state.length);
-    return `${drawn[row]?.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || needsText(step)}`.trimEnd();
+    return `${drawn[row]?.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || rulesText(step)}`.trimEnd();
   });
   return `${lines.join('\n')}\n`;
+}
+
+function rulesText(step: StepStatus): string {
+  return [step.always ? 'always' : '', needsText(step)].filter((text) => text !== '').join('; ');
 }
 
 function needsText({ needs }: StepStatus): string {

@@ -29,3 +29,8 @@ it('SVG has a box for each step and an arrow for each need, and no markup of a j
     undefined,
   ]);
 });
+
+it('a clean-up step is marked in a terminal', () => {
+  const tidy: StepStatus = { ...plain, name: 'e', stage: 3, state: 'waiting', needs: { d: 'ran' }, always: true };
+  expect(graphText([...DIAMOND, tidy], (_, text) => text)).toContain('e  waiting    always; needs d (ran)\n');
+});

@@ -47,10 +47,11 @@ export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] 
   );
 }
 
-function labelOf({ name, state, needs, reason }: Step): string {
+function labelOf({ name, state, needs, reason, always }: Step): string {
   return [
     `${name} ${state ?? 'unknown'}`,
     reason,
+    always && 'always runs',
     ...Object.entries(needs).map(([need, end]) => `needs ${need} ${end}`),
   ]
     .filter(Boolean)

@@ -654,8 +654,9 @@ export interface StepSpec {
   /** The job that the step runs. It must not be a workflow, and must not have `onFailure`. */
   readonly job: JobSpec;
   /**
-   * The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `failed` or
-   * `finished`.
+   * The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `ran`,
+   * `failed` or `finished`. `ran` differs from `succeeded` in one case: if the named step was skipped, this step
+   * is skipped too.
    */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
   /**
@@ -671,6 +672,11 @@ export interface StepSpec {
   readonly forEach?: string;
   /** A fixed list of at most 10,000 items. The job runs once for each item. */
   readonly items?: readonly string[];
+  /**
+   * If true, the step also runs after the workflow was cancelled or timed out. Its `needs` still apply, so use
+   * `finished` for the steps that it cleans up after. Needs feature level 10.
+   */
+  readonly always?: boolean;
 }
 
 /** The settings of a new access token. */
@@ -1576,6 +1582,8 @@ export interface StepStatus {
    * response was truncated.
    */
   readonly warning: string;
+  /** True if the step also runs after the workflow was cancelled or timed out. */
+  readonly always?: boolean | undefined;
 }
 
 /**

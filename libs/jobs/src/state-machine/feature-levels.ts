@@ -1,6 +1,6 @@
 import type { Command } from './commands.js';
 import { isNotificationCommand } from '../features/notifications/commands.js';
-import type { JobSpec } from '../features/jobs/job.js';
+import type { JobSpec, Step } from '../features/jobs/job.js';
 import { isParent } from '../features/workflows/children-entry.js';
 import { isSimpleCondition } from '../features/workflows/conditions.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
@@ -111,8 +111,12 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
   if (task.kind === 'workflow' && task.steps.some(({ when }) => when && !isSimpleCondition(when))) return true;
-  if (task.kind === 'workflow' && task.steps.some(({ job }) => needsCorrectionsLevel(job))) return true;
+  if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
+}
+
+function stepNeedsCorrectionsLevel({ job, needs, always }: Step): boolean {
+  return always === true || Object.values(needs).includes('ran') || needsCorrectionsLevel(job);
 }
 
 /**

@@ -14,6 +14,13 @@ export function progressText({ size, states }: ChildrenRecord): string {
   return [`${succeeded} of ${size} succeeded`, ...counted].join(', ');
 }
 
+/** Says that a workflow only runs its clean-up steps, and how to stop those. Empty for any other job. */
+export function cleanUpText(jobId: string, { stoppedAtMs, failure }: ChildrenRecord): string {
+  if (stoppedAtMs === undefined) return '';
+  const cause = failure || 'it was cancelled';
+  return `; ${cause}, and its steps with always: true still run (to stop one: synod job cancel ${jobId}.STEP)`;
+}
+
 /**
  * Picks the child job to show when explaining why a workflow or array is unfinished. That is the first child that waits
  * for a worker, or else the first running child.

@@ -1,7 +1,7 @@
 import type { JobRecord, JobsView, JobState } from '@synod/jobs';
 import { childName } from '@synod/jobs';
 import { orderReasons } from './order-reasons.js';
-import { progressText, representativeChild } from './child-job-reasons.js';
+import { cleanUpText, progressText, representativeChild } from './child-job-reasons.js';
 import { limitReasons, pauseReasons } from './queue-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
@@ -37,7 +37,8 @@ export function explainJob(
     const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isReachable)) ?? {};
     const held =
       part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${childName(part.part)}: ${summary}`;
-    return { state: job.state, jobsBefore: undefined, summary: progressText(job.parts) + held, hindrances };
+    const progress = progressText(job.parts) + cleanUpText(jobId, job.parts);
+    return { state: job.state, jobsBefore: undefined, summary: progress + held, hindrances };
   }
   const hindrances = pendingReasonsOf(view, job, isReachable);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;

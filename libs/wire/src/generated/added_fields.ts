@@ -3,5 +3,8 @@
 /** The fields (`Message.field`) and enum values (`Enum.VALUE`) that version 0.2 doesn't have. */
 export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ExecTask.script",
-  "Hello.features"
+  "Hello.features",
+  "Step.always",
+  "StepStatus.always",
+  "StepStatus.warning"
 ]);

@@ -751,6 +751,7 @@ export interface ReadStep {
   readonly when?: string;
   readonly forEach?: string;
   readonly items?: readonly (string)[];
+  readonly always?: boolean;
 }
 
 export function readStep(wire: WireStep): ReadStep {
@@ -759,6 +760,7 @@ export function readStep(wire: WireStep): ReadStep {
   if (wire.when) read.when = wire.when;
   if (wire.forEach) read.forEach = wire.forEach;
   if (wire.items.length > 0) read.items = wire.items;
+  if (wire.always) read.always = wire.always;
   return read;
 }
 
@@ -885,6 +887,7 @@ export interface ReadStepStatus {
   readonly jobId: string;
   readonly reason: string;
   readonly warning: string;
+  readonly always: boolean | undefined;
 }
 
 export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
@@ -896,6 +899,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     jobId: wire.jobId,
     reason: wire.reason,
     warning: wire.warning,
+    always: wire.always,
   };
 }
 
@@ -2037,6 +2041,7 @@ export interface GivenStep {
   readonly when?: string | undefined;
   readonly forEach?: string | undefined;
   readonly items?: readonly (string)[] | undefined;
+  readonly always?: boolean | undefined;
 }
 
 export function writeStep(given: GivenStep): WireStepInput {
@@ -2047,6 +2052,7 @@ export function writeStep(given: GivenStep): WireStepInput {
     when: given.when,
     forEach: given.forEach,
     items: given.items,
+    always: given.always,
   };
 }
 
@@ -2544,6 +2550,7 @@ export interface GivenStepStatus {
   readonly jobId?: string | undefined;
   readonly reason?: string | undefined;
   readonly warning?: string | undefined;
+  readonly always?: boolean | undefined;
 }
 
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
@@ -2555,6 +2562,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     jobId: given.jobId,
     reason: given.reason,
     warning: given.warning,
+    always: given.always,
   };
 }
 

@@ -1330,6 +1330,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 6
+                },
+                "always": {
+                  "type": "bool",
+                  "id": 7
                 }
               }
             },
@@ -1848,6 +1852,13 @@ const schema: unknown = {
               }
             },
             "StepStatus": {
+              "oneofs": {
+                "_always": {
+                  "oneof": [
+                    "always"
+                  ]
+                }
+              },
               "fields": {
                 "name": {
                   "type": "string",
@@ -1877,6 +1888,13 @@ const schema: unknown = {
                 "warning": {
                   "type": "string",
                   "id": 7
+                },
+                "always": {
+                  "type": "bool",
+                  "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

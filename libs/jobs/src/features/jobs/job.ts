@@ -259,8 +259,8 @@ const step = record({
   name: text,
   job: innerSpec,
   /**
-   * The steps that this step depends on, each mapped to the outcome that it must have: `succeeded`, `failed` or
-   * `finished`. Steps that are mentioned in `when` or `forEach` are listed too.
+   * The steps that this step depends on, each mapped to the outcome that it must have: `succeeded`, `failed`,
+   * `finished` or, since feature level 10, `ran`. Steps that are mentioned in `when` or `forEach` are listed too.
    */
   needs: labels,
   /** The condition under which the step runs, in the syntax of `parseCondition`. */
@@ -271,6 +271,8 @@ const step = record({
    */
   forEach: optional(text),
   items: optional(texts),
+  /** If true, the step also runs after its workflow was cancelled or timed out. Available since feature level 10. */
+  always: added(only(true)),
 });
 export type Step = ValueOf<typeof step>;
 

@@ -43,7 +43,7 @@ function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEn
   const { parts, spec } = parent;
   if (parts.deadlineMs > 0 && parts.deadlineMs <= entry.timeMs) {
     parts.failure = `it ran longer than ${spec.startToCloseTimeoutMs} ms`;
-    parts.close();
+    parts.stop(entry.timeMs);
   }
   parts.resumeAtMs = 0;
   state.jobs.touch(parent);

@@ -2,6 +2,7 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { cancelUnfinished, finishJob } from '../jobs/transitions.js';
+import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
 import type { ParentEntry } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
@@ -38,17 +39,27 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   // If no child job failed or was cancelled, all the work is done. The workflow or array then succeeds, even if it was
   // cancelled or timed out at the last moment. Otherwise a user might retry work that is already complete.
   if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
-  else if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
+  else if (parent.cancelRequested && !hadTimedOut(parts)) return finishJob(state, entry, parent, 'cancelled');
   if (failed + cancelled > 0) parts.failure ||= failureOf(parts);
   finishJob(state, entry, parent, parts.failure === '' ? 'succeeded' : 'failed');
 }
 
-function cancelRest(state: JobsState, entry: EntryContext, { parts, jobId, terminated }: ParentEntry): void {
-  parts.close();
+/** Whether a timeout started the workflow's clean-up. A cancellation during that clean-up doesn't hide the timeout. */
+function hadTimedOut({ stoppedAtMs, failure }: ChildrenEntry): boolean {
+  return stoppedAtMs > 0 && failure !== '';
+}
+
+/** Cancels all unfinished child jobs, except for a workflow's clean-up steps. */
+function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts, jobId, terminated } = parent;
+  parts.stop(entry.timeMs);
   const reason = parts.failure === '' ? `${jobId} was cancelled` : `${jobId} has failed: ${parts.failure}`;
-  const notYetCancelled = [...parts.live].filter(([, job]) => !job.cancelRequested || (terminated && !job.terminated));
+  const notYetCancelled = [...parts.live].filter(
+    ([index, job]) => !parts.isCleanUp(index) && (!job.cancelRequested || (terminated && !job.terminated)),
+  );
   notYetCancelled.sort(([left], [right]) => left - right);
   for (const [, job] of notYetCancelled) cancelUnfinished(state, entry, job, reason, terminated);
+  if (parts.stoppedAtMs > 0) runCleanUp(state, entry, parent);
 }
 
 function failureOf(parts: ChildrenEntry): string {

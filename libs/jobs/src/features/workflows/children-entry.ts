@@ -37,6 +37,8 @@ export class ChildrenEntry {
   resumeAtMs: number;
   deadlineMs: number;
   failedBefore: number;
+  /** When the workflow was stopped with clean-up steps left to run, or 0. */
+  stoppedAtMs: number;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
@@ -53,6 +55,7 @@ export class ChildrenEntry {
     this.resumeAtMs = record?.resumeAtMs ?? 0;
     this.deadlineMs = record?.deadlineMs ?? 0;
     this.failedBefore = record?.failedBefore ?? 0;
+    this.stoppedAtMs = record?.stoppedAtMs ?? 0;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
@@ -96,6 +99,25 @@ export class ChildrenEntry {
     return due.first;
   }
 
+  /** Whether the child at `index` is a step that runs even after its workflow was cancelled or timed out. */
+  isCleanUp(index: number): boolean {
+    return this.steps[index]?.always === true;
+  }
+
+  /** Like {@link close}, but spares the clean-up steps. Only the first call has an effect on a workflow that has any. */
+  stop(timeMs: number): void {
+    if (this.stoppedAtMs > 0) return;
+    const { states } = this;
+    const indexes = [...this.steps.keys()];
+    if (!indexes.some((index) => this.isCleanUp(index) && !hasEnded(states.get(index)))) return this.close();
+    for (const index of indexes) {
+      if (states.get(index) === 'waiting' && !this.isCleanUp(index)) states.set(index, 'cancelled');
+    }
+    this.stoppedAtMs = Math.max(1, timeMs);
+    this.resumeAtMs = this.deadlineMs = 0;
+    this.order = undefined;
+  }
+
   /** Cancels the children that have not been created yet, and clears the parent's timers. */
   close(): void {
     this.states.replace('waiting', 'cancelled');
@@ -113,6 +135,7 @@ export class ChildrenEntry {
     const again: readonly PartState[] =
       states.counts.failed + states.counts.cancelled > 0 ? ['failed', 'cancelled'] : ['succeeded', 'skipped'];
     this.failure = '';
+    this.stoppedAtMs = 0;
     if (steps.length === 0 && from === undefined) {
       for (const state of again) states.replace(state, 'waiting');
       this.failedBefore = 0;
@@ -128,9 +151,19 @@ export class ChildrenEntry {
   }
 
   toRecord(): ChildrenRecord {
-    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore } = this;
+    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore, stoppedAtMs } = this;
     const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
-    return { size: states.size, states: states.write(), notes, items, failure, resumeAtMs, deadlineMs, failedBefore };
+    return {
+      size: states.size,
+      states: states.write(),
+      notes,
+      items,
+      failure,
+      resumeAtMs,
+      deadlineMs,
+      failedBefore,
+      ...(stoppedAtMs > 0 && { stoppedAtMs }),
+    };
   }
 
   private orderOfSteps(): StepOrder {

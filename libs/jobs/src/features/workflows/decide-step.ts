@@ -45,13 +45,14 @@ function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: numbe
     const { name } = steps[needed] as Step;
     const state = states.get(needed);
     const didNotFail = state === 'succeeded' || state === 'skipped';
-    if (needs[name] === 'succeeded' && !didNotFail) {
+    if ((needs[name] === 'succeeded' || needs[name] === 'ran') && !didNotFail) {
       return {
         state: 'cancelled',
         reason: `it needs ${name}, which ${state === 'failed' ? 'failed' : 'was cancelled'}`,
       };
     }
     if (needs[name] === 'failed' && didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not fail` };
+    if (needs[name] === 'ran' && state === 'skipped') skipped ??= { state: 'skipped', reason: `${name} was skipped` };
   }
   return skipped;
 }

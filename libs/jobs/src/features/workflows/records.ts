@@ -1,4 +1,4 @@
-import { count, only, optional, text, texts } from '../../record-declarations/cells.js';
+import { added, count, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
@@ -91,6 +91,11 @@ export const childrenRecord = record({
    * the array's `maxFailed` limit.
    */
   failedBefore: count,
+  /**
+   * When the workflow was cancelled or timed out. Set only if clean-up steps were left to run at that time. Available
+   * since feature level 10.
+   */
+  stoppedAtMs: added(count),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

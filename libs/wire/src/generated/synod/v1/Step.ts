@@ -9,6 +9,7 @@ export interface Step {
   'when'?: (string) | undefined;
   'forEach'?: (string) | undefined;
   'items'?: readonly (string)[] | undefined;
+  'always'?: (boolean) | undefined;
 }
 
 export interface Step__Output {
@@ -18,4 +19,5 @@ export interface Step__Output {
   'when': (string);
   'forEach': (string);
   'items': (string)[];
+  'always': (boolean);
 }

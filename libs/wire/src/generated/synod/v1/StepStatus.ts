@@ -10,6 +10,8 @@ export interface StepStatus {
   'jobId'?: (string) | undefined;
   'reason'?: (string) | undefined;
   'warning'?: (string) | undefined;
+  'always'?: (boolean) | undefined;
+  '_always'?: "always" | undefined;
 }
 
 export interface StepStatus__Output {
@@ -20,4 +22,6 @@ export interface StepStatus__Output {
   'jobId': (string);
   'reason': (string);
   'warning': (string);
+  'always'?: (boolean);
+  '_always'?: "always";
 }

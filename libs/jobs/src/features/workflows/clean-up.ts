@@ -1,0 +1,47 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import { cancelUnfinished } from '../jobs/transitions.js';
+import { createSteps } from './create-children.js';
+import type { ParentEntry } from './parents.js';
+
+/**
+ * How long a stopped workflow waits for a clean-up step that has no timeout of its own, or that no worker takes. The
+ * time counts from when the workflow was stopped, or from the step's turn if that came later. All replicas must use the
+ * same value, so changing it needs a new feature level.
+ */
+export const CLEAN_UP_LIMIT_MS = 3_600_000;
+
+/**
+ * Runs the clean-up steps (those with `always`) of a workflow that was cancelled or timed out. They start in their usual
+ * order, so each waits until the steps that it depends on have stopped.
+ */
+export function runCleanUp(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts } = parent;
+  const limitOf = (job: JobEntry): number => Math.max(parts.stoppedAtMs, job.submittedAtMs) + CLEAN_UP_LIMIT_MS;
+  for (const job of limitedSteps(parent)) {
+    if (limitOf(job) <= entry.timeMs) cancelUnfinished(state, entry, job, overdueReason(job), false);
+  }
+  createSteps(state, entry, parent);
+  for (const job of limitedSteps(parent)) parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, limitOf(job));
+}
+
+/** Returns the unfinished steps that no timeout of their own would end, in the order of the workflow. */
+function limitedSteps({ parts }: ParentEntry): readonly JobEntry[] {
+  return [...parts.live]
+    .sort(([left], [right]) => left - right)
+    .map(([, job]) => job)
+    .filter((job) => !job.cancelRequested && (job.terms.startToCloseTimeoutMs === 0 || !wasAssigned(job)));
+}
+
+/** Whether a worker has taken the step, or one of its items. */
+function wasAssigned({ attempts, parts }: JobEntry): boolean {
+  if (parts === undefined) return attempts.length > 0;
+  return parts.states.counts.waiting + parts.states.counts.ready < parts.states.size;
+}
+
+function overdueReason(job: JobEntry): string {
+  return wasAssigned(job)
+    ? 'the clean-up ran for an hour: give the step a timeout if it needs longer'
+    : 'no worker took the clean-up for an hour';
+}
