@@ -69,7 +69,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     // The schedule runs on weekdays at 09:30 in Kolkata, which is 04:00 UTC. The range from Friday 1 May to Tuesday 5
     // May 2026 has three weekdays.
     const span = { fromMs: Date.UTC(2026, 4, 1), toMs: Date.UTC(2026, 4, 5, 23) };
-    expect(await cluster.client.schedules.backfill('workdays', span)).toEqual({ fired: 3, skipped: 0 });
+    expect(await cluster.client.schedules.backfill('workdays', span)).toMatchObject({ fired: 3, skipped: 0 });
     await untilLines('workdays', 3);
     expect(numbers('workdays')).toEqual([1, 4, 5].map((day) => Date.UTC(2026, 4, day, 4)));
   });

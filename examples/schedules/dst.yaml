@@ -1,5 +1,5 @@
 # Every night at 02:30 in Berlin. That time was skipped on 30 March 2025, and occurred twice on 26 October 2025.
-# To see what a rule does, run: synod schedule backfill dst-once --from 2025-03-30 --to 2025-03-31
+# To see what a rule does, run: synod schedule backfill dst-once --from 2025-03-30 --through 2025-03-30
 schedules:
   # Like Debian's cron: a skipped time fires right after the jump, and a repeated time fires only the first time.
   dst-cron: &dst

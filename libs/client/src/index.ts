@@ -110,7 +110,15 @@ export type {
 export type { WorkerSchedulingChange } from './workers.js';
 export { SynodClientError } from './errors.js';
 export type { FieldViolation, SynodClientErrorCode, SynodClientErrorFacts } from './errors.js';
-export type { CalendarRow, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from './schedule-types.js';
+export type {
+  BackfillResult,
+  BackfillSpan,
+  CalendarRow,
+  Schedule,
+  ScheduleDefinition,
+  ScheduleSpec,
+  ScheduleTiming,
+} from './schedule-types.js';
 export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
 export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';
 export type { JobProgress, ProgressOptions } from './progress.js';

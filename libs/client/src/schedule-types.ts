@@ -107,3 +107,30 @@ export interface CalendarRow {
   readonly comingMs: readonly number[];
   readonly moreComing: boolean;
 }
+
+/** The period of a backfill. Give `from` or `fromMs`, and `through` or `toMs`. */
+export interface BackfillSpan {
+  /**
+   * The start as a date or time, such as `2026-12-19`. Without an offset, it is read in the schedule's time zone, which
+   * is UTC for an interval.
+   */
+  readonly from?: string;
+  /** The end as a date or time, read as `from` is. A date covers that whole day, or as much of today as has passed. */
+  readonly through?: string;
+  /** The start, in Unix milliseconds. */
+  readonly fromMs?: number;
+  /** The end, in Unix milliseconds. */
+  readonly toMs?: number;
+  /** What happens while an earlier run is still going. The default, `bufferAll`, runs the jobs one after another. */
+  readonly overlap?: OverlapPolicy;
+}
+
+/** The outcome of a backfill. If both counts are 0, the period holds no time of the schedule. */
+export interface BackfillResult {
+  readonly fired: number;
+  readonly skipped: number;
+  /** The earliest scheduled time that fired, in Unix milliseconds. Absent if none fired. */
+  readonly firstFiredMs?: number;
+  /** The latest scheduled time that fired, in Unix milliseconds. Absent if none fired. */
+  readonly lastFiredMs?: number;
+}

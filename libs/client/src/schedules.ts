@@ -8,10 +8,18 @@ import {
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
-import { clientError, type SynodClientError } from './errors.js';
+import { clientError, SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
 import type { CalendarQuery, FiringOutcome, OverlapPolicy } from './generated/api-types.js';
-import type { CalendarRow, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from './schedule-types.js';
+import type {
+  BackfillResult,
+  BackfillSpan,
+  CalendarRow,
+  Schedule,
+  ScheduleDefinition,
+  ScheduleSpec,
+  ScheduleTiming,
+} from './schedule-types.js';
 
 export interface SetScheduleOptions extends CallOptions {
   /**
@@ -128,22 +136,25 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule once for each of its scheduled times from `fromMs` to `toMs`, inclusive. `overlap` decides what
-   * happens when an earlier run is still going. It defaults to `bufferAll`, which runs the jobs one after another. The
-   * call is never retried automatically.
+   * Fires a schedule once for each of its scheduled times in a past period, which includes both ends. The call is never
+   * retried automatically.
    */
-  async backfill(
-    scheduleId: string,
-    span: { readonly fromMs: number; readonly toMs: number; readonly overlap?: OverlapPolicy },
-    options: CallOptions = {},
-  ): Promise<{ readonly fired: number; readonly skipped: number }> {
+  async backfill(scheduleId: string, span: BackfillSpan, options: CallOptions = {}): Promise<BackfillResult> {
     const request = writeBackfillScheduleRequest(
       checked('BackfillScheduleRequest', { scheduleId, overlap: 'bufferAll', ...span }),
     );
-    const { fired, skipped } = await this.once(scheduleId, options, (schedules, once) =>
+    const { fired, skipped, firstFiredMs, lastFiredMs } = await this.once(scheduleId, options, (schedules, once) =>
       callUnary(schedules, 'backfillSchedule', request, once),
-    );
-    return { fired: Number(fired), skipped: Number(skipped) };
+    ).catch((error: unknown) => {
+      throw isTextIgnored(span, error)
+        ? clientError('failedPrecondition', 'this coordinator is too old for `from` and `through`: upgrade it')
+        : error;
+    });
+    return {
+      fired: Number(fired),
+      skipped: Number(skipped),
+      ...(firstFiredMs === undefined ? {} : { firstFiredMs: Number(firstFiredMs), lastFiredMs: Number(lastFiredMs) }),
+    };
   }
 
   /**
@@ -198,6 +209,12 @@ export class Schedules {
       throw unknownOutcome(scheduleId, toClientError(error));
     }
   }
+}
+
+/** True if a coordinator of version 0.2, which doesn't know `from` and `through`, asked for milliseconds instead. */
+function isTextIgnored({ from, through }: BackfillSpan, error: unknown): boolean {
+  const fields = error instanceof SynodClientError ? error.facts.violations.map(({ field }) => field) : [];
+  return (Boolean(from) && fields.includes('from_ms')) || (Boolean(through) && fields.includes('to_ms'));
 }
 
 /**

@@ -166,26 +166,29 @@ export function triggerScheduleFromWire(request: WireTriggerScheduleRequest): Tr
   return { type: 'triggerSchedule', scheduleId, ...(overlap === undefined ? {} : { overlap }) };
 }
 
+const MAX_TIME_CHARACTERS = 64;
+
 export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap'> {
-  /** The start of the period to backfill. The period includes both `fromMs` and `toMs`. */
-  readonly fromMs: number;
-  readonly toMs: number;
+  /** The start of the period: Unix milliseconds, or a date or time to read in the schedule's time zone. */
+  readonly from: number | string;
+  /** The end of the period, inclusive, in the same forms as `from`. */
+  readonly through: number | string;
 }
 
-/**
- * Validates a request to run a schedule for a past period. `nowMs` is the current wall-clock time, which is needed to
- * refuse a period that reaches into the future.
- */
-export function backfillScheduleFromWire(request: WireBackfillScheduleRequest, nowMs: number): BackfillQuery {
+/** Validates a request to run a schedule for a past period. The period is checked once the schedule's zone is known. */
+export function backfillScheduleFromWire(request: WireBackfillScheduleRequest): BackfillQuery {
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
-  const fromMs = violations.unsigned('', 'from_ms', request.fromMs, 1);
-  const toMs = violations.unsigned('', 'to_ms', request.toMs, 1);
-  if (fromMs > toMs) violations.add('', 'to_ms', 'is before from_ms: no time lies between them');
-  if (toMs > nowMs) violations.add('', 'to_ms', 'is in the future: a backfill is for times that have passed');
+  const readBound = (field: string, text: string, msField: string, timeMs: string): number | string => {
+    if (text === '') return violations.unsigned('', msField, timeMs, 1);
+    if (Number(timeMs) !== 0) violations.add('', field, `and ${msField} exclude each other: give one of them`);
+    return violations.text('', field, text, { maxCharacters: MAX_TIME_CHARACTERS });
+  };
+  const from = readBound('from', request.from, 'from_ms', request.fromMs);
+  const through = readBound('through', request.through, 'to_ms', request.toMs);
   const overlap = readOverlap(request.overlap, violations, '', 'overlap') ?? 'bufferAll';
   violations.throwIfAny();
-  return { scheduleId, overlap, fromMs, toMs };
+  return { scheduleId, overlap, from, through };
 }
 
 export interface PreviewQuery {

@@ -1,7 +1,8 @@
 export { CronError } from './cron-error.js';
 export type { CronErrorFacts } from './cron-error.js';
 export { formatTiming, KeptTimes, nominalTimes, parseTiming, previewTimes } from './nominal-times.js';
-export { readTime, TimeError } from './time-text.js';
-export { momentsAt } from './zone-clock.js';
+export { isDate, readPeriod, readTime, TimeError } from './time-text.js';
+export type { Period } from './time-text.js';
+export { momentsAt, offsetMsAt } from './zone-clock.js';
 export { DST_RULES } from './timing.js';
 export type { CronTiming, DstRule, IntervalTiming, Timing } from './timing.js';

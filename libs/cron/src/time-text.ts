@@ -1,5 +1,5 @@
 import { TypedError } from '@synod/base';
-import { momentsAt } from './zone-clock.js';
+import { momentsAt, startOfDayMs } from './zone-clock.js';
 
 /** Thrown when a text is not a valid time. `allowed` describes the expected form. */
 export class TimeError extends TypedError<{
@@ -14,11 +14,14 @@ const MILLISECONDS = /^\d{13,15}$/;
 const TIME =
   /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?)?$/i;
 
+const DATE = /^\d{4}-\d\d-\d\d$/;
+const DAY_MS = 24 * 3_600_000;
+
 const FORMS = 'such as 2026-12-24T18:00:00Z, 2026-12-24T19:00+01:00, or Unix time in seconds';
 
 /**
  * Parses a date, a date and time, or a Unix time (10 digits are seconds, 13 are milliseconds). A text without a UTC
- * offset is read in the time zone that `zoneOf` returns.
+ * offset is read in the time zone that `zoneOf` returns. A date is the first instant of that day.
  *
  * @throws TimeError for a malformed text, an impossible date such as 30 February, or a local time that the zone skips
  * or repeats
@@ -40,7 +43,28 @@ export function readTime(text: string, zoneOf?: () => string): number {
   const wallMs = dayMs + ((hours * 60 + minutes) * 60 + seconds) * 1_000 + milliseconds;
   if (offset !== undefined) return wallMs - offsetMsOf(offset);
   if (zoneOf === undefined) throw timeInvalid(text, `a time with its zone, ${FORMS}`);
-  return momentIn(text, wallMs, zoneOf());
+  return isDate(text) ? startOfDayMs(dayMs, zoneOf()) : momentIn(text, wallMs, zoneOf());
+}
+
+/** A period of time in Unix milliseconds. It includes both ends. */
+export interface Period {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/**
+ * Like {@link readTime}, but returns the period that the text stands for. A date is that whole day, however long a
+ * clock change makes it. Any other time is a single instant.
+ */
+export function readPeriod(text: string, zoneOf: () => string): Period {
+  const firstMs = readTime(text, zoneOf);
+  if (!isDate(text)) return { firstMs, lastMs: firstMs };
+  return { firstMs, lastMs: startOfDayMs(Date.parse(text.trim()) + DAY_MS, zoneOf()) - 1 };
+}
+
+/** True if the text has the form of a date without a time of day. */
+export function isDate(text: string): boolean {
+  return DATE.test(text.trim());
 }
 
 function offsetMsOf(offset: string): number {

@@ -7,7 +7,7 @@ export interface CronTiming {
   readonly kind: 'cron';
   /** A cron expression: five fields, six fields with the seconds first, or a macro such as `@daily`. */
   readonly expression: string;
-  /** An IANA time zone name, such as `Europe/Berlin`. */
+  /** An IANA time zone name, such as `Europe/Berlin`, or a fixed offset, such as `+05:30`. */
   readonly timeZone: string;
   readonly dst: DstRule;
 }

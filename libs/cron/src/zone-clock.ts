@@ -37,7 +37,7 @@ export class ZoneClock {
     } catch (error) {
       throw new CronError(
         { code: 'timeZoneUnknown', timeZone },
-        `The time zone "${timeZone}" is not known: give a name of the IANA database, such as Europe/Berlin or UTC.`,
+        `The time zone "${timeZone}" is not known: give a name of the IANA database, such as Europe/Berlin or UTC, or an offset such as +05:30.`,
         { cause: error },
       );
     }
@@ -86,4 +86,19 @@ export function momentsAt(wallMs: number, timeZone: string): readonly number[] {
   const offsets = [wallMs - DAY_MS, wallMs + DAY_MS].map((timeMs) => clock.segmentAt(timeMs).offsetMs);
   const moments = [...new Set(offsets)].map((offsetMs) => wallMs - offsetMs);
   return moments.filter((timeMs) => timeMs + clock.segmentAt(timeMs).offsetMs === wallMs);
+}
+
+/**
+ * Returns the first instant of a day in a time zone, also if a clock change skips or repeats midnight. `dayMs` is the
+ * day's midnight, encoded as for {@link momentsAt}. Throws `timeZoneUnknown`.
+ */
+export function startOfDayMs(dayMs: number, timeZone: string): number {
+  const midnights = momentsAt(dayMs, timeZone);
+  if (midnights.length > 0) return Math.min(...midnights);
+  return new ZoneClock(timeZone).segmentAt(dayMs - DAY_MS).endMs;
+}
+
+/** Returns a time zone's offset from UTC at an instant. Throws `timeZoneUnknown`. */
+export function offsetMsAt(timeMs: number, timeZone: string): number {
+  return new ZoneClock(timeZone).segmentAt(timeMs).offsetMs;
 }

@@ -39,7 +39,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       if (timing === undefined) throw noTiming();
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
-      for (const line of doubtfulBounds(flags)) session.note(line);
+      for (const line of doubtfulBounds(timing, flags)) session.note(line);
       const before = await findSchedule(session, id);
       const onFailure = job.onFailure ?? before?.spec.job.onFailure;
       const spec: ScheduleSpec = { timing, job: { ...job, ...(onFailure && { onFailure }) }, ...rulesOf(flags) };

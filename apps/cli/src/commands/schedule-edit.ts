@@ -34,7 +34,6 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
       const removed = new Set(unset.map((name) => knownFlag(command, name)));
       if (given.retries === 0) removed.add('--retries');
       const edits = await editsOf(session, words, given);
-      for (const line of doubtfulBounds(given)) session.note(line);
       for (let triesLeft = 5; ; triesLeft -= 1) {
         const before = await session.client.schedules.get(id);
         if (!isKnown(before.spec.job)) throw newerTask(id);
@@ -45,6 +44,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             ifRevision: ifRevision ?? before.revision,
             file: before.file,
           });
+          for (const line of doubtfulBounds(spec.timing, given)) session.note(line);
           return await reportScheduleChange(session, id, set, left, spec);
         } catch (error) {
           // `aborted` means that someone else changed the schedule meanwhile. Read it again and reapply the edits.

@@ -1,16 +1,16 @@
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
-import { timeFlag } from '../flags/time-flags.js';
+import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
 import { timeInZone } from '../output/schedule-text.js';
-import { addTimingFlags, noTiming, timingOf, type TimingFlags } from '../schedule-options/schedule-options.js';
+import { addTimingFlags, noTiming, timingOf, zoneOf, type TimingFlags } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 
 const previewCount = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
 
 interface PreviewFlags extends TimingFlags {
   readonly count?: number;
-  readonly after?: number;
+  readonly after?: string;
 }
 
 export function addPreview(schedule: UsageCommand, session: CliSession): void {
@@ -22,7 +22,9 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
     new Option('-n, --count <n>', 'number of times to show (default 10)').argParser(checked('--count', previewCount)),
   );
   command.addOption(
-    new Option('--after <time>', 'show times after this one (default now)').argParser(timeFlag('--after')),
+    new Option('--after <time>', "show times after this one, in the schedule's time zone (default now)").argParser(
+      timeTextFlag('--after'),
+    ),
   );
   addTimingFlags(command);
   withExamples(command, [
@@ -39,12 +41,11 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
       throw new UsageError({ code: 'invalidCombination', option: '--cron' }, 'give an id, or say when; not both');
     }
     const { count = 10, after } = flags;
+    const zone = zoneOf(timing ?? (await session.client.schedules.get(id ?? '')).spec.timing);
     const times = await session.client.schedules.preview(of, {
       count,
-      ...(after === undefined ? {} : { afterMs: after }),
+      ...(after === undefined ? {} : { afterMs: zonedTimeFlag('--after', zone)(after) }),
     });
-    const zoned = timing ?? (await session.client.schedules.get(id ?? '')).spec.timing;
-    const zone = 'cron' in zoned ? (zoned.timeZone ?? 'UTC') : 'UTC';
     const rows = times.map((nominalMs) => ({ nominalMs, time: new Date(nominalMs).toISOString() }));
     const columns = [
       { title: `time (${zone})`, value: (row: (typeof rows)[number]) => timeInZone(row.nominalMs, zone) },

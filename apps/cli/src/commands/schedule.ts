@@ -1,15 +1,15 @@
 import type { FiringDecision, OverlapPolicy, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { ENUM_NAMES } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
-import { timeFlag } from '../flags/time-flags.js';
 import { taskText } from '../output/job-text.js';
 import { lastText, ledgerColumns, scheduleText, timingText } from '../output/schedule-text.js';
 import { localTime, shortLocalTime } from '../output/times.js';
+import { addOverlapFlag } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
+import { addBackfill } from './schedule-backfill.js';
 import { addCalendar } from './schedule-calendar.js';
 import { addCreate } from './schedule-create.js';
 import { addEdit } from './schedule-edit.js';
@@ -140,7 +140,7 @@ function addTrigger(schedule: UsageCommand, session: CliSession): void {
     .command('trigger')
     .summary('fire a schedule now, even if it is paused')
     .argument('<id>', 'id of the schedule');
-  addOverlap(command, "default: the schedule's own policy");
+  addOverlapFlag(command, "default: the schedule's own policy");
   withExamples(command, [
     ['synod schedule trigger backup', 'fire now and print the job id'],
     ['synod schedule trigger backup --overlap allowAll', 'fire even if the previous job is still running'],
@@ -151,30 +151,6 @@ function addTrigger(schedule: UsageCommand, session: CliSession): void {
     const text = fired.jobId ?? `it did not fire (${fired.reason}); --overlap allowAll fires beside what runs`;
     await session.show({ scheduleId: id, ...fired, jobId: fired.jobId ?? null }, () => `${text}\n`);
   });
-}
-
-function addBackfill(schedule: UsageCommand, session: CliSession): void {
-  const command = schedule
-    .command('backfill')
-    .summary('fire a schedule for past times, even if they already ran')
-    .argument('<id>', 'id of the schedule')
-    .requiredOption('--from <time>', 'start of the range, such as 2026-11-01 or 2026-11-01T06:00Z', timeFlag('--from'))
-    .requiredOption('--to <time>', 'end of the range, inclusive; must not be in the future', timeFlag('--to'));
-  addOverlap(command, 'default bufferAll: run one after another');
-  withExamples(command, [
-    ['synod schedule backfill report --from 2026-11-01 --to 2026-11-05T23:59:59', 'rerun five days, one after another'],
-  ]);
-  command.action(
-    async (id: string, flags: { readonly from: number; readonly to: number; readonly overlap?: OverlapPolicy }) => {
-      const { from: fromMs, to: toMs, overlap } = flags;
-      const span = { fromMs, toMs, ...(overlap === undefined ? {} : { overlap }) };
-      const counts = await session.client.schedules.backfill(id, span);
-      await session.show(
-        { scheduleId: id, ...counts },
-        () => `${counts.fired} fired, ${counts.skipped} skipped; see synod schedule ledger ${id}\n`,
-      );
-    },
-  );
 }
 
 function addDelete(schedule: UsageCommand, session: CliSession): void {
@@ -196,12 +172,4 @@ function withRevision(command: UsageCommand): UsageCommand {
 
 function condition({ ifRevision }: RevisionFlags): { ifRevision?: number } {
   return ifRevision === undefined ? {} : { ifRevision };
-}
-
-function addOverlap(command: UsageCommand, what: string): void {
-  command.addOption(
-    new Option('--overlap <policy>', `what to do if an earlier job is still running; ${what}`).choices(
-      Object.keys(ENUM_NAMES.OverlapPolicy),
-    ),
-  );
 }

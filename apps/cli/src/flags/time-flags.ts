@@ -1,4 +1,5 @@
-import { option, unitOf } from '@synod/config';
+import { option, unitOf, UsageError } from '@synod/config';
+import { CronError } from '@synod/cron';
 import { DELAY_MAX_MS } from '@synod/wire';
 import type { RateLimit } from '@synod/client';
 import { flagParser, InvalidValue } from './flags.js';
@@ -10,6 +11,26 @@ export const anyDelay = option.durationMs({ summary: '', minMs: 0, maxMs: DELAY_
 /** Creates a commander parser for a time. A time without an offset is read in this machine's time zone. */
 export function timeFlag(flag: string): (text: string) => number {
   return flagParser(flag, (text) => parseTime(text, ownTimeZone));
+}
+
+/** Like {@link timeFlag}, but reads a time without an offset in the given time zone. */
+export function zonedTimeFlag(flag: string, timeZone: string): (text: string) => number {
+  return flagParser(flag, (text) => {
+    try {
+      return parseTime(text, () => timeZone);
+    } catch (error) {
+      if (!(error instanceof CronError)) throw error;
+      throw new UsageError({ code: 'invalidValue', option: '--time-zone' }, `--time-zone: ${error.message}`);
+    }
+  });
+}
+
+/** Creates a commander parser for a time whose zone is not known yet. It checks the form, and returns the text. */
+export function timeTextFlag(flag: string): (text: string) => string {
+  return (text) => {
+    zonedTimeFlag(flag, 'UTC')(text);
+    return text;
+  };
 }
 
 /** Like {@link timeFlag}, but also accepts a duration into the past: `2h` is two hours ago. */

@@ -1,4 +1,5 @@
 import type { FiringDecision, Schedule, ScheduleTiming } from '@synod/client';
+import { offsetMsAt } from '@synod/cron';
 import { sourceLines, taskText } from './job-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
@@ -86,13 +87,9 @@ const through = (show: ShowTime) => (it: FiringDecision) => (it.throughMs === it
  * daylight saving repeats.
  */
 export function timeInZone(timeMs: number, timeZone: string): string {
-  const format = new Intl.DateTimeFormat('sv-SE', {
-    timeZone,
-    dateStyle: 'short',
-    timeStyle: 'medium',
-  });
-  const offset = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' })
-    .formatToParts(timeMs)
-    .find(({ type }) => type === 'timeZoneName');
-  return `${format.format(timeMs)} ${offset?.value ?? ''}`.trimEnd();
+  // `Intl` is not used here, because in Node 20 it refuses zones that schedules accept, such as +05:30.
+  const offsetMs = offsetMsAt(timeMs, timeZone);
+  const wallTime = new Date(timeMs + offsetMs).toISOString().replace('T', ' ').slice(0, -5);
+  const offset = new Date(Math.abs(offsetMs)).toISOString().slice(11, 16);
+  return `${wallTime} GMT${offsetMs < 0 ? '-' : '+'}${offset}`;
 }

@@ -1,8 +1,9 @@
 import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleTiming } from '@synod/client';
 import { option, UsageError } from '@synod/config';
+import { CronError } from '@synod/cron';
 import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { checked } from '../flags/flags.js';
+import { checked, InvalidValue } from '../flags/flags.js';
 import { anyDelay, timeFlag } from '../flags/time-flags.js';
 import { parseTime } from '../flags/time-text.js';
 
@@ -47,7 +48,7 @@ export function addTimingFlags(command: Command): void {
     '--cron <expression>',
     'cron expression: five fields, six with leading seconds, or a macro such as @daily',
   );
-  add(command, '--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default UTC)');
+  add(command, '--time-zone <name>', 'time zone of --cron, such as Europe/Berlin or +05:30 (default UTC)');
   const dst =
     "how to treat times that daylight saving skips or repeats: like Debian's cron (default), skip, once or both";
   command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(ENUM_NAMES.DstRule)).helpGroup(GROUP));
@@ -101,6 +102,17 @@ export function addRulesFlags(command: Command): void {
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
 }
 
+/** Adds `--overlap` to a command that fires a schedule. `defaultText` describes the policy without the flag. */
+export function addOverlapFlag(command: Command, defaultText: string): void {
+  const flag = new Option('--overlap <policy>', `what to do if an earlier job is still running; ${defaultText}`);
+  command.addOption(flag.choices(Object.keys(ENUM_NAMES.OverlapPolicy)));
+}
+
+/** Returns a schedule's time zone. Intervals are counted in UTC. */
+export function zoneOf(timing: ScheduleTiming): string {
+  return 'cron' in timing ? (timing.timeZone ?? 'UTC') : 'UTC';
+}
+
 /**
  * Converts `--cron` or `--every`, and their related flags, to the setting that says when a schedule is due. Returns
  * undefined if neither flag is given.
@@ -140,13 +152,25 @@ export function rulesOf(flags: RulesFlags) {
  * this machine's time zone, but the user may have meant the schedule's time zone. A value gets a warning only if the
  * two zones give different times.
  */
-export function doubtfulBounds({ timeZone, from, until }: TimingFlags & RulesFlags): readonly string[] {
-  if (timeZone === undefined) return [];
+export function doubtfulBounds(timing: ScheduleTiming, { from, until }: RulesFlags): readonly string[] {
+  if (!('cron' in timing)) return [];
+  const timeZone = zoneOf(timing);
   return [from, until].flatMap((bound) => {
-    if (bound === undefined || parseTime(bound.text, () => timeZone) === bound.timeMs) return [];
+    if (bound === undefined || isSameInZone(bound, timeZone)) return [];
     const read = new Date(bound.timeMs).toISOString();
     return [`${bound.text} is ${read}, by the clock of this machine; for ${timeZone} give the time with its offset`];
   });
+}
+
+function isSameInZone({ text, timeMs }: GivenTime, timeZone: string): boolean {
+  try {
+    return parseTime(text, () => timeZone) === timeMs;
+  } catch (error) {
+    // The zone may skip or repeat this time. An unknown zone is reported by the coordinator.
+    if (error instanceof InvalidValue) return false;
+    if (error instanceof CronError) return true;
+    throw error;
+  }
 }
 
 function boundFlag(flag: string): (text: string) => GivenTime {

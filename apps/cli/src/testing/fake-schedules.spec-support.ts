@@ -1,6 +1,7 @@
 import { createRpcServer, notFound, rpcError, unary, unimplemented, type RpcServer } from '@synod/rpc';
 import {
   services,
+  type WireBackfillScheduleResponseInput,
   type WireFiringDecisionInput,
   type WireNotificationInput,
   type WireScheduleInput,
@@ -16,6 +17,7 @@ export class FakeSchedules {
   readonly known = new Map<string, WireSetScheduleRequest>();
   readonly notifications: WireNotificationInput[] = [];
   readonly warnings = ['no mail server is set'];
+  backfilled: WireBackfillScheduleResponseInput = { fired: 2, skipped: 1 };
   ledger: WireFiringDecisionInput[] = [];
   /** Runs just before a schedule is set, to simulate a concurrent change. */
   beforeSet: (() => void) | undefined;
@@ -63,7 +65,7 @@ export class FakeSchedules {
       }),
       backfillSchedule: unary(async (request) => {
         this.asked.push(['backfill', request]);
-        return { fired: 2, skipped: 1 };
+        return this.backfilled;
       }),
       getCalendar: unimplemented,
       previewSchedule: unary(async (request) => {

@@ -11,7 +11,7 @@ import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { DAY_MS } from '../text/durations.js';
 import { scheduleFile } from '../text/job-file.js';
-import { timeField } from '../text/times.js';
+import { ownZone, timeField } from '../text/times.js';
 import { counted } from '../text/format.js';
 import { ScheduleEditor } from './schedule-editor.js';
 import { OVERLAPS, reasonOf } from './schedule-text.js';
@@ -100,6 +100,7 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
         <Field label="Through" type="datetime-local" required {...bind('to')} />
         <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
       </div>
+      <p>These times are in your browser's time zone, {ownZone()}.</p>
       <p role="status">
         {count === undefined
           ? 'Counting…'

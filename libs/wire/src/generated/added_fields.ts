@@ -2,6 +2,10 @@
 
 /** The fields (`Message.field`) and enum values (`Enum.VALUE`) that version 0.2 doesn't have. */
 export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
+  "BackfillScheduleRequest.from",
+  "BackfillScheduleRequest.through",
+  "BackfillScheduleResponse.firstFiredMs",
+  "BackfillScheduleResponse.lastFiredMs",
   "ExecTask.script",
   "Hello.features",
   "Step.always",

@@ -2325,6 +2325,8 @@ export interface GivenBackfillScheduleRequest {
   readonly fromMs?: number | string | undefined;
   readonly toMs?: number | string | undefined;
   readonly overlap?: Word<'OverlapPolicy'> | undefined;
+  readonly from?: string | undefined;
+  readonly through?: string | undefined;
 }
 
 export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest): WireBackfillScheduleRequestInput {
@@ -2333,6 +2335,8 @@ export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest
     fromMs: given.fromMs,
     toMs: given.toMs,
     overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
+    from: given.from,
+    through: given.through,
   };
 }
 

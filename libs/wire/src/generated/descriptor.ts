@@ -2659,10 +2659,30 @@ const schema: unknown = {
                 "overlap": {
                   "type": "OverlapPolicy",
                   "id": 4
+                },
+                "from": {
+                  "type": "string",
+                  "id": 5
+                },
+                "through": {
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
             "BackfillScheduleResponse": {
+              "oneofs": {
+                "_firstFiredMs": {
+                  "oneof": [
+                    "firstFiredMs"
+                  ]
+                },
+                "_lastFiredMs": {
+                  "oneof": [
+                    "lastFiredMs"
+                  ]
+                }
+              },
               "fields": {
                 "fired": {
                   "type": "uint64",
@@ -2671,6 +2691,20 @@ const schema: unknown = {
                 "skipped": {
                   "type": "uint64",
                   "id": 2
+                },
+                "firstFiredMs": {
+                  "type": "int64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "lastFiredMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

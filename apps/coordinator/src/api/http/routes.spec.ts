@@ -236,7 +236,12 @@ describe('schedules over HTTP', () => {
     expect(preview.json?.['nominalMs']).toEqual(['5400000', '91800000']);
     await bench.call('PUT', '/v1/schedules/past', schedule);
     const { status, json } = await bench.post('/v1/schedules/past:backfill', { fromMs: '1', toMs: '90000000' });
-    expect([status, json]).toEqual([200, { fired: '1', skipped: '0' }]);
+    expect([status, json]).toEqual([
+      200,
+      { fired: '1', skipped: '0', firstFiredMs: '5400000', lastFiredMs: '5400000' },
+    ]);
+    const byDays = await bench.post('/v1/schedules/past:backfill', { from: '1970-01-02', through: '1970-01-03' });
+    expect(byDays.json).toMatchObject({ fired: '2', firstFiredMs: '91800000' });
   });
 
   it('an invalid schedule is refused with the name of the field', async () => {

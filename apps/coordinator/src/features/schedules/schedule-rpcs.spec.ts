@@ -174,6 +174,43 @@ describe('the schedule service', () => {
     ]);
   });
 
+  it.each([
+    ['a week', cron('30 2 * * *'), '2025-12-19', '2025-12-25', 7, '2025-12-19T01:30Z', '2025-12-25T01:30Z'],
+    ['one day', cron('30 0 * * *'), '2025-12-20', '2025-12-20', 1, '2025-12-19T23:30Z', '2025-12-19T23:30Z'],
+    ['a day of 25 hours', cron('@hourly'), '2025-10-26', '2025-10-26', 25, '2025-10-25T22:00Z', '2025-10-26T22:00Z'],
+    ['today until now', cron('@hourly'), '2026-03-29', '2026-03-29', 14, '2026-03-28T23:00Z', '2026-03-29T12:00Z'],
+    ['hours', cron('@hourly'), '2025-12-20T06:00', '2025-12-20T08:00', 3, '2025-12-20T05:00Z', '2025-12-20T07:00Z'],
+    ['an interval in UTC', every(43_200_000), '2025-12-20', '2025-12-20', 2, '2025-12-20T00:00Z', '2025-12-20T12:00Z'],
+  ])('backfills %s, read in the zone of the schedule', async (_, spec, from, through, fired, first, last) => {
+    await set('s', spec);
+    expect(await call('backfillSchedule', { scheduleId: 's', from, through })).toMatchObject({
+      fired: String(fired),
+      firstFiredMs: String(Date.parse(first)),
+      lastFiredMs: String(Date.parse(last)),
+    });
+  });
+
+  it('reports only times that fired as the first and last of a backfill', async () => {
+    await set('s', cron('0 12 * * *', 'UTC'));
+    const span = { scheduleId: 's', from: '2025-12-19', through: '2025-12-25', overlap: 'OVERLAP_POLICY_BUFFER_ONE' };
+    const lastFiredMs = String(Date.UTC(2025, 11, 20, 12));
+    expect(await call('backfillSchedule', span)).toMatchObject({ fired: '2', skipped: '5', lastFiredMs });
+    expect(await call('backfillSchedule', span)).toEqual({ fired: '0', skipped: '7' });
+  });
+
+  it.each([
+    ['through', { from: '2026-03-01', through: '2026-03-30' }],
+    ['through', { from: '2026-03-01', through: '2026-03-29T23:00' }],
+    ['through', { from: '2026-03-02', through: '2026-03-01' }],
+    ['through', { from: '2026-03-01', through: '2026-03-02', toMs: NOW_MS }],
+    ['from', { from: 'yesterday', through: '2026-03-02' }],
+    ['from', { from: '1969-12-01', through: '2026-03-02' }],
+    ['to_ms', { from: '2026-03-01' }],
+  ])('refuses a backfill by its field %s: %j', async (field, span) => {
+    await set('s', cron('@daily'));
+    expect(await refused(call('backfillSchedule', { scheduleId: 's', ...span }))).toEqual(['INVALID_REQUEST', field]);
+  });
+
   it('lists in order of id, page by page, without ledgers', async () => {
     for (let at = 0; at < 45; at += 1) await set(`s${String(at).padStart(2, '0')}`, cron(`${at} * * * *`));
     await call('triggerSchedule', { scheduleId: 's00' });

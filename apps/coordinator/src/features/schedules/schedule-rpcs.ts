@@ -12,9 +12,8 @@ import {
   specBytesBound,
   triggerScheduleFromWire,
 } from '@synod/contracts';
-import type { BackfillQuery, PreviewQuery } from '@synod/contracts';
+import type { PreviewQuery } from '@synod/contracts';
 import { previewTimes } from '@synod/cron';
-import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -25,6 +24,7 @@ import { time } from '../../api/http/query-time.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
@@ -194,13 +194,15 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         inPath: ['scheduleId'],
         bodyRequired: true,
         problems: [404, 409],
-        example: { fromMs: '1767225600000', toMs: '1767312000000' },
+        example: { from: '2026-01-01', through: '2026-01-02' },
       },
       handler: unary(async (request, call) => {
-        const query = backfillScheduleFromWire(request, modules.wallMs());
+        const query = backfillScheduleFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        checkSpec(call, requireSchedule(modules, query.scheduleId).spec.job);
-        return backfill(modules, query, (command) => propose(command, call));
+        const record = requireSchedule(modules, query.scheduleId);
+        checkSpec(call, record.spec.job);
+        const times = modules.times.of(record);
+        return backfill({ times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
       }),
     },
 
@@ -286,32 +288,4 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
   return previewTimes(modules.times.of(requireSchedule(modules, of.scheduleId)), after, count);
-}
-
-/**
- * Starts a job for each time from `fromMs` through `toMs` at which the schedule was due. The schedule's overlap policy
- * decides whether these jobs may run at the same time. A long period is split into several log commands, each of which
- * is applied atomically.
- */
-async function backfill(
-  modules: Modules,
-  { scheduleId, overlap, fromMs, toMs }: BackfillQuery,
-  propose: (command: Command) => Promise<CommandReply>,
-): Promise<{ fired: number; skipped: number }> {
-  const record = requireSchedule(modules, scheduleId);
-  const times = modules.times.of(record);
-  const total = { fired: 0, skipped: 0 };
-  let next = times.next(fromMs - 1);
-  while (next !== undefined && next <= toMs) {
-    const nominalMs: number[] = [];
-    for (; next !== undefined && next <= toMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND;) {
-      nominalMs.push(next);
-      next = times.next(next);
-    }
-    const command = { type: 'backfillSchedule', scheduleId, revision: record.revision, nominalMs, overlap } as const;
-    const { fired, skipped } = expectReply(await propose(command), 'scheduleBackfilled');
-    total.fired += fired;
-    total.skipped += skipped;
-  }
-  return total;
 }

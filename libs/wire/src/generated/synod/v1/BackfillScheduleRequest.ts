@@ -8,6 +8,8 @@ export interface BackfillScheduleRequest {
   'fromMs'?: (number | string | Long) | undefined;
   'toMs'?: (number | string | Long) | undefined;
   'overlap'?: (_synod_v1_OverlapPolicy) | undefined;
+  'from'?: (string) | undefined;
+  'through'?: (string) | undefined;
 }
 
 export interface BackfillScheduleRequest__Output {
@@ -15,4 +17,6 @@ export interface BackfillScheduleRequest__Output {
   'fromMs': (string);
   'toMs': (string);
   'overlap': (_synod_v1_OverlapPolicy__Output);
+  'from': (string);
+  'through': (string);
 }

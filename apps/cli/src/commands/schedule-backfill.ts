@@ -1,0 +1,84 @@
+import type { BackfillResult, OverlapPolicy } from '@synod/client';
+import { UsageError, type UsageCommand } from '@synod/config';
+import { isDate, readPeriod } from '@synod/cron';
+import { Option } from 'commander';
+import { withExamples } from '../flags/flags.js';
+import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
+import { timeInZone } from '../output/schedule-text.js';
+import { addOverlapFlag, zoneOf } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
+
+interface BackfillFlags {
+  readonly from: string;
+  readonly to?: string;
+  readonly through?: string;
+  readonly overlap?: OverlapPolicy;
+}
+
+export function addBackfill(schedule: UsageCommand, session: CliSession): void {
+  const command = schedule
+    .command('backfill')
+    .summary('fire a schedule for past times, even if they already ran')
+    .description(
+      'Fires a schedule for each of its times in a past range, and prints the first and last time that fired. ' +
+        "Dates and times without an offset are read in the schedule's time zone, which is UTC for an interval.",
+    )
+    .argument('<id>', 'id of the schedule')
+    .requiredOption(
+      '--from <time>',
+      'start of the range, such as 2026-11-01 or 2026-11-01T06:00Z',
+      timeTextFlag('--from'),
+    )
+    .option('--through <time>', 'end of the range, inclusive; a date covers that whole day', timeTextFlag('--through'))
+    .addOption(
+      new Option('--to <time>', 'end of the range as an instant, inclusive; a date means 00:00 on that day')
+        .argParser(timeTextFlag('--to'))
+        .conflicts('through'),
+    );
+  addOverlapFlag(command, 'default bufferAll: run one after another');
+  withExamples(command, [
+    ['synod schedule backfill report --from 2026-11-01 --through 2026-11-05', 'rerun five days, one after another'],
+  ]);
+  command.action((id: string, flags: BackfillFlags) => backfill(session, id, flags));
+}
+
+async function backfill(session: CliSession, id: string, flags: BackfillFlags): Promise<void> {
+  const { from, to, through, overlap } = flags;
+  const endText = through ?? to;
+  if (endText === undefined) {
+    const example = isDate(from) ? `--through ${from} for that one day` : '--through 2026-11-05';
+    throw new UsageError({ code: 'missingValue', option: '--through' }, `say where the range ends, such as ${example}`);
+  }
+  const { schedules } = session.client;
+  const zone = zoneOf((await schedules.get(id)).spec.timing);
+  const fromMs = zonedTimeFlag('--from', zone)(from);
+  // The coordinator reads `through`, because only its own clock tells how much of today has passed.
+  const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
+  const result = await schedules.backfill(id, { fromMs, ...end, ...(overlap && { overlap }) });
+  await session.show({ scheduleId: id, ...result }, () => resultText(id, result, zone));
+
+  const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));
+  if (result.fired + result.skipped === 0) {
+    const range = `${timeInZone(fromMs, zone)} ${through === undefined ? 'to' : 'through'} ${endText}`;
+    const advice = dayLeftOut
+      ? ''
+      : `; to see its times: synod schedule preview ${id} --after ${from.replace(' ', 'T')}`;
+    session.note(`nothing fired: ${id} has no past time in the range from ${range}${advice}`);
+  }
+  if (dayLeftOut) session.note(`--to ${to} ends at 00:00 on that day; to cover the whole day, write --through ${to}`);
+}
+
+/** True if `to` is a date on which the schedule is due after the day's first instant, where `--to` ends the range. */
+async function isDayLeftOut(session: CliSession, id: string, to: string, zone: string): Promise<boolean> {
+  if (!isDate(to)) return false;
+  const { firstMs, lastMs } = readPeriod(to, () => zone);
+  // The backfill has happened. A failure of this lookup must not suggest that it should be repeated.
+  const [nextMs] = await session.client.schedules.preview(id, { afterMs: firstMs, count: 1 }).catch(() => []);
+  return nextMs !== undefined && nextMs <= lastMs;
+}
+
+function resultText(id: string, { fired, skipped, firstFiredMs, lastFiredMs }: BackfillResult, zone: string): string {
+  const counts = `${fired} fired, ${skipped} skipped; see synod schedule ledger ${id}\n`;
+  if (firstFiredMs === undefined || lastFiredMs === undefined) return counts;
+  return `${counts}first: ${timeInZone(firstFiredMs, zone)}\nlast:  ${timeInZone(lastFiredMs, zone)}\n`;
+}

@@ -1,0 +1,81 @@
+import type { NominalTimes } from '@synod/base';
+import { ContractError } from '@synod/contracts';
+import type { BackfillQuery } from '@synod/contracts';
+import { readPeriod, TimeError } from '@synod/cron';
+import type { Period } from '@synod/cron';
+import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
+import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
+import { expectReply } from '../../api/rpc-context.js';
+import { timingOfRecord } from './schedule-timing.js';
+
+export interface BackfillModules {
+  /** The times at which the schedule is due. */
+  readonly times: NominalTimes;
+  readonly nowMs: number;
+  readonly propose: (command: Command) => Promise<CommandReply>;
+}
+
+interface BackfillResult {
+  fired: number;
+  skipped: number;
+  firstFiredMs?: number | undefined;
+  lastFiredMs?: number | undefined;
+}
+
+/**
+ * Starts a job for each time in the query's period at which the schedule was due. The overlap policy decides whether
+ * these jobs may run at the same time. A long period is split into several log commands, each of which is applied
+ * atomically.
+ */
+export async function backfill(
+  { times, nowMs, propose }: BackfillModules,
+  { scheduleId, revision, spec }: ScheduleRecord,
+  query: BackfillQuery,
+): Promise<BackfillResult> {
+  const timing = timingOfRecord(spec.timing);
+  const { firstMs, lastMs } = periodOf(query, timing?.kind === 'cron' ? timing.timeZone : 'UTC', nowMs);
+  const result: BackfillResult = { fired: 0, skipped: 0 };
+  let next = times.next(firstMs - 1);
+  while (next !== undefined && next <= lastMs) {
+    const nominalMs: number[] = [];
+    while (next !== undefined && next <= lastMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND) {
+      nominalMs.push(next);
+      next = times.next(next);
+    }
+    const command = { type: 'backfillSchedule', scheduleId, revision, nominalMs, overlap: query.overlap } as const;
+    const { fired, skipped } = expectReply(await propose(command), 'scheduleBackfilled');
+    result.fired += fired;
+    result.skipped += skipped;
+    // No job finishes in the middle of a command. So once a time is skipped, the command's later times are too.
+    if (fired > 0) {
+      result.firstFiredMs ??= nominalMs[0];
+      result.lastFiredMs = nominalMs[fired - 1];
+    }
+  }
+  return result;
+}
+
+/** Resolves the ends of the query in the schedule's time zone. If the last day is today, the period ends now. */
+function periodOf({ from, through }: BackfillQuery, timeZone: string, nowMs: number): Period {
+  const { firstMs } = readBound('from', from, timeZone);
+  const end = readBound('through', through, timeZone);
+  const endField = typeof through === 'string' ? 'through' : 'to_ms';
+  if (firstMs > end.lastMs) throw invalid(endField, 'is before the start: no time lies between them');
+  if (end.firstMs > nowMs) throw invalid(endField, 'is in the future: a backfill is for times that have passed');
+  return { firstMs, lastMs: Math.min(end.lastMs, nowMs) };
+}
+
+function readBound(field: string, bound: number | string, timeZone: string): Period {
+  if (typeof bound === 'number') return { firstMs: bound, lastMs: bound };
+  try {
+    const period = readPeriod(bound, () => timeZone);
+    if (period.firstMs < 1) throw invalid(field, 'must be after the start of 1970');
+    return period;
+  } catch (error) {
+    throw error instanceof TimeError ? invalid(field, error.message) : error;
+  }
+}
+
+function invalid(field: string, description: string): ContractError {
+  return new ContractError({ code: 'invalidRequest', violations: [{ field, description }] }, `${field} ${description}`);
+}
