@@ -1,12 +1,12 @@
-// node tools/earlier.mjs COMMIT: builds the coordinator and the worker agent of an earlier commit for the upgrade
-// tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the reason on stderr and
-// exits with status 3.
+// node tools/earlier.mjs COMMIT: builds the coordinator, the worker agent and the CLI of an earlier commit for the
+// upgrade tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the reason on
+// stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
-const APPS = ['coordinator', 'worker-agent'];
+const APPS = ['coordinator', 'worker-agent', 'cli'];
 const CACHE = join(ROOT, 'node_modules/.cache/synod/earlier');
 
 const [commit] = process.argv.slice(2);

@@ -36,7 +36,14 @@ export interface ClusterOptions {
   /** The network that the processes run on. Default: loopback. Stopping the cluster closes the network. */
   readonly network?: ClusterNetwork;
   /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
-  readonly apps?: string;
+  readonly apps?: string | undefined;
+}
+
+interface CliOptions {
+  readonly stdin?: string;
+  readonly env?: NodeJS.ProcessEnv;
+  /** The folder of built apps to take the CLI from, such as an older version's. Default: this repository's build. */
+  readonly apps?: string | undefined;
 }
 
 /**
@@ -304,11 +311,9 @@ export class LocalCluster {
   }
 
   /** Runs the `synod` CLI against this cluster. */
-  cli(
-    args: readonly string[],
-    options: { readonly stdin?: string; readonly env?: NodeJS.ProcessEnv } = {},
-  ): Promise<Finished> {
-    return runToEnd(process.execPath, [appMain('cli'), ...args], {
+  cli(args: readonly string[], { apps, ...options }: CliOptions = {}): Promise<Finished> {
+    const main = apps === undefined ? appMain('cli') : join(apps, 'cli', 'main.cjs');
+    return runToEnd(process.execPath, [main, ...args], {
       ...options,
       env: { SYNOD_ADDRESS: this.addresses.join(','), SYNOD_TOKEN: this.token, ...options.env },
     });

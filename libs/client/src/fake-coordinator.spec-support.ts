@@ -22,6 +22,7 @@ import {
   type WireSessionResponseInput,
   type WireSetWorkerSchedulingRequest,
   type WireSubmitJobRequest,
+  type WireSubmitJobsRequest,
   type WireSubmission,
   type WireSubmissionAnswerInput,
   type WireSubmitStreamRequest,
@@ -46,6 +47,7 @@ export interface Duplex<Request, Response> extends Writer<Response> {
  */
 export interface FakeBehaviour {
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
+  submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
   submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
   /** Called for each message on a SubmitStream call, with the number of job submissions in that message. */
   submitMessage?(submissions: number): void;
@@ -78,7 +80,7 @@ export class FakeCoordinator {
     const server = createRpcServer({ security: { insecure: false }, reflection: false });
     server.addService(services.JobService, {
       submitJob: unary(async (request) => (behaviour.submitJob ?? fail)(request, this)),
-      submitJobs: unimplemented,
+      submitJobs: unary(async (request) => (behaviour.submitJobs ?? fail)(request)),
       submitStream: bidi((stream) => {
         stream.on('data', ({ submissions }: WireSubmitStreamRequest) => {
           behaviour.submitMessage?.(submissions.length);

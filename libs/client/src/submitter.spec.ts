@@ -102,6 +102,37 @@ describe('submitter', () => {
     expect(answers).toMatchObject([{ value: 'job-a' }, { reason: { code: 'invalidArgument' } }, { value: 'job-c' }]);
   });
 
+  it('jobs with fields that version 0.2 lacks stay out of the stream, where it would ignore those fields', async () => {
+    const submitStream = jest.fn();
+    const client = await clientWith(1, {
+      submitStream,
+      submitJobs: ({ specs }) => ({ jobIds: specs.map(({ exec }) => `job-${exec?.command}${exec?.script}`) }),
+    });
+    const submitter = client.submitter();
+    const answers = await Promise.all([
+      submitter.submit(job('a')),
+      submitter.submit({ exec: { command: '', script: 'b' } }),
+    ]);
+    expect(answers).toEqual(['job-a', 'job-b']);
+    expect(submitStream).not.toHaveBeenCalled();
+  });
+
+  it('a job that the cluster is too old for fails alone', async () => {
+    const client = await clientWith(1, {
+      submitStream: ({ requestId, specs }) => ({ requestId, jobIds: specs.map(({ exec }) => `job-${exec?.command}`) }),
+      submitJobs() {
+        throw rpcError('UNIMPLEMENTED', '', 'The server does not implement the method');
+      },
+    });
+    const submitter = client.submitter();
+    const specs = [job('a'), { exec: { command: '', script: 'b' } }, job('c')];
+    expect(await Promise.allSettled(specs.map((spec) => submitter.submit(spec)))).toMatchObject([
+      { value: 'job-a' },
+      { reason: { facts: { code: 'failedPrecondition', reason: 'FEATURE_LEVEL_TOO_LOW' } } },
+      { value: 'job-c' },
+    ]);
+  });
+
   it('above maxPendingJobs it refuses until there is room', async () => {
     const held = new Signal();
     const client = await clientWith(1, {

@@ -5,6 +5,7 @@ import type {
   Client,
   ClientUnaryCall,
   requestCallback,
+  ServiceDefinition,
   ServiceError,
 } from '@grpc/grpc-js';
 import { parseAddress } from './address.js';
@@ -91,7 +92,7 @@ export function connect<C extends Client>(
   const client: C = new service(address, credentials, {
     ...channelOptions,
     interceptors,
-    callInvocationTransformer: strictWhenNeeded(interceptors),
+    callInvocationTransformer: strictWhenNeeded(service.service as ServiceDefinition, interceptors),
   });
   return client;
 }

@@ -6,7 +6,7 @@
  * named field. All other requests go to the usual path.
  */
 import { InterceptingCall, status } from '@grpc/grpc-js';
-import type { ClientOptions, Interceptor } from '@grpc/grpc-js';
+import type { ClientOptions, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
 import { addedFieldsIn, isAddedField, methodShape } from '@synod/wire';
 import type { CallGuard } from './admission.js';
 import { withHeader } from './bearer.js';
@@ -48,12 +48,14 @@ export function strictGuard(guard: CallGuard | undefined): CallGuard {
  * A stream of requests is never strict, because its path is chosen before its messages are known.
  */
 export function strictWhenNeeded(
+  definition: ServiceDefinition,
   interceptors: readonly Interceptor[],
 ): NonNullable<ClientOptions['callInvocationTransformer']> {
+  const requestTypes = requestTypesOf(definition);
   return (call) => {
     const { methodDefinition: method, callOptions } = call;
     const request: unknown = call.argument;
-    const message = requestTypeAt(method.path);
+    const message = requestTypes.get(method.path);
     if (message === undefined || typeof request !== 'object' || request === null) return call;
     const fields = addedFieldsIn(message, request);
     if (fields.length === 0) return call;
@@ -69,11 +71,15 @@ export function strictWhenNeeded(
   };
 }
 
-/** Returns the name of the request message of the method at `path`, or undefined if its calls are never strict. */
-function requestTypeAt(path: string): string | undefined {
-  const [, service, method] = /^\/synod\.v1\.(\w+)\/(\w+)$/.exec(path) ?? [];
-  if (service === undefined || method === undefined || LENIENT_SERVICES.has(service)) return undefined;
-  return methodShape(service, method).request;
+/** Returns the name of the request message for each of a service's paths whose calls may be strict. */
+function requestTypesOf(definition: ServiceDefinition): ReadonlyMap<string, string> {
+  const types = new Map<string, string>();
+  for (const { path } of Object.values(definition)) {
+    const [, service, method] = /^\/synod\.v1\.(\w+)\/(\w+)$/.exec(path) ?? [];
+    if (service === undefined || method === undefined || LENIENT_SERVICES.has(service)) continue;
+    types.set(path, methodShape(service, method).request);
+  }
+  return types;
 }
 
 /** Turns the UNIMPLEMENTED with which version 0.2 answers a strict call into the refusal that later versions send. */

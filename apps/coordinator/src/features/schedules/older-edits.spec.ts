@@ -1,0 +1,73 @@
+import { Metadata } from '@grpc/grpc-js';
+import { connect, knownFieldsMetadata } from '@synod/rpc';
+import { addedFieldsOf, services } from '@synod/wire';
+import type { ScheduleServiceClient, WireJobSpecInput } from '@synod/wire';
+import { callPatiently } from '../../testing/calls.spec-support.js';
+import { HttpBench } from '../../testing/http.spec-support.js';
+
+const SCRIPT = { exec: { script: 'true' } };
+const COMMAND = { exec: { command: 'true' } };
+const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'CLIENT_TOO_OLD' };
+
+describe('replacing a schedule that has fields added after version 0.2', () => {
+  let bench: HttpBench;
+  let client: ScheduleServiceClient;
+
+  beforeAll(async () => {
+    bench = await HttpBench.start();
+    client = connect(services.ScheduleService, bench.address, { insecure: true });
+  });
+
+  afterAll(async () => {
+    client.close();
+    await bench.stop();
+  });
+
+  /** Sets a schedule. Without metadata, the call is like that of a client of version 0.2. */
+  const set = (scheduleId: string, job: WireJobSpecInput, metadata = new Metadata(), cron = '@yearly') =>
+    callPatiently(client, 'setSchedule', { scheduleId, spec: { cron, job } }, { metadata });
+  const revisionOf = async (scheduleId: string) =>
+    (await callPatiently(client, 'getSchedule', { scheduleId })).schedule?.revision;
+  const workflowOf = (job: WireJobSpecInput) => ({ workflow: { steps: [{ name: 'a', job }] } });
+
+  it.each([
+    ['job', SCRIPT, COMMAND],
+    ['step', workflowOf(SCRIPT), workflowOf(COMMAND)],
+    ['on-failure', { ...COMMAND, onFailure: SCRIPT }, { ...COMMAND, onFailure: COMMAND }],
+  ])('an older client can’t drop one, and a current client can: %s', async (id, withField, without) => {
+    const { revision } = await set(id, withField);
+    await expect(set(id, without)).rejects.toMatchObject(TOO_OLD);
+    expect(await revisionOf(id)).toBe(revision);
+    expect(await set(id, without, knownFieldsMetadata('ScheduleSpec'))).toMatchObject({ change: 'updated' });
+  });
+
+  it('a client that knows only other new fields can’t drop one either', async () => {
+    await set('between', SCRIPT);
+    const metadata = new Metadata();
+    metadata.set('synod-known-fields', 'Step.somethingElse');
+    await expect(set('between', COMMAND, metadata)).rejects.toMatchObject(TOO_OLD);
+  });
+
+  it('a client that sends them back needs no header', async () => {
+    await set('kept', SCRIPT);
+    expect(await set('kept', SCRIPT, new Metadata(), '@monthly')).toMatchObject({ change: 'updated' });
+  });
+
+  it('an HTTP request removes them', async () => {
+    await set('http', SCRIPT);
+    const answer = await bench.call('PUT', '/v1/schedules/http', { spec: { cron: '@yearly', job: COMMAND } });
+    expect(answer).toMatchObject({ status: 200, json: { change: 'updated' } });
+  });
+
+  it('an older client still replaces a schedule that has none', async () => {
+    await set('plain', workflowOf(COMMAND), knownFieldsMetadata('ScheduleSpec'));
+    expect(await set('plain', COMMAND)).toMatchObject({ change: 'updated' });
+  });
+});
+
+it.each(['SetQueueRequest', 'SetNotificationRequest'])(
+  '%s has no new field, which would need the same protection from older clients as a schedule',
+  (request) => {
+    expect(addedFieldsOf(request)).toEqual([]);
+  },
+);
