@@ -183,7 +183,7 @@ function stepJobReader(defaults: SpecDefaults): StepJobReader {
 }
 
 /**
- * Validates a workflow's steps in advance. The generator yields the number of steps that it has just worked on, so that
+ * Validates a workflow's steps in advance. The generator yields how much it has just done, in steps, so that
  * the caller can let other work run. Run it before converting a large workflow's spec with the same `defaults`: the
  * conversion then doesn't block the event loop for long, and reports the problems that were found here.
  */

@@ -14,15 +14,9 @@ export function specBytes(spec: JobSpec): number {
   return bytes;
 }
 
-/**
- * Does the slow parts of measuring a workflow with these steps, whose results are cached. Yields the number of steps
- * after each part, to let the caller run other work.
- */
-export function* measureStepsAhead(steps: readonly Step[]): Generator<number, void> {
-  boundOfSteps(steps);
-  yield steps.length;
+/** Fills the cache for the encoding of a long list of steps, so that measuring or storing its workflow is fast. */
+export function encodeStepsAhead(steps: readonly Step[]): void {
   if (steps.length >= LONG_LIST_ITEMS) writeOne(stepList, steps);
-  yield steps.length;
 }
 
 /** The most bytes that one UTF-16 code unit can take in JSON (an escape such as \\u0000). */
@@ -39,7 +33,8 @@ export function specBytesBound(spec: JobSpec): number {
   return boundOf({ ...spec, task: { ...task, steps: [] } }) + boundOfSteps(task.steps);
 }
 
-function boundOfSteps(steps: readonly Step[]): number {
+/** The share of a workflow's steps in its {@link specBytesBound}. */
+export function boundOfSteps(steps: readonly Step[]): number {
   const bytes = stepBounds.get(steps) ?? boundOf(steps);
   stepBounds.set(steps, bytes);
   return bytes;

@@ -19,7 +19,7 @@ import {
   STEPS_MAX,
 } from '@synod/wire';
 import { integer, messageReader } from './reader.js';
-import { measureStepsAhead } from './spec-bytes.js';
+import { boundOfSteps, encodeStepsAhead } from './spec-bytes.js';
 import { pathOf, shown, Violations } from './violations.js';
 
 /**
@@ -68,12 +68,22 @@ const readAhead = new WeakMap<WireJobSpec, ReadSteps>();
 
 /**
  * Reads a workflow's steps ahead of time, so that a later {@link readWorkflowTask} of the same `wire` is fast. The
- * generator yields the number of steps that it has just worked on, to let the caller run other work.
+ * generator yields how much it has just done, where 1 is the work of reading a step, to let the caller run other work.
  */
 export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<number, void> {
   const read = yield* readSteps(wire, readJob);
   readAhead.set(wire, read);
-  if (!read.violations.any) yield* measureStepsAhead(read.steps);
+  if (read.violations.any) return;
+  // The size check needs both results, which are cached.
+  for (const prepare of [boundOfSteps, encodeStepsAhead]) {
+    prepare(read.steps);
+    yield passOver(read.steps);
+  }
+}
+
+/** The work of one pass over steps that have been read. It takes about a tenth of the time of reading them. */
+function passOver(steps: readonly Step[]): number {
+  return steps.length / 10;
 }
 
 function readAtOnce(wire: WireJobSpec, readJob: StepJobReader): ReadSteps {
@@ -98,7 +108,7 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
   for (const check of [checkNames, checkCycles]) {
     if (violations.any) break;
     check(steps, '', violations);
-    yield steps.length;
+    yield passOver(steps);
   }
   return { steps, violations };
 }

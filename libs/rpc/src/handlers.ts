@@ -14,6 +14,8 @@ export interface UnaryHandler<Request, Response> {
   readonly handle: (request: Request, call: CallContext) => Promise<Response> | Response;
   /** The handler receives the request as raw bytes. See {@link encodedUnary}. */
   readonly takesBytes?: true;
+  /** The handler returns the response already encoded. */
+  readonly returnsBytes?: true;
 }
 
 export interface ServerStreamHandler<Request, Response> {
@@ -33,6 +35,8 @@ export interface ClientStreamHandler<Request, Response> {
 export interface BidiHandler<Request, Response> {
   readonly kind: 'bidi';
   readonly handle: (stream: ServerDuplexStream<Request, Response>, call: CallContext) => Promise<void> | void;
+  /** The handler receives each request as raw bytes. See {@link encodedBidi}. */
+  readonly takesBytes?: true;
 }
 
 /** Marks a method that the server doesn't implement. Calls to it fail with the gRPC status UNIMPLEMENTED. */
@@ -90,6 +94,13 @@ export function bidi<Request, Response>(
   handle: BidiHandler<Request, Response>['handle'],
 ): BidiHandler<Request, Response> {
   return { kind: 'bidi', handle };
+}
+
+/** Like {@link bidi}, but passes raw bytes, so that the handler can decode a very large request incrementally. */
+export function encodedBidi<Request, Response>(
+  handle: BidiHandler<Uint8Array, Response>['handle'],
+): BidiHandler<Request, Response> {
+  return { kind: 'bidi', handle: handle as unknown as BidiHandler<Request, Response>['handle'], takesBytes: true };
 }
 
 /** The handler for a method that a server doesn't implement. */

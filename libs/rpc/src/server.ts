@@ -99,8 +99,11 @@ class GrpcServer implements RpcServer {
       const { path, originalName } = method;
       const handler = byName[originalName ?? name];
       if (handler === undefined) throw new TypeError(`no handler for ${path}`);
-      const takesBytes = handler.kind === 'unary' && handler.takesBytes === true;
-      const served = takesBytes ? { ...method, requestDeserialize: (bytes: Buffer) => bytes } : method;
+      const served = {
+        ...method,
+        ...('takesBytes' in handler && { requestDeserialize: (bytes: Buffer) => bytes }),
+        ...('returnsBytes' in handler && { responseSerialize: (bytes: Buffer) => bytes }),
+      };
       const serve = (key: string, at: string, callGuard: CallGuard | undefined): void => {
         definition[key] = { ...served, path: at };
         const call = toGrpcHandler(path, handler, { describe, logger, failed, guard: callGuard });

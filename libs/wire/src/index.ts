@@ -1,7 +1,7 @@
 export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
-export { messageFields, messageIn } from './message-fields.js';
+export { messageFields, messageIn, nestedFieldHeader } from './message-fields.js';
 export { reflectionDefinition } from './reflection.js';
 export { commentOf, messageShape, methodShape } from './schema.js';
 export type { FieldShape, MessageShape, ScalarType } from './schema.js';

@@ -26,6 +26,15 @@ export function messageIn(field: Uint8Array, number: number): Uint8Array | undef
   return isIt ? field.subarray(varint(field, tag.end).end) : undefined;
 }
 
+/** Encodes what comes before a nested message of `length` bytes, to make it the field `number` of another message. */
+export function nestedFieldHeader(number: number, length: number): Uint8Array {
+  return Uint8Array.from([...varintBytes(8 * number + LENGTH_DELIMITED), ...varintBytes(length)]);
+}
+
+function varintBytes(value: number): number[] {
+  return value < 0x80 ? [value] : [0x80 + (value % 0x80), ...varintBytes(Math.floor(value / 0x80))];
+}
+
 /** The offset just past the field that starts at `from`, or Infinity if the bytes there are not a valid field. */
 function endOfField(bytes: Uint8Array, from: number): number {
   const tag = varint(bytes, from);

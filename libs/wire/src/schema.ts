@@ -18,6 +18,8 @@ export type ScalarType =
 
 export interface FieldShape {
   readonly name: string;
+  /** The field's number in the protobuf encoding. */
+  readonly number: number;
   /** A scalar type, or the name of a message or an enum of synod.v1. */
   readonly type: string;
   readonly kind: 'scalar' | 'enum' | 'message';
@@ -36,6 +38,7 @@ export interface MessageShape {
 }
 
 interface RawField {
+  readonly id: number;
   readonly type: string;
   readonly rule?: string;
   readonly keyType?: string;
@@ -84,6 +87,7 @@ function shapeOf(name: string): MessageShape {
     name,
     fields: Object.entries(fields).map(([field, raw]) => ({
       name: field,
+      number: raw.id,
       type: raw.type,
       kind: kindOf(raw.type),
       repeated: raw.rule === 'repeated',

@@ -1,23 +1,32 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /**
- * A long computation that can be interrupted. The generator yields the number of items, such as jobs or steps, that it
- * has worked on since it last yielded.
+ * A long computation that can be interrupted. The generator yields how much it has done since it last yielded. The unit
+ * is the work of converting one ordinary job or step, which takes 10 to 30 µs.
  */
 export type SlicedWork<Result> = Generator<number, Result>;
 
-/** How many items are worked on in one turn of the event loop. Each takes 10 to 50 µs. */
-export const SLICE_ITEMS = 50;
+/** How much work is done in one turn of the event loop. */
+const SLICE_UNITS = 200;
 
-/** Runs `work` to its end, and lets the event loop turn after each slice. Work that fits one slice runs at once. */
-export async function runInSlices<Result>(work: SlicedWork<Result>): Promise<Result> {
-  for (let items = 0; ;) {
-    const progress = work.next();
-    if (progress.done) return progress.value;
-    items += progress.value;
-    if (items >= SLICE_ITEMS) {
-      items = 0;
-      await nextTurn();
+/** Runs computations one after another, and lets the event loop turn whenever together they have filled a slice. */
+export class Slicer {
+  private units = 0;
+
+  async run<Result>(work: SlicedWork<Result>): Promise<Result> {
+    for (;;) {
+      const progress = work.next();
+      if (progress.done) return progress.value;
+      this.units += progress.value;
+      if (this.units >= SLICE_UNITS) {
+        this.units = 0;
+        await nextTurn();
+      }
     }
   }
+}
+
+/** Runs `work` to its end, and lets the event loop turn after each slice. Work that fits one slice runs at once. */
+export function runInSlices<Result>(work: SlicedWork<Result>): Promise<Result> {
+  return new Slicer().run(work);
 }

@@ -9,7 +9,8 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
    * carry several requests, so the last message read may push the count above this limit.
    */
   readonly maxInFlight: number;
-  readonly requestsOf: (message: Message) => readonly Request[];
+  /** Returns the requests in a message. The next message is read only when a returned promise has resolved. */
+  readonly requestsOf: (message: Message) => readonly Request[] | Promise<readonly Request[]>;
   /**
    * Computes the answer to one request. It is called as soon as each request is read, in order. If the promise rejects,
    * the stream ends with that error.
@@ -59,7 +60,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
     wake();
   };
   for await (const message of messagesOf(stream)) {
-    for (const request of requestsOf(message)) {
+    for (const request of await requestsOf(message)) {
       inFlight += 1;
       answer(request).then(answered, failed);
     }

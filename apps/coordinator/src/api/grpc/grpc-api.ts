@@ -6,7 +6,8 @@ import type { AccessCheck } from '../access/access-check.js';
 import { methodAt } from '../access/permissions.js';
 import { permissionsOf } from '../api-permissions.js';
 import type { DescribeError } from '../describe-refusal.js';
-import type { Rpcs } from '../rpc.js';
+import type { RpcName, Rpcs } from '../rpc.js';
+import { slicedHandler } from './sliced-handler.js';
 
 export interface GrpcApiOptions {
   readonly rpcs: Rpcs;
@@ -32,7 +33,9 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
   });
   // Pass the same map of all handlers to every gRPC service. Each service uses only the handlers whose names match its
   // methods.
-  const handlers = Object.fromEntries(Object.entries(rpcs).map(([name, { handler }]) => [name, handler]));
+  const handlers = Object.fromEntries(
+    Object.entries(rpcs).map(([name, { handler }]) => [name, slicedHandler(name as RpcName, handler)]),
+  );
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);
 
   kernel.leadership.onChange(({ leader, serving }) => {

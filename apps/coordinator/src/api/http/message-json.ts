@@ -1,10 +1,12 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { loadWire, messageShape } from '@synod/wire';
+import { messageShape } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
+import { runInSlices } from '../../kernel/slices.js';
+import { convertMessage } from '../large-messages/convert-message.js';
+import { encodeMessage } from '../large-messages/encode-message.js';
+import { codecOf } from '../large-messages/message-parts.js';
+import type { Values } from '../large-messages/message-parts.js';
 import { JSON_NAME_OF, enumValuesOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
-
-type Values = Readonly<Record<string, unknown>>;
 
 /**
  * Encodes a message as protobuf and decodes it again. This fills in defaults and drops unknown fields, so that the HTTP
@@ -12,18 +14,7 @@ type Values = Readonly<Record<string, unknown>>;
  */
 function asReceived(message: string, value: object): Values {
   const codec = codecOf(message);
-  return codec.deserialize(codec.serialize(value)) as Values;
-}
-
-function codecOf(message: string): Codec {
-  const codec = (loadWire().messages as unknown as Readonly<Record<string, Codec>>)[message];
-  if (codec === undefined) throw new TypeError(`${message} is not a protobuf message`);
-  return codec;
-}
-
-interface Codec {
-  serialize(value: object): Buffer;
-  deserialize(bytes: Buffer): object;
+  return codec.deserialize(codec.serialize(value));
 }
 
 /** Converts validated JSON to the message that a gRPC handler takes. */
@@ -31,24 +22,17 @@ export function wireFromJson(message: string, json: Values): Values {
   return asReceived(message, toWire(message, json));
 }
 
-/** How many items of a long list are encoded before yielding to the event loop. */
-const SLICE_ITEMS = 100;
+/** Like {@link wireFromJson}, but yields to the event loop while it converts a large message. */
+export function wireFromJsonInSlices(message: string, json: Values): Promise<Values> {
+  return runInSlices(convertMessage(message, json, wireFromJson));
+}
 
 /**
- * Converts validated JSON to a serialized message, for a handler that takes bytes. The list in `field` may be long, so
- * it is encoded in batches, yielding to the event loop between them. Protobuf decodes the concatenated batches as one
- * message.
+ * Converts validated JSON to a serialized message, for a handler that takes bytes. Yields to the event loop while it
+ * converts a large message.
  */
-export async function bytesFromJson(message: string, json: Values, field: string): Promise<Buffer> {
-  const codec = codecOf(message);
-  const { [field]: list, ...rest } = json;
-  const items = list as readonly unknown[];
-  const parts = [codec.serialize(toWire(message, rest))];
-  for (let from = 0; from < items.length; from += SLICE_ITEMS) {
-    if (from > 0) await nextTurn();
-    parts.push(codec.serialize(toWire(message, { [field]: items.slice(from, from + SLICE_ITEMS) })));
-  }
-  return Buffer.concat(parts);
+export function bytesFromJsonInSlices(message: string, json: Values): Promise<Buffer> {
+  return runInSlices(encodeMessage(message, json, (type, part) => codecOf(type).serialize(toWire(type, part))));
 }
 
 function toWire(message: string, json: Values): Values {
@@ -79,6 +63,11 @@ function valueToWire({ kind, type }: FieldShape, value: unknown): unknown {
  */
 export function jsonFromWire(message: string, response: object): Record<string, unknown> {
   return toJson(message, asReceived(message, response));
+}
+
+/** Like {@link jsonFromWire}, but yields to the event loop while it converts a large message. */
+export function jsonFromWireInSlices(message: string, response: object): Promise<Values> {
+  return runInSlices(convertMessage(message, response as Values, jsonFromWire));
 }
 
 function toJson(message: string, wire: Values): Record<string, unknown> {

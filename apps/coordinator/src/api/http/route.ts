@@ -82,5 +82,11 @@ export interface Route {
 /** The size limit of a JSON body, unless the route sets its own. */
 export const BODY_MAX_BYTES = 1024 * 1024;
 
+/**
+ * The size limit of a JSON body that holds job specs. The jobs may take 4 MiB in the log, and their JSON form can be
+ * larger.
+ */
+export const JOBS_BODY_MAX_BYTES = 8 * 1024 * 1024;
+
 /** The OpenAPI tag of the monitoring routes, such as health checks and metrics. */
 export const OPERATIONS_TAG = 'operations';

@@ -7,8 +7,10 @@ import type { Histogram, Logger, Timers } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
 import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, RpcSetupError } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
+import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
+import { jsonLine } from '../large-messages/json-line.js';
 import { allowConsoleOrigins, askForCertificates } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
@@ -251,7 +253,7 @@ function addRoute(
       // still runs it if the client has disconnected.
       if (call === undefined) return reply;
       try {
-        const given = check({
+        const given = await check({
           path: request.params as object,
           query: request.query as object,
           headers: headersOf(route, request),
@@ -260,7 +262,8 @@ function addRoute(
         const { accept = '', origin = '' } = request.headers;
         const isSecure = request.protocol === 'https' || origin.startsWith('https:');
         const answer = await route.handle({ ...given, accept, isSecure, call });
-        if (!reply.sent) void sendAnswer(reply, answer);
+        const serialized = await serialize(answer);
+        if (!reply.sent) void sendAnswer(reply, serialized);
       } catch (error) {
         call.fail(error);
       }
@@ -299,13 +302,22 @@ function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<str
   return given;
 }
 
-function sendAnswer(reply: FastifyReply, answer: RouteAnswer): FastifyReply {
+/** An answer that is ready to be sent: its JSON, if any, is already serialized. */
+type SerializedAnswer =
+  | Exclude<RouteAnswer, { readonly json: unknown }>
+  | { readonly status: number; readonly line: Buffer; readonly headers?: Readonly<Record<string, string>> };
+
+async function serialize(answer: RouteAnswer): Promise<SerializedAnswer> {
+  return 'json' in answer ? { ...answer, line: await runInSlices(jsonLine(answer.json)) } : answer;
+}
+
+function sendAnswer(reply: FastifyReply, answer: SerializedAnswer): FastifyReply {
   reply.status(answer.status).header('cache-control', 'no-store');
-  if ('json' in answer) {
+  if ('line' in answer) {
     return reply
       .headers(answer.headers ?? {})
       .type('application/json; charset=utf-8')
-      .send(lineOf(answer.json));
+      .send(answer.line);
   }
   if ('text' in answer) return reply.type(answer.contentType).send(answer.text);
   return reply

@@ -1,13 +1,15 @@
 import type { UnaryHandler } from '@synod/rpc';
-import { commentOf, messageShape, methodShape, services } from '@synod/wire';
+import { commentOf, messageShape } from '@synod/wire';
+import { carriesJobSpecs, shapeOfRpc } from '../rpc-shape.js';
 import type { RpcName, Rpcs } from '../rpc.js';
 import { withJsonNames } from './enum-names.js';
-import { jsonFromWire, wireFromJson } from './message-json.js';
+import { jsonFromWireInSlices, wireFromJsonInSlices } from './message-json.js';
 import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
 import { withTimes } from './query-time.js';
 import type { TimeParameter } from './query-time.js';
+import { BODY_MAX_BYTES, JOBS_BODY_MAX_BYTES } from './route.js';
 import type { Parameter, Route, RouteInput } from './route.js';
 
 /**
@@ -64,18 +66,17 @@ export class UnaryRoutes {
   ) {}
 
   route(rpc: RpcName, spec: UnaryRoute): Route {
-    const service = serviceOf(rpc);
-    const method = nameInSchema(rpc);
-    const shape = methodShape(service, method);
+    const shape = shapeOfRpc(rpc);
     const { restOfQuery: rest } = spec;
     const body = this.bodyOf(spec, shape.request);
+    const maxBytes = carriesJobSpecs(shape.request) ? JOBS_BODY_MAX_BYTES : BODY_MAX_BYTES;
     const route: Route = {
       method: spec.method,
       path: spec.path,
       operationId: rpc,
       tag: spec.tag,
       summary: spec.summary,
-      description: spec.description ?? withJsonNames(commentOf(`${service}.${method}`)),
+      description: spec.description ?? withJsonNames(commentOf(`${shape.service}.${shape.method}`)),
       pathParameters: this.parameters(shape.request, spec.inPath),
       query: {
         ...this.parameters(shape.request, spec.inQuery, spec.required),
@@ -83,16 +84,16 @@ export class UnaryRoutes {
       },
       ...(body === undefined
         ? {}
-        : { body: { schema: body, example: spec.example ?? {}, required: spec.bodyRequired ?? false } }),
+        : { body: { schema: body, example: spec.example ?? {}, required: spec.bodyRequired ?? false, maxBytes } }),
       responses: {
         200: { description: 'Done.', content: { 'application/json': this.responseOf(spec, shape.response) } },
       },
       problems: [429, ...(spec.problems ?? [])],
       ...(spec.fieldNames === undefined ? {} : { fieldNames: spec.fieldNames }),
       handle: async (input) => {
-        const request = wireFromJson(shape.request, requestOf(spec, withMaps(rest?.message ?? shape.request, input)));
-        const response = await this.call(rpc, request, input);
-        const json = jsonFromWire(shape.response, response);
+        const given = requestOf(spec, withMaps(rest?.message ?? shape.request, input));
+        const response = await this.call(rpc, await wireFromJsonInSlices(shape.request, given), input);
+        const json = await jsonFromWireInSlices(shape.response, response);
         return { status: 200, json: spec.responseField === undefined ? json : json[spec.responseField] };
       },
     };
@@ -154,17 +155,6 @@ function withMaps(request: string, input: RouteInput): RouteInput {
     texts.map((text) => [text.slice(0, text.indexOf('=')), text.slice(text.indexOf('=') + 1)] as const);
   const read = maps.map(({ name }) => [name, Object.fromEntries(entriesOf(input.query[name] as string[]))] as const);
   return { ...input, query: { ...input.query, ...Object.fromEntries(read) } };
-}
-
-function serviceOf(rpc: RpcName): string {
-  const found = Object.entries(services).find(([, { service }]) => nameInSchema(rpc) in service);
-  if (found === undefined) throw new TypeError(`no service has the RPC ${rpc}`);
-  return found[0];
-}
-
-/** An RPC's name in the protos: `submitJobs` becomes `SubmitJobs`. */
-function nameInSchema(rpc: string): string {
-  return `${rpc.charAt(0).toUpperCase()}${rpc.slice(1)}`;
 }
 
 function requestOf(

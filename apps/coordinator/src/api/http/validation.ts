@@ -1,6 +1,12 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { FieldViolation } from '@synod/wire';
+import { runInSlices } from '../../kernel/slices.js';
+import type { SlicedWork } from '../../kernel/slices.js';
+import { isLarge } from '../large-messages/message-parts.js';
+import { DEFERRED_ITEMS_KEYWORD, withDeferredItems } from './deferred-items.js';
+import type { DeferredList } from './deferred-items.js';
 import type { OpenApiDocument } from './document.js';
 import { PATTERN_DESCRIPTIONS } from './message-schemas.js';
 import { invalid } from './problems.js';
@@ -29,46 +35,64 @@ export class RequestChecks {
   private readonly parameters: () => Ajv2020;
 
   constructor(document: OpenApiDocument) {
-    this.bodies = once(() => ajv(false).addSchema(document, DOCUMENT_ID));
+    this.bodies = once(() =>
+      ajv(false).addKeyword(DEFERRED_ITEMS_KEYWORD).addSchema(withDeferredItems(document), DOCUMENT_ID),
+    );
     this.parameters = once(() => ajv('array').addSchema(document, DOCUMENT_ID));
   }
 
   /**
-   * Returns a route's validator, which throws an HttpError with status 400. Schemas are compiled on the first request,
+   * Returns a route's validator, which rejects with an HttpError with status 400. Schemas are compiled on the first request,
    * because most routes are never used and compiling them would slow down startup.
    */
-  of(route: Route): (raw: RawRequest) => CheckedRequest {
+  of(route: Route): (raw: RawRequest) => Promise<CheckedRequest> {
     const path = once(() => this.named(route.pathParameters));
     const query = once(() => this.named(route.query));
     const headers = once(() => this.named(route.headers));
     const body = once(() => this.body(route));
-    return (raw) => ({
+    return async (raw) => ({
       path: path()(raw.path) as RouteInput['path'],
       query: query()(raw.query),
       headers: headers()(raw.headers) as RouteInput['headers'],
-      body: body()(raw.body),
+      body: await body()(raw.body),
     });
   }
 
-  private body({ path, method, body }: Route): (value: unknown) => Values {
-    if (body === undefined) return () => ({});
+  private body({ path, method, body }: Route): (value: unknown) => Promise<Values> {
+    if (body === undefined) return () => Promise.resolve({});
     const pointer = ['paths', path, method.toLowerCase(), 'requestBody', 'content', 'application/json', 'schema'];
     const { formOf } = body;
     const validatorAt = (...form: readonly string[]) =>
       this.bodies().getSchema(`${DOCUMENT_ID}#/${[...pointer, ...form].map(escaped).join('/')}`) as ValidateFunction;
-    return (value) => {
+    return async (value) => {
       if (value === undefined && body.required) {
         throw invalid([{ field: '', description: 'the body is missing: send JSON' }]);
       }
       const given = value ?? {};
+      // Parsing a large body has just held the event loop, so let other work run first.
+      if (isLarge(given)) await nextTurn();
       if (isDeeperThan(given, MAX_LEVELS)) {
         throw invalid([
           { field: '', description: `the body is nested too deeply: at most ${MAX_LEVELS} levels are allowed` },
         ]);
       }
-      check(formOf === undefined ? validatorAt() : validatorAt('anyOf', String(formOf(given))), given);
+      const validate = formOf === undefined ? validatorAt() : validatorAt('anyOf', String(formOf(given)));
+      await runInSlices(this.checkWithItems(validate, given, ''));
       return given as Values;
     };
+  }
+
+  /** Validates the part of a body at `pointer`, and then the items of the lists of messages in that part. */
+  private *checkWithItems(validate: ValidateFunction, value: unknown, pointer: string): SlicedWork<void> {
+    const lists: DeferredList[] = [];
+    if (!validate.call(lists, value)) throw invalidFrom(validate, pointer);
+    yield 1;
+    for (const list of lists) {
+      const validateItem = this.bodies().getSchema(DOCUMENT_ID + list.reference) as ValidateFunction;
+      for (const [index, item] of list.items.entries()) {
+        yield* this.checkWithItems(validateItem, item, `${pointer}${list.pointer}/${index}`);
+      }
+    }
   }
 
   /** Returns a validator for path, query or header parameters, which arrive as strings. */
@@ -78,7 +102,7 @@ export class RequestChecks {
     const validate = this.parameters().compile({ type: 'object', properties, required, additionalProperties: false });
     return (value) => {
       const given = { ...value };
-      check(validate, given);
+      if (!validate(given)) throw invalidFrom(validate, '');
       return given;
     };
   }
@@ -107,16 +131,24 @@ function once<T>(create: () => T): () => T {
  */
 function ajv(coerceTypes: false | 'array'): Ajv2020 {
   // Strict mode is off, because the OpenAPI document has keywords that JSON Schema doesn't know.
-  return new Ajv2020({ coerceTypes, strict: false, validateSchema: false, allErrors: false, verbose: true });
+  return new Ajv2020({
+    coerceTypes,
+    strict: false,
+    validateSchema: false,
+    allErrors: false,
+    verbose: true,
+    passContext: true,
+  });
 }
 
 function escaped(part: string): string {
   return encodeURIComponent(part.replaceAll('~', '~0').replaceAll('/', '~1'));
 }
 
-function check(validate: ValidateFunction, value: unknown): void {
-  if (validate(value)) return;
-  throw invalid((validate.errors ?? []).slice(-MAX_VIOLATIONS).map(violationOf));
+/** Builds the error for a value that `validate` has just refused. `pointer` is the value's place in the request. */
+function invalidFrom(validate: ValidateFunction, pointer: string): Error {
+  const errors = (validate.errors ?? []).slice(-MAX_VIOLATIONS);
+  return invalid(errors.map((error) => violationOf({ ...error, instancePath: pointer + error.instancePath })));
 }
 
 /**

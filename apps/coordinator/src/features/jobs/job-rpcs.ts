@@ -8,7 +8,7 @@ import {
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
-import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
+import { callUnary, encodedBidi, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
 import type {
@@ -25,6 +25,7 @@ import type {
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
+import { decodeMessage } from '../../api/large-messages/decode-message.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, readableBy } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -33,6 +34,7 @@ import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { Pacing } from '../../kernel/pacing.js';
+import { runInSlices } from '../../kernel/slices.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { LivenessReader } from '../workers/index.js';
 import { checkStepsInSlices, listChildren } from '../workflows/index.js';
@@ -111,10 +113,10 @@ export function jobRpcs(modules: JobRpcModules) {
 
     submitStream: {
       permission: SUBMIT_MANY,
-      handler: bidi((stream, call) =>
+      handler: encodedBidi((stream, call) =>
         answerEach(stream, call, {
           maxInFlight: MAX_STREAM_IN_FLIGHT,
-          requestsOf: ({ submissions }: WireSubmitStreamRequest) => submissions,
+          requestsOf: submissionsIn,
           answer: (submission) => answerOnStream(modules, submission, call),
           repliesOf: bundles,
         }),
@@ -287,6 +289,11 @@ async function submit(
   }
   const { jobIds, replayed } = await modules.submissions.submit(readableBy(modules.view, submission), call);
   return { jobIds: [...jobIds], replayed };
+}
+
+async function submissionsIn(message: Uint8Array): Promise<readonly WireSubmission[]> {
+  const request = await runInSlices(decodeMessage('SubmitStreamRequest', message));
+  return (request as unknown as WireSubmitStreamRequest).submissions;
 }
 
 async function answerOnStream(

@@ -65,7 +65,7 @@ describe('a submission', () => {
 
 it('a large workflow is read in slices, with the same result as a single-pass read', async () => {
   const { serialize, deserialize } = loadWire().messages.SubmitJobsRequest;
-  const steps = Array.from({ length: 1_000 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: `c${at}` } } }));
+  const steps = Array.from({ length: 2_000 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: `c${at}` } } }));
   const bytes = serialize({ specs: [{ queue: 'q', priority: 3, workflow: { steps } }], idempotencyKey: 'k' });
   let turns = 0;
   let next = setImmediate(function count() {
@@ -76,5 +76,11 @@ it('a large workflow is read in slices, with the same result as a single-pass re
     clearImmediate(next),
   );
   expect(command).toEqual(submitJobsFromWire(deserialize(bytes)));
-  expect(turns).toBeGreaterThan(30);
+  expect(turns).toBeGreaterThanOrEqual(10);
+});
+
+it('many small workflows share their slices, so that together they let the event loop turn', async () => {
+  const steps = Array.from({ length: 100 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: 'true' } } }));
+  const specs = Array.from({ length: 20 }, (_, at) => ({ queue: `q${at}`, workflow: { steps } }));
+  for (const { turns } of (await readBothWays(specs)).results) expect(turns).toBeGreaterThanOrEqual(10);
 });

@@ -1,9 +1,10 @@
 import { SubmissionReader } from '@synod/contracts';
 import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
-import { loadWire, messageFields, messageIn, STEPS_MAX } from '@synod/wire';
-import type { WireJobSpec, WireStep } from '@synod/wire';
+import { messageFields } from '@synod/wire';
+import { decodeMessage } from '../../api/large-messages/decode-message.js';
 import type { Pacer } from '../../kernel/pacing.js';
+import { Slicer } from '../../kernel/slices.js';
 import { checkStepsInSlices } from '../workflows/index.js';
 import { MAX_UNSTAGED_JOBS } from './submissions.js';
 
@@ -11,14 +12,6 @@ import { MAX_UNSTAGED_JOBS } from './submissions.js';
 const SLICE_JOBS = 50;
 /** How many jobs to read before yielding to the event loop, when each job is identical to the one before it. */
 const SLICE_IDENTICAL_JOBS = 2_000;
-/**
- * A job whose encoding is larger than this may be a workflow with hundreds of steps. The steps of such a job are
- * decoded in batches, with a yield to the event loop between batches.
- */
-const LARGE_JOB_BYTES = 8_192;
-/** The protobuf field numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
-const SPECS_FIELD = 1;
-const WORKFLOW_FIELD = 15;
 
 /**
  * Decodes and validates a SubmitJobs request in batches, yielding to the event loop between them. Job files often
@@ -29,8 +22,8 @@ export async function readEncodedSubmission(
   defaults: SpecDefaults,
   pacer: Pacer,
 ): Promise<SubmitJobs> {
-  const { deserialize } = loadWire().messages.SubmitJobsRequest;
   const reader = new SubmissionReader(defaults);
+  const slicer = new Slicer();
   let last: Buffer | undefined;
   let read = 0;
   let identical = 0;
@@ -44,10 +37,8 @@ export async function readEncodedSubmission(
     }
     read += 1;
     if (read % SLICE_JOBS === 0) await pauseAfter(read, pacer);
-    const large = bytes.length > LARGE_JOB_BYTES ? messageIn(bytes, SPECS_FIELD) : undefined;
-    const chunk =
-      large === undefined ? deserialize(bytes) : { specs: [await decodeInSlices(large)], idempotencyKey: '' };
-    if (chunk.specs[0]?.workflow) await checkStepsInSlices(chunk.specs[0], defaults);
+    const chunk = (await slicer.run(decodeMessage('SubmitJobsRequest', bytes))) as unknown as WireSubmissionChunk;
+    if (chunk.specs[0]?.workflow) await checkStepsInSlices(chunk.specs[0], defaults, slicer);
     last = chunk.specs.length === 1 ? bytes : undefined;
     reader.add(chunk);
   }
@@ -64,27 +55,13 @@ export async function readSubmission(
   pacer: Pacer,
 ): Promise<SubmitJobs> {
   const reader = new SubmissionReader(defaults);
-  for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults);
+  const slicer = new Slicer();
+  for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults, slicer);
   for (let from = 0; from === 0 || from < submission.specs.length; from += SLICE_JOBS) {
     if (from > 0) await pauseAfter(from, pacer);
     reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
   }
   return reader.finish();
-}
-
-async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
-  const { JobSpec, WorkflowTask } = loadWire().messages;
-  const fields = messageFields(job);
-  const workflow = fields.map((field) => messageIn(field, WORKFLOW_FIELD)).findLast((it) => it !== undefined);
-  const spec = JobSpec.deserialize(Buffer.concat(fields.filter((field) => !messageIn(field, WORKFLOW_FIELD))));
-  if (workflow === undefined) return spec;
-  const encoded = messageFields(workflow);
-  const steps: WireStep[] = [];
-  for (let from = 0; from < encoded.length && steps.length <= STEPS_MAX; from += SLICE_JOBS) {
-    steps.push(...WorkflowTask.deserialize(Buffer.concat(encoded.slice(from, from + SLICE_JOBS))).steps);
-    await yieldToEventLoop();
-  }
-  return { ...spec, workflow: { steps } };
 }
 
 /**

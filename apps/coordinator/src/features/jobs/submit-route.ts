@@ -1,13 +1,9 @@
 import { IDEMPOTENCY_KEY_MAX_CHARACTERS, methodShape, SUBMIT_MAX_JOBS } from '@synod/wire';
-import { bytesFromJson, jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
+import { bytesFromJsonInSlices, jsonFromWire, wireFromJsonInSlices } from '../../api/http/message-json.js';
 import type { JsonSchema } from '../../api/http/message-schemas.js';
+import { JOBS_BODY_MAX_BYTES } from '../../api/http/route.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
-
-/**
- * The size limit for a submission's HTTP body. The jobs may take 4 MiB in the log, and their JSON form can be larger.
- */
-const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
 
 const TEXT: JsonSchema = { type: 'string' };
 const SUBMITTED_ONE: JsonSchema = {
@@ -58,7 +54,7 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
       formOf: (body) => (isSeveral(body) ? 1 : 0),
       example: { exec: { command: 'echo', args: ['hello'] } },
       required: true,
-      maxBytes: SUBMIT_BODY_MAX_BYTES,
+      maxBytes: JOBS_BODY_MAX_BYTES,
     },
     responses: {
       201: { description: 'Submitted.', content, headers: { Location: location } },
@@ -100,8 +96,8 @@ async function submit(call: RouteTools['call'], input: RouteInput): Promise<Rout
   const rpc = isOne ? 'submitJob' : 'submitJobs';
   const { request, response } = methodShape('JobService', isOne ? 'SubmitJob' : 'SubmitJobs');
   const wire = isOne
-    ? wireFromJson(request, { spec: body, ...key })
-    : await bytesFromJson(request, { specs: body['jobs'], ...key }, 'specs');
+    ? await wireFromJsonInSlices(request, { spec: body, ...key })
+    : await bytesFromJsonInSlices(request, { specs: body['jobs'], ...key });
   const json = jsonFromWire(response, await call(rpc, wire, input));
   const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
   return {
