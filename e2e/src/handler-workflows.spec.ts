@@ -129,6 +129,22 @@ it('handlers get results and items, and the compiler knows them', async () => {
   expect(total).toBe(8);
 });
 
+it('a handler gets the results of earlier steps with all their digits', async () => {
+  const produced = '{"id": 1234567890123456789, "version": 3.10}';
+  const received: unknown[] = [];
+  await startWorker({
+    handlers: {
+      produce: () => produced,
+      consume: ({ resultTexts, item }: HandlerContext) => void received.push(resultTexts['a'], item),
+    },
+  });
+  const flow = workflow()
+    .step('a', { handler: { handler: 'produce' } })
+    .step('b', { handler: { handler: 'consume' } }, { forEach: 'a.id', when: 'a.version == "3.10" and a.id > 0' });
+  await cluster.client.wait((await cluster.client.submit(flow.job())).jobId);
+  expect(received).toEqual([produced, '1234567890123456789']);
+});
+
 it('an array whose leader is killed in the middle runs each index once; a retry runs the failed ones', async () => {
   const { client } = cluster;
   const runs = new Uint8Array(12_000);

@@ -48,7 +48,7 @@ it.each([
   ['(a == )', 'needs a value'],
   ['  ', 'needs a result at its start'],
 ])('%j is refused with: %s', (text, problem) => {
-  expect(parseCondition(text)).toEqual({ kind: 'invalid', problem: expect.stringContaining(problem) });
+  expect(structureOf(parseCondition(text))).toContain(problem);
 });
 
 it('nesting and the number of comparisons are bounded', () => {

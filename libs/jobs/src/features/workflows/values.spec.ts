@@ -7,6 +7,7 @@ import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 const AFTER_A = { a: 'succeeded' };
 const HTTP_STEP = aStep('a', {}, { job: aSpec({ task: anHttpTask() }) as InnerSpec });
 
+const failedWith = (cause: string) => ({ state: 'failed', reason: expect.stringContaining(cause) as unknown });
 const response = (body: string, truncated: boolean) => JSON.stringify({ status: 200, body, truncated });
 
 /** Finishes the step `a` with `result`, and returns what was decided about a step that reads the result. */
@@ -136,7 +137,7 @@ describe('forEach', () => {
     '["a.csv"]\ndone',
     '[1, 2]\ndone',
   ])('over the malformed list %j fails, but runs at level 9', (result) => {
-    const failure = { state: 'failed', reason: expect.stringContaining('looks like a list but is not valid JSON') };
+    const failure = failedWith('looks like a list but is not valid JSON');
     expect(decide({ forEach: 'a' }, result)).toEqual(failure);
     expect(decide({ forEach: 'a.files' }, JSON.stringify({ files: result }))).toEqual(failure);
     expect(decide({ forEach: 'a' }, result, 9)).toEqual({ state: 'runs', items: result.split('\n') });
@@ -177,7 +178,7 @@ describe('a result in which a secret was masked', () => {
     [{ forEach: 'a' }, '[synod:secret]_eu\nother'],
     [{ forEach: 'a' }, '[1, [synod:secret]]'],
   ])('fails a step with %j, but not at level 9', (reader, result) => {
-    expect(decide(reader, result)).toEqual({ state: 'failed', reason: expect.stringContaining('a secret was masked') });
+    expect(decide(reader, result)).toEqual(failedWith('a secret was masked'));
     expect(decide(reader, result, 9).state).toBe('runs');
   });
 

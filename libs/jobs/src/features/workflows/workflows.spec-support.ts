@@ -6,7 +6,8 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { ChildStates } from './child-states.js';
 import { CHILD_JOBS_LABEL } from './records.js';
 
-export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { runsHttp: true, labels: { [CHILD_JOBS_LABEL]: '' } });
+export const aWorkflowWorker = (workerId: string) =>
+  aWorker(workerId, { runsHttp: true, labels: { [CHILD_JOBS_LABEL]: '' } });
 
 export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Step> = {}): Step {
   return { name, needs, job: aSpec() as InnerSpec, ...more };
