@@ -29,6 +29,7 @@ const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
   ExecTask: ['command', 'args'],
   ExecLimits: [],
+  WorkflowTask: ['steps'],
   Step: ['name', 'job'],
   ArraySpec: [],
   HandlerTask: ['handler', 'payload'],

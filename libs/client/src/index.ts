@@ -146,4 +146,4 @@ export type { QueuesClient } from './queues.js';
 export type { JobChange } from './client.js';
 export type { AccessClient } from './access.js';
 export { workflow } from './workflow.js';
-export type { StepOptions, Workflow } from './workflow.js';
+export type { StepOptions, WorkflowOptions, Workflow } from './workflow.js';

@@ -1,6 +1,6 @@
 import type { SynodClient } from './client.js';
 import { invalid } from './convert/checks.js';
-import type { JobOptions, StepSpec } from './generated/api-types.js';
+import type { JobOptions, StepSpec, WorkflowTaskSpec } from './generated/api-types.js';
 import { JobFailedError, resultOf } from './job-result.js';
 import type { JobSpec, NeededEnd } from './types.js';
 import type { HandlerContext } from './worker/attempt.js';
@@ -57,10 +57,13 @@ type StepResult<Spec, Options> =
   | (Spec & Options extends Repeats ? readonly OneResult<Spec>[] : OneResult<Spec>)
   | (Options extends MaySkip ? undefined : never);
 
+/** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
+export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'steps'> {}
+
 /** An immutable workflow builder. Each call to `step` returns a new builder. */
 export class Workflow<Results = object> {
   constructor(
-    private readonly options: JobOptions,
+    private readonly options: WorkflowOptions,
     private readonly steps: readonly StepSpec[],
   ) {}
 
@@ -74,8 +77,10 @@ export class Workflow<Results = object> {
   }
 
   /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
-  job(options?: JobOptions): JobSpec {
-    return { ...this.options, ...options, workflow: { steps: this.steps } };
+  job(options?: WorkflowOptions): JobSpec {
+    const { env, cwd, secrets, secretEnv, ...jobOptions } = { ...this.options, ...options };
+    const given = Object.entries({ env, cwd, secrets, secretEnv }).filter(([, value]) => value !== undefined);
+    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: this.steps } };
   }
 
   /** Returns the typed results of earlier steps. Call it in a step's handler, with the handler's context. */
@@ -104,7 +109,7 @@ export class Workflow<Results = object> {
 }
 
 /** Starts building a workflow. `options` apply to the workflow as a whole. */
-export function workflow(options: JobOptions = {}): Workflow {
+export function workflow(options: WorkflowOptions = {}): Workflow {
   return new Workflow(options, []);
 }
 

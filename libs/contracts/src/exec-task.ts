@@ -1,6 +1,7 @@
 import type { ExecTask } from '@synod/jobs';
 import { readExecLimits } from './exec-limits.js';
 import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
+import type { Environment } from '@synod/wire';
 import { base64, inside, messageReader, orNone, text } from './reader.js';
 import type { Rule } from './reader.js';
 import { USER_RULE } from './rules.js';
@@ -18,17 +19,23 @@ const path =
     return found;
   };
 
+const readVariables: Rule<ExecTask['env']> = (value, violations, prefix, field) =>
+  violations.map(prefix, field, value, ENV_MAX, envProblem);
+const readDirectory = path(text(ANY_TEXT));
+const readSecretFiles = secretFiles(secretVariableProblem);
+const readSecretNames = secretNames(secretVariableProblem);
+
 const readFields = messageReader<ExecTask>('ExecTask', {
   kind: () => 'exec',
   command: path(text(ANY_TEXT)),
   args: readArguments,
-  env: (value, violations, prefix, field) => violations.map(prefix, field, value, ENV_MAX, envProblem),
-  cwd: path(text(ANY_TEXT)),
+  env: readVariables,
+  cwd: readDirectory,
   stdin: unmasked(base64(PAYLOAD_MAX_BYTES)),
   user: text(USER_RULE),
   limits: inside(readExecLimits),
-  secrets: secretFiles(secretVariableProblem),
-  secretEnv: secretNames(secretVariableProblem),
+  secrets: readSecretFiles,
+  secretEnv: readSecretNames,
   script: orNone(readScript),
 });
 
@@ -39,10 +46,7 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
   } else if (task.command !== '') {
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
   }
-  if (task.cwd !== '' && !task.cwd.startsWith('/')) {
-    violations.add(prefix, 'cwd', 'is relative: give an absolute path, or none for a directory of the attempt');
-  }
-  checkNamedValues({ field: 'env', values: task.env, marked: task.secretEnv, files: task.secrets }, prefix, violations);
+  checkEnvironment(task, prefix, violations);
   return task;
 }
 
@@ -63,6 +67,26 @@ function scriptProblem(value: unknown): string | undefined {
   return /^\s*#![ \t]*(\r?\n|$)/.test(value)
     ? 'names no interpreter after #!: write one, such as #!/bin/bash'
     : undefined;
+}
+
+/** Validates the environment that a workflow passes on to its steps, by the rules for an exec task. */
+export function readEnvironment(wire: Environment, prefix: string, violations: Violations): Environment {
+  const environment = {
+    env: readVariables(wire.env, violations, prefix, 'env'),
+    cwd: readDirectory(wire.cwd, violations, prefix, 'cwd'),
+    secrets: readSecretFiles(wire.secrets, violations, prefix, 'secrets'),
+    secretEnv: readSecretNames(wire.secretEnv, violations, prefix, 'secret_env'),
+  };
+  checkEnvironment(environment, prefix, violations);
+  return environment;
+}
+
+function checkEnvironment(environment: Environment, prefix: string, violations: Violations): void {
+  const { env = {}, cwd = '', secretEnv, secrets } = environment;
+  if (cwd !== '' && !cwd.startsWith('/')) {
+    violations.add(prefix, 'cwd', 'is relative: give an absolute path, or none for a directory of the attempt');
+  }
+  checkNamedValues({ field: 'env', values: env, marked: secretEnv, files: secrets }, prefix, violations);
 }
 
 function readArguments(value: unknown, violations: Violations, prefix: string, field: string): readonly string[] {

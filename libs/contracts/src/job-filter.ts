@@ -27,6 +27,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(wire.untilMs === undefined ? {} : { untilMs: violations.unsigned(prefix, 'until_ms', wire.untilMs) }),
     ...(schedule === '' ? {} : { schedule }),
     ...(worker === '' ? {} : { worker }),
+    ...(wire.childJobs ? { childJobs: true } : {}),
     ...(text === '' ? {} : { text }),
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
   };

@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, Task } from '@synod/jobs';
-import { childName, stepsOf, withoutSecrets } from '@synod/jobs';
+import { childName, durationMs, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
@@ -27,6 +27,10 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   if (record.waitsUntilMs !== undefined) wire.waitsUntilMs = record.waitsUntilMs;
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;
   if (record.finishedAtMs !== undefined) wire.finishedAtMs = record.finishedAtMs;
+  const startMs = startedAtMs(record);
+  if (startMs !== undefined) wire.startedAtMs = startMs;
+  const tookMs = durationMs(record);
+  if (tookMs !== undefined) wire.durationMs = tookMs;
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });

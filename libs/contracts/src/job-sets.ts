@@ -41,6 +41,8 @@ export interface StatsQuery {
   readonly stepMs: number;
   /** The queue to report statistics for. An empty string selects all queues. */
   readonly queue: string;
+  /** Whether steps and array tasks count in place of their workflows and arrays. */
+  readonly childJobs: boolean;
 }
 
 export function statsFromWire(request: WireGetStatsRequest, nowMs: number): StatsQuery {
@@ -59,7 +61,12 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
     violations.add('', 'since_ms', 'is more than 24 hours ago: older figures are not kept');
   const queue = violations.text('', 'queue', request.queue, FILTER_VALUE_RULE);
   violations.throwIfAny();
-  return { fromMs: Math.floor(Math.min(sinceMs, nowMs) / stepMs) * stepMs, stepMs, queue };
+  return {
+    fromMs: Math.floor(Math.min(sinceMs, nowMs) / stepMs) * stepMs,
+    stepMs,
+    queue,
+    childJobs: request.childJobs,
+  };
 }
 
 /** The jobs that a bulk action applies to. */

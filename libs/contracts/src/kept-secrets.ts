@@ -32,7 +32,8 @@ export function withKeptSecrets(wire: WireJobSpec, { task, onFailure }: JobSpec)
     job.handler = { ...wire.handler, payload: Buffer.from(task.payload, 'base64'), secretPayload: true };
   }
   if (wire.onFailure && onFailure) job.onFailure = withKeptSecrets(wire.onFailure, onFailure);
-  if (wire.workflow && task.kind === 'workflow') job.workflow = { steps: keptOfSteps(wire.workflow.steps, task.steps) };
+  if (wire.workflow && task.kind === 'workflow')
+    job.workflow = { ...wire.workflow, steps: keptOfSteps(wire.workflow.steps, task.steps) };
   return job;
 }
 

@@ -20,6 +20,7 @@ import {
 } from '@synod/wire';
 import { integer, messageReader } from './reader.js';
 import { boundOfSteps, encodeStepsAhead } from './spec-bytes.js';
+import { stepInheritance } from './step-inheritance.js';
 import { pathOf, shown, Violations } from './violations.js';
 
 /**
@@ -98,7 +99,8 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
   const given = wire.workflow?.steps ?? [];
   if (given.length === 0) violations.add('', 'steps', 'is empty: give at least one');
   const wires = violations.messages('', 'steps', given, STEPS_MAX) as readonly WireStep[];
-  const reader = inQueueOf(wire, readJob);
+  const inherit = stepInheritance(wire, wires, violations);
+  const reader: StepJobReader = (job, ...rest) => readJob(inherit(job), ...rest);
   const steps: Step[] = [];
   for (const [index, wireStep] of wires.entries()) {
     const step = readStep(wireStep, `steps[${index}]`, violations, reader);
@@ -111,10 +113,6 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
     yield passOver(steps);
   }
   return { steps, violations };
-}
-
-function inQueueOf({ queue }: WireJobSpec, readJob: StepJobReader): StepJobReader {
-  return (job, ...rest) => readJob(job.queue || !queue ? job : { ...job, queue }, ...rest);
 }
 
 function readStep(wire: WireStep, prefix: string, violations: Violations, readJob: StepJobReader): Step | undefined {

@@ -212,3 +212,5 @@ export type { Resources } from './features/placement/resources.js';
 export { jobSpec, stepList } from './features/jobs/job.js';
 export { SpecsHasher } from './features/jobs/specs-hash.js';
 export type { SpecsHash } from './features/jobs/specs-hash.js';
+export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';
+export { textSearchCost } from './features/jobs/text-search.js';

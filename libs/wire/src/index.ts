@@ -1,4 +1,6 @@
 export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
+export { inheritedEnvironment } from './environment.js';
+export type { Environment } from './environment.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageFields, messageIn, nestedFieldHeader } from './message-fields.js';

@@ -60,6 +60,10 @@ function addChange(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('change')
     .summary('change the priority or queue of a pending job')
+    .description(
+      'Changes the priority or queue of a job that no worker has. For a workflow or array, the change applies to ' +
+        'the steps or array tasks that have not started. A step keeps a priority or queue of its own.',
+    )
     .argument('<id>', 'id of the job')
     .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
     .option('--queue <name>', 'move the job to this queue')

@@ -16,6 +16,7 @@ interface StatsFlags extends WatchFlags {
   readonly since?: number;
   readonly step?: number;
   readonly queue?: string;
+  readonly childJobs?: boolean;
 }
 
 const numberColumn = (
@@ -54,7 +55,10 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       checked('--group-by', grouping),
     );
   withExamples(count, [
-    ['synod count --state failed --since 24h --group-by worker', 'see whether failures come from one host'],
+    [
+      'synod count --state failed --since 24h --child-jobs --group-by worker',
+      'see whether failures come from one host',
+    ],
   ]);
   count.action(async ({ groupBy, ...flags }: FilterFlags & { readonly groupBy?: JobGrouping }) => {
     const counts = await session.client.bulk.count(filterOf(flags), { groupBy });
@@ -75,13 +79,15 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       'interval per row, in whole minutes (default 5m, or 1h for periods over three hours)',
       checked('--step', step),
     )
-    .option('--queue <name>', 'only jobs of this queue');
+    .option('--queue <name>', 'only jobs of this queue')
+    .option('--child-jobs', 'count steps and array tasks in place of their workflows and arrays');
   withExamples(stats, [['synod stats --since 24h --queue mail', "show one queue's last day, hour by hour"]]);
   addWatchFlag(stats).action(async (flags: StatsFlags) =>
     watching(session, flags, async () => {
       const isLong = (flags.since ?? Infinity) < Date.now() - 3 * HOUR_MS;
       const stepMs = flags.step ?? (isLong ? HOUR_MS : HOUR_MS / 12);
-      const found = await session.client.bulk.stats({ sinceMs: flags.since, stepMs, queue: flags.queue });
+      const { since: sinceMs, queue, childJobs } = flags;
+      const found = await session.client.bulk.stats({ sinceMs, stepMs, queue, childJobs });
       await session.show(found, ({ points, total }) =>
         table(STATS_COLUMNS, total ? [...points, { ...total, startMs: 0 }] : points),
       );

@@ -1,6 +1,7 @@
 import type { JobOptions, JobSpec } from '@synod/client';
 import { readYaml } from '@synod/config';
 import { SUBMIT_MAX_JOBS } from '@synod/wire';
+import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
 import {
   duration,
   flag,
@@ -42,6 +43,7 @@ const JOB_KEYS: readonly string[] = [
   'retries',
   ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
   'jobs',
+  ...ENVIRONMENT_KEYS,
   ...STEP_KEYS,
 ];
 
@@ -103,8 +105,15 @@ export function parseJobFile(text: string, name: string): JobFile {
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
     const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
     const areSteps = isWorkflow(listed);
+    const hasJobs = listed.length > 0;
     if (isWhole) refuseKeysOfJobs(value, place);
-    if (isWhole) refuseUnknown(value, [...WHOLE_KEYS, ...KEY_FIELDS, ...(areSteps ? WORKFLOW_KEYS : [])], place);
+    if (isWhole)
+      refuseUnknown(
+        value,
+        [...WHOLE_KEYS, ...KEY_FIELDS, ...(hasJobs ? ENVIRONMENT_KEYS : []), ...(areSteps ? WORKFLOW_KEYS : [])],
+        place,
+      );
+    const environment = isWhole ? parseEnvironment(value, place) : {};
     if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
       if (key !== undefined)
         throw malformed(place.at(KEY_FIELDS[0], ''), 'has a second idempotencyKey: one is for all of its jobs');
@@ -116,7 +125,8 @@ export function parseJobFile(text: string, name: string): JobFile {
     if (isWhole && value['schedules'] !== undefined)
       schedules.push(...parseSchedules(value['schedules'], place.at('schedules'), parseJob));
     if (areSteps) {
-      jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow: parseWorkflow(listed, place, parseJob) });
+      const workflow = { ...environment, ...parseWorkflow(listed, place, parseJob) };
+      jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow });
       places.push(place);
       continue;
     }
@@ -127,7 +137,7 @@ export function parseJobFile(text: string, name: string): JobFile {
         continue;
       }
       const placeOfJob = at.called(`job ${jobs.length + 1}`);
-      jobs.push(parseJob(job, placeOfJob));
+      jobs.push(inEnvironment(parseJob(job, placeOfJob), environment));
       places.push(placeOfJob);
     }
   }
@@ -166,7 +176,7 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
   if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, http or handler');
   refuseMisplaced(job, place);
   refuseUnknown(job, JOB_KEYS, place);
-  return { ...parseOptions(job, place), ...parseTask(job, place) };
+  return inOwnEnvironment({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
 }
 
 /**

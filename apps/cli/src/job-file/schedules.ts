@@ -1,5 +1,6 @@
 import type { JobSpec, ScheduleDefinition } from '@synod/client';
 import { parseTime } from '../flags/time-text.js';
+import { ENVIRONMENT_KEYS, inOwnEnvironment } from './environment.js';
 import {
   flag,
   isFields,
@@ -45,6 +46,7 @@ const KEYS: readonly string[] = [
   'paused',
   'job',
   'jobs',
+  ...ENVIRONMENT_KEYS,
   ...keysOf('ScheduleSpec').filter((key) => key !== ''),
 ];
 
@@ -76,7 +78,7 @@ export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReade
   const spec = rulesOf({ ...rules, ...besideJob(timing ?? {}, at) }, at);
   return {
     ...spec,
-    job: job === undefined ? parseJob({ jobs }, at) : parseJob(job, at.at('job')),
+    job: inOwnEnvironment(job === undefined ? parseJob({ jobs }, at) : parseJob(job, at.at('job')), fields, at),
   } as ScheduleDefinition;
 }
 

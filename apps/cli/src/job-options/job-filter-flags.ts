@@ -13,6 +13,7 @@ export interface FilterFlags {
   readonly schedule?: string;
   readonly worker?: string;
   readonly text?: string;
+  readonly childJobs?: boolean;
   readonly since?: number;
   readonly until?: number;
 }
@@ -25,7 +26,11 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--label <key=value>', 'only jobs with this label; if repeated, all labels must match', keyValue('--label'))
     .option('--schedule <id>', 'only jobs that this schedule submitted')
     .option('--worker <id>', 'only jobs that were assigned to this worker, even if they finished elsewhere')
-    .option('--text <text>', 'only jobs whose command, handler, URL, schedule or a label value contains this text')
+    .option(
+      '--text <text>',
+      'only jobs with this text in their command, handler, payload, URL, schedule, a label value or a step',
+    )
+    .option('--child-jobs', 'select steps and array tasks in place of their workflows and arrays')
     .option(
       '--since <time>',
       'only jobs submitted at or after this time: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
@@ -35,8 +40,18 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
 }
 
 export function filterOf(flags: FilterFlags): JobSetFilter {
-  const { state: states, queue, label: labels, schedule, worker, text, since: sinceMs, until: untilMs } = flags;
-  const fields = Object.entries({ states, queue, labels, schedule, worker, text, sinceMs, untilMs });
+  const {
+    state: states,
+    queue,
+    label: labels,
+    schedule,
+    worker,
+    text,
+    childJobs,
+    since: sinceMs,
+    until: untilMs,
+  } = flags;
+  const fields = Object.entries({ states, queue, labels, schedule, worker, text, childJobs, sinceMs, untilMs });
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 

@@ -35,6 +35,7 @@ export function childJobLines(job: Job): [string, string][] {
   const lines: [string, string][] = [
     ['child job', parent === undefined ? '' : jobName(job)],
     ['child jobs', parts === undefined ? '' : `${progressText(parts)}; see: synod jobs --parent ${job.jobId}`],
+    ['pending', parts?.pendingReason ? `${parts.pendingReason}; see: synod job explain ${job.jobId}` : ''],
     ['failure', parts?.failure ?? ''],
     ['failed', parts?.failedIndexes ?? ''],
     ...stepWarnings(parts).map((warning): [string, string] => ['warning', warning]),

@@ -17,10 +17,14 @@ export function taskText(spec: JobSpec): string {
 }
 
 /**
- * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped.
+ * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped. If
+ * none of its child jobs can start, the text also says why.
  */
-export function taskWithProgress({ spec, parts }: Job): string {
-  return (parts === undefined ? '' : `[${parts.succeeded + parts.skipped}/${parts.size}] `) + taskText(spec);
+export function taskWithProgress({ jobId, spec, parts }: Job): string {
+  if (parts === undefined) return taskText(spec);
+  const progress = `${parts.succeeded + parts.skipped}/${parts.size}`;
+  if (!parts.pendingReason) return `[${progress}] ${taskText(spec)}`;
+  return `[${progress}, pending] ${taskText(spec)} (${parts.pendingReason.replace(`${jobId}.`, '')})`;
 }
 
 /** For a job imported from a crontab, returns the original command without the shell wrapper that the import added. */
@@ -45,7 +49,8 @@ export function jobText(job: Job, paint: Paint): string {
     [
       'state',
       paintState(paint, stateOf(job)) +
-        (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : ''),
+        (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : '') +
+        (job.parts?.pendingReason ? ', but no child job can start' : ''),
     ],
     ['task', taskText(spec)],
     ...secretLines(spec),
@@ -53,6 +58,7 @@ export function jobText(job: Job, paint: Paint): string {
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
+    ...runLines(job),
     ['finished', localTime(job.finishedAtMs)],
     ['took', duration(job.submittedAtMs, job.finishedAtMs)],
   ];
@@ -78,6 +84,13 @@ function failureTailText({ attempts }: Job): string {
   return words === undefined
     ? ''
     : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${printable(line)}\n`).join('')}`;
+}
+
+/** Says when a workflow or array started and how long it ran. Other jobs show these times with their attempts. */
+function runLines({ parts, startedAtMs, durationMs }: Job): [string, string][] {
+  if (parts === undefined || startedAtMs === undefined) return [];
+  const started: [string, string] = ['started', localTime(startedAtMs)];
+  return durationMs === undefined ? [started] : [started, ['duration', duration(0, durationMs)]];
 }
 
 function originLines(job: Job): [string, string][] {

@@ -44,7 +44,8 @@ async function reportStatus(
 
 /**
  * Returns a line that describes a job's status to a waiting user. Returns undefined if the job has finished. Also
- * returns undefined for a running job whose output the user is already watching (`isSeen`).
+ * returns undefined for a running job whose output the user is already watching (`isSeen`), unless it has child
+ * jobs that are held back.
  */
 export async function jobStatusLine(
   { client }: CliSession,
@@ -52,7 +53,8 @@ export async function jobStatusLine(
   isSeen = (): boolean => false,
 ): Promise<string | undefined> {
   const found = await client.explain(jobId);
-  if (isFinal(found.state) || (isSeen() && found.state === 'running')) return undefined;
+  if (isFinal(found.state) || (isSeen() && found.state === 'running' && found.hindrances.length === 0))
+    return undefined;
   return `job ${jobId}: ${statusText(found)}`;
 }
 

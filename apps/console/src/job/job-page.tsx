@@ -4,6 +4,7 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
 import { outcomeOf, stateOf, taskOf } from '../text/jobs.js';
@@ -14,7 +15,7 @@ import { Attempts } from './attempts.js';
 import { JobActions } from './job-actions.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
-  const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs'], { busyMs: 2_000 });
+  const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
   const job = live.data;
   const badge = job && <Badge word={stateOf(job)} />;
   return (
@@ -44,7 +45,7 @@ function Details({ job }: { job: Job }) {
       {parts && <Progress jobId={jobId} parts={parts} />}
       <div class="columns">
         <div class="stack">
-          {(state === 'waiting' || state === 'ready') && <WhyItWaits jobId={jobId} />}
+          {(state === 'waiting' || state === 'ready' || parts?.pendingReason) && <WhyItWaits jobId={jobId} />}
           {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
           {parts && <ChildJobList parent={jobId} />}
           {shown && (
@@ -80,9 +81,14 @@ function WhyItWaits({ jobId }: { jobId: string }) {
         {({ summary, hindrances }) => (
           <>
             {summary !== hindrances[0]?.message && <p>{summary}</p>}
-            {hindrances.map(({ message, remedy, untilMs }) => (
-              <div key={message} class="note warn">
+            {hindrances.map(({ message, remedy, untilMs, childJob }) => (
+              <div key={`${childJob} ${message}`} class="note warn">
                 <strong>{message}</strong>
+                {childJob && (
+                  <p>
+                    This holds back <LinkTo section="jobs" id={childJob} />.
+                  </p>
+                )}
                 {untilMs && (
                   <p>
                     This ends by itself <Ago timeMs={untilMs} />.
@@ -110,6 +116,8 @@ function Origin({ job }: { job: Job }) {
           'For the time': job.nominalMs && timeOf(job.nominalMs),
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,
           Submitted: timeOf(job.submittedAtMs),
+          Started: job.parts && job.startedAtMs && timeOf(job.startedAtMs),
+          Took: job.parts && job.startedAtMs && <RanFor job={job} />,
           By: job.submitter,
           Caller: job.principal,
           File: job.file,

@@ -1,11 +1,12 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
-import { Field, Form, toggled, useFields } from '../components/fields.js';
+import { Field, Form, Select, toggled, useFields } from '../components/fields.js';
 import { navigate } from '../shell/router.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
+const PARENT_FORMS = { '': 'As one job each', true: 'As their child jobs' };
 const JOB_ID = /^j[0-9][0-9a-z]{15}(\.[\w-]+)*$/;
 
 function fieldsOf({ states: _states, labels, since, until, ...others }: JobFilter) {
@@ -42,6 +43,7 @@ export function FilterForm({ filter }: { filter: JobFilter }) {
           <Field label="Labels" placeholder="team=red, env=prod" {...bind('labels')} />
           <Field label="Submitted since" type="datetime-local" {...bind('since')} />
           <Field label="Submitted before" type="datetime-local" {...bind('until')} />
+          <Select label="Workflows and arrays" options={PARENT_FORMS} {...bind('childJobs')} />
         </div>
       )}
       <div class="row" role="group" aria-label="States">

@@ -10,6 +10,7 @@ export function filterOf(parameters: URLSearchParams) {
     queue: one('queue'),
     schedule: one('schedule'),
     worker: one('worker'),
+    childJobs: one('childJobs') === 'true' ? 'true' : '',
     since: isoOf(one('since')),
     until: isoOf(one('until')),
   };
@@ -25,8 +26,14 @@ export function isoOf(text: string): string {
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. */
-export function filterBody({ labels, since, until, ...others }: JobFilter): object {
+export function filterBody({ labels, since, until, childJobs, ...others }: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);
-  return { ...others, labels: Object.fromEntries(pairs), sinceMs: timeMs(since), untilMs: timeMs(until) };
+  return {
+    ...others,
+    childJobs: childJobs !== '',
+    labels: Object.fromEntries(pairs),
+    sinceMs: timeMs(since),
+    untilMs: timeMs(until),
+  };
 }

@@ -2,7 +2,8 @@ import { path, withQuery, type Query } from '../api/paths.js';
 import type { Job, JobList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Loaded } from '../components/layout.js';
-import { Ago, Badge, LinkTo, Took } from '../components/marks.js';
+import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { RanFor } from '../components/ran-for.js';
 import { Table, type Column } from '../components/table.js';
 import { taskOf } from '../text/jobs.js';
 import { number } from '../text/format.js';
@@ -26,10 +27,7 @@ const COLUMNS: readonly Column<Job>[] = [
   {
     title: 'Took',
     variant: 'number',
-    cell: ({ attempts }) => {
-      const last = attempts.at(-1);
-      return last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />;
-    },
+    cell: (job) => <RanFor job={job} />,
   },
 ];
 
@@ -58,6 +56,7 @@ export function JobTable({ jobs, empty, selection }: Props) {
           {number(parts.succeeded)} of {number(parts.size)} succeeded
         </small>
       )}
+      {parts?.pendingReason && <small>Pending: {parts.pendingReason.replace(`${jobId}.`, '')}</small>}
     </div>
   );
   return (

@@ -14,7 +14,7 @@ export function OverviewPage({ cluster }: { cluster: Live<Cluster> }) {
     <Page title="Overview">
       <div class="columns even">
         <HealthSummary cluster={cluster} />
-        {queues.data && <UnderWay {...queues.data} />}
+        {cluster.data && <UnderWay {...cluster.data} />}
       </div>
       <div class="columns even">
         <Attention queues={queues} stats={stats} />
@@ -25,9 +25,9 @@ export function OverviewPage({ cluster }: { cluster: Live<Cluster> }) {
   );
 }
 
-function UnderWay({ queues }: QueueList) {
+function UnderWay({ jobsByState }: Cluster) {
   const link = (...states: ['running' | 'ready' | 'waiting', ...string[]]) => {
-    const count = number(queues.reduce((sum, queue) => sum + queue[states[0]], 0));
+    const count = number(states.reduce((sum, state) => sum + Number(jobsByState[state] ?? 0), 0));
     return (
       <a href={`/jobs?states=${states.join('&states=')}`} aria-label={`${count} ${states[0]}`}>
         {count}

@@ -4,7 +4,8 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Choice } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
-import { Badge, Took } from '../components/marks.js';
+import { Badge } from '../components/marks.js';
+import { RanFor } from '../components/ran-for.js';
 import { Table, type Column } from '../components/table.js';
 import { toneOf } from '../components/tones.js';
 import { here, navigate, parameter } from '../shell/router.js';
@@ -35,11 +36,10 @@ const COLUMNS: readonly Column<Job>[] = [
     ),
   },
   { title: 'Worker', cell: ({ attempts }) => attempts.at(-1)?.workerId },
-  // In a job summary, `attempts` has only one element: the last attempt.
   {
     title: 'Took',
     variant: 'number',
-    cell: ({ attempts: [last] }) => last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />,
+    cell: (job) => <RanFor job={job} />,
   },
 ];
 

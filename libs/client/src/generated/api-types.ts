@@ -95,7 +95,8 @@ export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTa
 
 /**
  * The property by which job counts are grouped.
- * - `worker`: Groups by the worker of each job's last attempt.
+ * - `worker`: Groups by the worker of each job's last attempt. A workflow or an array has no worker: set the
+ * filter's `childJobs` to count its child jobs.
  */
 export type JobGrouping = 'state' | 'queue' | 'schedule' | 'worker';
 
@@ -366,7 +367,10 @@ export interface JobFilter {
   readonly queue?: string;
   /** Only jobs that have all of these labels, with these values. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Only jobs with this text in their command, handler, URL, schedule or a label value. Case-insensitive. */
+  /**
+   * Only jobs with this text in their command, handler, payload, URL, schedule or a label value. A workflow also
+   * matches by its steps' names, tasks, items and labels. Case-insensitive. Secret values are never searched.
+   */
   readonly text?: string;
   /** Only jobs that this schedule submitted. */
   readonly schedule?: string;
@@ -383,9 +387,11 @@ export interface JobFilter {
   readonly view?: 'full' | 'summary';
   /**
    * If set, lists the child jobs of the workflow or array with this id, in step or index order. A listing that
-   * sets neither `parent` nor `worker` leaves out child jobs.
+   * sets none of `parent`, `worker` and `childJobs` leaves out child jobs.
    */
   readonly parent?: string;
+  /** If true, selects the steps and array tasks that workers run, in place of their workflows and arrays. */
+  readonly childJobs?: boolean;
 }
 
 /** Describes how, where and when a job runs. */
@@ -638,6 +644,8 @@ export interface StatsQuery {
   readonly stepMs?: number | undefined;
   /** Only jobs in this queue. Defaults to all queues. */
   readonly queue?: string | undefined;
+  /** By default, a workflow or an array counts as one job. If true, its steps or array tasks count in its place. */
+  readonly childJobs?: boolean | undefined;
 }
 
 /** An inclusive range of HTTP status codes. */
@@ -719,6 +727,20 @@ export interface WorkflowTaskSpec {
    * empty for a workflow with more than 1,000 steps. List the workflow's child jobs instead.
    */
   readonly steps: readonly StepSpec[];
+  /**
+   * Environment variables for every step that runs a command. A step's own variable of the same name wins. This
+   * field and the next three are copied into the steps at submission, so responses show them there.
+   */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The working directory of every step that runs a command and sets none. */
+  readonly cwd?: string;
+  /** Variables that are read from secret files, as in an exec task, for every step that runs a command. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /**
+   * The names of the variables in `env` whose values are secret. A step's own value for such a name is secret
+   * too.
+   */
+  readonly secretEnv?: readonly string[];
 }
 
 /** A report on denied calls, and on whether the cluster is ready to require tokens. */
@@ -996,6 +1018,7 @@ export interface ClusterStatus {
   /** The id of the leader. Empty if there is no leader. */
   readonly leaderId: string;
   readonly members: readonly ClusterMember[];
+  /** The number of jobs in each state. A workflow or an array counts as one job. */
   readonly jobsByState: Readonly<Record<string, number>>;
   /**
    * The slot number after which the cluster's replicated log starts. It increases with each disaster recovery or
@@ -1089,6 +1112,8 @@ export interface Hindrance {
   readonly remedy: string;
   /** When this obstacle to starting the job will go away by itself, in Unix milliseconds. Unset if unknown. */
   readonly untilMs: number | undefined;
+  /** For a workflow or an array, the child job that this reason holds back, such as `ID.load`. */
+  readonly childJob?: string | undefined;
 }
 
 /** The status of a cluster that was restored from a backup. It starts no jobs until ReleaseCluster is called. */
@@ -1187,6 +1212,16 @@ export interface Job {
    * have no attempts of their own.
    */
   readonly parts?: Parts | undefined;
+  /**
+   * When the job's last attempt started, in Unix milliseconds. For a workflow or an array, when its first child
+   * job was assigned to a worker, counting from its last retry. Unset until then.
+   */
+  readonly startedAtMs?: number | undefined;
+  /**
+   * How long the job ran, in milliseconds: from `startedAtMs` to the end of that attempt, workflow or array.
+   * Unset until then.
+   */
+  readonly durationMs?: number | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1430,6 +1465,12 @@ export interface Parts {
    * use JOB_VIEW_SUMMARY.
    */
   readonly steps: readonly StepStatus[];
+  /**
+   * Why no child job is running, such as `ID.load: the queue night is paused`. Set only while the workflow or
+   * array is in the state `running`, has no child job on a worker, and can't start one. Explaining the job gives
+   * all reasons.
+   */
+  readonly pendingReason?: string | undefined;
 }
 
 /** The effects of a simulated placement change. */
@@ -1497,7 +1538,10 @@ export interface Queue {
   readonly pauseReason: string;
   /** A number that increases with each change to the queue. 0 if the queue has no settings. */
   readonly revision: number;
-  /** The number of jobs in the state `waiting`. */
+  /**
+   * The number of jobs in the state `waiting`. In this count and the next two, a workflow or an array that has
+   * started is represented by its child jobs.
+   */
   readonly waiting: number;
   readonly ready: number;
   /** The number of jobs with an active attempt. These jobs count against the queue's limits. */
@@ -1562,7 +1606,7 @@ export interface StatsPoint {
   readonly expired: number;
   /** How long the jobs waited between becoming ready and being assigned to a worker. Unset if no job was assigned. */
   readonly wait: Durations | undefined;
-  /** The duration of each job's last attempt. */
+  /** The duration of each job's last attempt, and of each workflow or array as a whole. */
   readonly duration: Durations | undefined;
 }
 

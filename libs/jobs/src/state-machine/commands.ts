@@ -83,7 +83,7 @@ const changeJob = record({
   priority: orUndefined(integer),
   queue: orUndefined(text),
 });
-/** Changes the priority or queue of a job that is waiting or ready. */
+/** Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. */
 export type ChangeJob = ValueOf<typeof changeJob>;
 
 const setQueue = record({

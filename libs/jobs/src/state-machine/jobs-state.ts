@@ -1,4 +1,9 @@
-import { FIRST_FEATURE_LEVEL, REVISIONS_RISE_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from './feature-levels.js';
+import {
+  FIRST_FEATURE_LEVEL,
+  REVISIONS_RISE_LEVEL,
+  SETTLED_JOBS_LEAVE_LEVEL,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from './feature-levels.js';
 import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import type { FencingToken, JobState } from '../features/jobs/job.js';
 import {
@@ -239,6 +244,7 @@ export class JobsState {
   raiseLevel(level: number): void {
     this.featureLevel = Math.max(this.featureLevel, level);
     if (this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL) this.jobs.letSettledLeave();
+    this.jobs.leftHasChildren = this.featureLevel < WORKFLOW_CORRECTIONS_LEVEL;
   }
 
   /**

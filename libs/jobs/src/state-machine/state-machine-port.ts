@@ -98,6 +98,8 @@ export interface JobsView {
   /** Like `listJobs`, but scans at most `maxScanned` jobs, so that the caller can yield to other work between calls. */
   findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs;
   counts(): Readonly<Record<JobState, number>>;
+  /** How many of the jobs in `counts` are child jobs that are still in the state. */
+  childCounts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;
   /** Returns all known workers, sorted by `workerId`. */
   workers(): readonly WorkerRecord[];
@@ -248,8 +250,10 @@ export interface JobFilter {
   readonly schedule?: string;
   /** Matches jobs whose record lists an attempt on this worker. Empty or absent matches any job. */
   readonly worker?: string;
-  /** Matches the children of this job. Child jobs are only listed if `parent` or `worker` is set. */
+  /** Matches the children of this job. Child jobs are only listed if `parent`, `worker` or `childJobs` is set. */
   readonly parent?: string;
+  /** Matches the child jobs that workers run, in place of their workflows and arrays. */
+  readonly childJobs?: boolean;
   /**
    * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
    * returned by `childGroupOf`.

@@ -242,6 +242,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.jobCounts();
   }
 
+  childCounts(): Readonly<Record<JobState, number>> {
+    return this.state.jobs.childCounts();
+  }
+
   worker(workerId: string): WorkerRecord | undefined {
     return this.state.workers.get(workerId)?.toRecord();
   }

@@ -1,8 +1,10 @@
 import { graphOf, hasEnded, ChildStates, stepsOf } from '@synod/jobs';
-import type { JobRecord, JobsView, ChildPlace, ChildrenRecord } from '@synod/jobs';
+import type { JobRecord, JobsView, ChildPlace, ChildrenRecord, Step } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
 const MAX_NAMED = 5;
+/** How many steps that are arrays are looked into. Any further such step is assumed to have a task on a worker. */
+const MAX_VISITED_ARRAYS = 100;
 
 /** Summarizes the progress of a job's children, for example `3 of 10 succeeded, 2 running, 5 waiting`. */
 export function progressText({ size, states }: ChildrenRecord): string {
@@ -21,21 +23,66 @@ export function cleanUpText(jobId: string, { stoppedAtMs, failure }: ChildrenRec
   return `; ${cause}, and its steps with always: true still run (to stop one: synod job cancel ${jobId}.STEP)`;
 }
 
+/** The child jobs of a workflow or array that stand for all others when it is explained. */
+export interface ChildSample {
+  /** Child jobs that no worker has, each under a name such as `ID.load` or `ID.convert.0`. */
+  readonly pending: readonly { readonly name: string; readonly job: JobRecord }[];
+  /** Whether any child job is on a worker. */
+  readonly isWorking: boolean;
+}
+
 /**
- * Picks the child job to show when explaining why a workflow or array is unfinished. That is the first child that waits
- * for a worker, or else the first running child.
+ * Picks the first few pending steps of a running workflow, or the first pending task of an array, whose tasks all have
+ * the same needs. A step that is itself an array is represented by its first pending task.
  */
-export function representativeChild(
-  view: JobsView,
-  jobId: string,
-  { size, states }: ChildrenRecord,
-): JobRecord | undefined {
-  let running: number | undefined;
-  for (const { from, state } of new ChildStates(size, states).runs()) {
-    if (state === 'ready') return view.liveChild(jobId, from);
-    if (state === 'running') running ??= from;
+export function sampleChildren(view: JobsView, { jobId, spec, parts }: JobRecord, name = jobId): ChildSample {
+  const steps = stepsOf(spec);
+  const maxPending = steps.length > 0 || spec.broadcast ? MAX_NAMED : 1;
+  const pending: ChildSample['pending'][number][] = [];
+  let isWorking = false;
+  let visitedArrays = 0;
+  for (const { from, length, state } of new ChildStates(parts?.size ?? 0, parts?.states).runs()) {
+    if (state !== 'ready' && state !== 'running') continue;
+    for (let index = from; index < from + length; index += 1) {
+      const step = steps[index];
+      if (state === 'running' && (step === undefined || !isArrayStep(step))) {
+        isWorking = true;
+        continue;
+      }
+      if (state === 'ready' ? pending.length >= maxPending : (visitedArrays += 1) > MAX_VISITED_ARRAYS) {
+        isWorking ||= state === 'running';
+        break;
+      }
+      const job = view.liveChild(jobId, index);
+      if (job === undefined) continue;
+      const childJobName = `${name}.${step?.name ?? index}`;
+      const inner =
+        state === 'ready' || job.parts?.size === 0
+          ? { pending: [{ name: childJobName, job }], isWorking: false }
+          : sampleChildren(view, job, childJobName);
+      pending.push(...inner.pending);
+      isWorking ||= inner.isWorking;
+    }
   }
-  return running === undefined ? undefined : view.liveChild(jobId, running);
+  return { pending: pending.slice(0, maxPending), isWorking };
+}
+
+function isArrayStep({ forEach, items, job }: Step): boolean {
+  return (forEach ?? items ?? job.array ?? job.broadcast) !== undefined;
+}
+
+/** Explains why a running workflow or array has postponed the creation of its next child jobs, if it has. */
+export function postponedReasons(view: JobsView, { jobId, spec, parts }: JobRecord): readonly PendingReason[] {
+  // A parent also pauses for a millisecond to keep log entries small. That is no obstacle.
+  if (parts === undefined || parts.resumeAtMs <= view.timeMs + 1) return [];
+  if (spec.broadcast && parts.size === 0) {
+    const message = 'no worker that takes work matches it';
+    return [
+      { code: 'noWorkers', message, remedy: `start such a worker, or: synod job cancel ${jobId}`, untilMs: undefined },
+    ];
+  }
+  const message = 'the cluster holds as many unfinished jobs as it may, so no more child jobs are created';
+  return [{ code: 'clusterFull', message, remedy: 'wait, or cancel jobs that are not needed', untilMs: undefined }];
 }
 
 /** Explains why a workflow step or array task has not been created as a job yet. */

@@ -207,9 +207,11 @@ const CASES: readonly Case[] = [
 
 /**
  * The reason codes that this file must cover. The excluded codes, about child jobs and resources, are covered by
- * end-to-end tests.
+ * other tests.
  */
-const CODES: Readonly<Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
+const CODES: Readonly<
+  Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull' | 'clusterFull'>, true>
+> = {
   delay: true,
   backOff: true,
   overlap: true,

@@ -1,7 +1,6 @@
-import type { JobRecord, JobsView, JobState } from '@synod/jobs';
-import { childName } from '@synod/jobs';
+import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { orderReasons } from './order-reasons.js';
-import { cleanUpText, progressText, representativeChild } from './child-job-reasons.js';
+import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons } from './queue-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
@@ -18,6 +17,8 @@ export interface Explanation {
    * the job start, provided that no other job takes the new capacity.
    */
   readonly hindrances: readonly PendingReason[];
+  /** For a running workflow or array that has no child job on a worker and can't start one: the main reason. */
+  readonly stalledBy?: string;
 }
 
 /**
@@ -32,17 +33,38 @@ export function explainJob(
 ): Explanation | undefined {
   const job = view.job(jobId);
   if (job === undefined) return undefined;
-  if (job.parts !== undefined && job.state === 'running') {
-    const part = representativeChild(view, jobId, job.parts);
-    const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isReachable)) ?? {};
-    const held =
-      part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${childName(part.part)}: ${summary}`;
-    const progress = progressText(job.parts) + cleanUpText(jobId, job.parts);
-    return { state: job.state, jobsBefore: undefined, summary: progress + held, hindrances };
-  }
+  if (job.parts !== undefined && job.state === 'running') return explainParent(view, job, job.parts, isReachable);
   const hindrances = pendingReasonsOf(view, job, isReachable);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
+}
+
+/** Explains a running workflow or array by the pending reasons of its child jobs. */
+function explainParent(
+  view: JobsView,
+  job: JobRecord,
+  parts: ChildrenRecord,
+  isReachable: (workerId: string) => boolean,
+): Explanation {
+  const { pending, isWorking } = sampleChildren(view, job);
+  const own = postponedReasons(view, job);
+  const ofChildren = pending.map(({ name, job: child }) => ({
+    name,
+    reasons: child.state === 'running' ? postponedReasons(view, child) : pendingReasonsOf(view, child, isReachable),
+  }));
+  const hindrances = [
+    ...own,
+    ...ofChildren.flatMap(({ name, reasons }) => reasons.map((reason) => ({ ...reason, childJob: name }))),
+  ];
+  const progress = progressText(parts) + cleanUpText(job.jobId, parts);
+  const explanation = { state: job.state, jobsBefore: undefined, summary: progress, hindrances };
+  const main = headline(hindrances);
+  if (main === undefined) return explanation;
+  const more = hindrances.length > 1 ? `; and ${hindrances.length - 1} more` : '';
+  const reason = `${main.childJob === undefined ? '' : `${main.childJob}: `}${main.message}${more}`;
+  if (isWorking || ofChildren.some(({ reasons }) => reasons.length === 0))
+    return { ...explanation, summary: `${progress}; ${reason}` };
+  return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy: reason };
 }
 
 function pendingReasonsOf(

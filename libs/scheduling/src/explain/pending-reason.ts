@@ -16,6 +16,7 @@ export interface PendingReason {
     | 'resourcesTaken'
     | 'needs'
     | 'arrayFull'
+    | 'clusterFull'
     | 'ahead';
   /** A human-readable explanation of why the job can't start yet. */
   readonly message: string;
@@ -25,4 +26,6 @@ export interface PendingReason {
    * The time at which this obstacle to starting the job will end by itself, in Unix milliseconds. Undefined if unknown.
    */
   readonly untilMs: number | undefined;
+  /** For a workflow or array, the child job that this reason holds back, such as `ID.load`. */
+  readonly childJob?: string;
 }

@@ -7,8 +7,19 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "BackfillScheduleResponse.firstFiredMs",
   "BackfillScheduleResponse.lastFiredMs",
   "ExecTask.script",
+  "GetStatsRequest.childJobs",
   "Hello.features",
+  "Hindrance.childJob",
+  "Job.durationMs",
+  "Job.startedAtMs",
+  "JobFilter.childJobs",
+  "ListJobsRequest.childJobs",
+  "Parts.pendingReason",
   "Step.always",
   "StepStatus.always",
-  "StepStatus.warning"
+  "StepStatus.warning",
+  "WorkflowTask.cwd",
+  "WorkflowTask.env",
+  "WorkflowTask.secretEnv",
+  "WorkflowTask.secrets"
 ]);

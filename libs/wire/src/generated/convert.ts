@@ -525,6 +525,8 @@ export interface ReadJob {
   readonly part: string | undefined;
   readonly skipped: boolean | undefined;
   readonly parts: ReadParts | undefined;
+  readonly startedAtMs: number | undefined;
+  readonly durationMs: number | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -553,6 +555,8 @@ export function readJob(wire: WireJob): ReadJob {
     part: wire.part,
     skipped: wire.skipped,
     parts: wire.parts ? readParts(wire.parts) : undefined,
+    startedAtMs: wire.startedAtMs === undefined ? undefined : Number(wire.startedAtMs),
+    durationMs: wire.durationMs === undefined ? undefined : Number(wire.durationMs),
   };
 }
 
@@ -736,12 +740,19 @@ export function readStatusRange(wire: WireStatusRange): ReadStatusRange {
 
 export interface ReadWorkflowTask {
   readonly steps: readonly (ReadStep)[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
+  readonly secrets?: Readonly<Record<string, string>>;
+  readonly secretEnv?: readonly (string)[];
 }
 
 export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
-  return {
-    steps: wire.steps.map(readStep),
-  };
+  const read: Writable<ReadWorkflowTask> = { steps: wire.steps.map(readStep) };
+  if (isFilled(wire.env)) read.env = wire.env;
+  if (wire.cwd) read.cwd = wire.cwd;
+  if (isFilled(wire.secrets)) read.secrets = wire.secrets;
+  if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
+  return read;
 }
 
 export interface ReadStep {
@@ -861,6 +872,7 @@ export interface ReadParts {
   readonly failure: string;
   readonly failedIndexes: string;
   readonly steps: readonly (ReadStepStatus)[];
+  readonly pendingReason: string | undefined;
 }
 
 export function readParts(wire: WireParts): ReadParts {
@@ -876,6 +888,7 @@ export function readParts(wire: WireParts): ReadParts {
     failure: wire.failure,
     failedIndexes: wire.failedIndexes,
     steps: wire.steps.map(readStepStatus),
+    pendingReason: wire.pendingReason,
   };
 }
 
@@ -970,6 +983,7 @@ export interface ReadHindrance {
   readonly message: string;
   readonly remedy: string;
   readonly untilMs: number | undefined;
+  readonly childJob: string | undefined;
 }
 
 export function readHindrance(wire: WireHindrance): ReadHindrance {
@@ -978,6 +992,7 @@ export function readHindrance(wire: WireHindrance): ReadHindrance {
     message: wire.message,
     remedy: wire.remedy,
     untilMs: wire.untilMs === undefined ? undefined : Number(wire.untilMs),
+    childJob: wire.childJob,
   };
 }
 
@@ -1780,6 +1795,7 @@ export interface GivenJobFilter {
   readonly sinceMs?: number | string | undefined;
   readonly untilMs?: number | string | undefined;
   readonly text?: string | undefined;
+  readonly childJobs?: boolean | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -1792,6 +1808,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     sinceMs: given.sinceMs,
     untilMs: given.untilMs,
     text: given.text,
+    childJobs: given.childJobs,
   };
 }
 
@@ -2025,11 +2042,19 @@ export function writeStatusRange(given: GivenStatusRange): WireStatusRangeInput 
 /** The input from which this message is written. */
 export interface GivenWorkflowTask {
   readonly steps?: readonly (GivenStep)[] | undefined;
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly cwd?: string | undefined;
+  readonly secrets?: Readonly<Record<string, string>> | undefined;
+  readonly secretEnv?: readonly (string)[] | undefined;
 }
 
 export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInput {
   return {
     steps: given.steps?.map(writeStep),
+    env: given.env,
+    cwd: given.cwd,
+    secrets: given.secrets,
+    secretEnv: given.secretEnv,
   };
 }
 
@@ -2123,6 +2148,7 @@ export interface GivenListJobsRequest {
   readonly untilMs?: number | string | undefined;
   readonly view?: Word<'JobView'> | undefined;
   readonly parent?: string | undefined;
+  readonly childJobs?: boolean | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -2139,6 +2165,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     untilMs: given.untilMs,
     view: given.view && ENUM_NAMES.JobView[given.view],
     parent: given.parent,
+    childJobs: given.childJobs,
   };
 }
 
@@ -2444,6 +2471,8 @@ export interface GivenJob {
   readonly part?: string | undefined;
   readonly skipped?: boolean | undefined;
   readonly parts?: GivenParts | null | undefined;
+  readonly startedAtMs?: number | string | undefined;
+  readonly durationMs?: number | string | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -2472,6 +2501,8 @@ export function writeJob(given: GivenJob): WireJobInput {
     part: given.part,
     skipped: given.skipped,
     parts: given.parts && writeParts(given.parts),
+    startedAtMs: given.startedAtMs,
+    durationMs: given.durationMs,
   };
 }
 
@@ -2527,6 +2558,7 @@ export interface GivenParts {
   readonly failure?: string | undefined;
   readonly failedIndexes?: string | undefined;
   readonly steps?: readonly (GivenStepStatus)[] | undefined;
+  readonly pendingReason?: string | undefined;
 }
 
 export function writeParts(given: GivenParts): WirePartsInput {
@@ -2542,6 +2574,7 @@ export function writeParts(given: GivenParts): WirePartsInput {
     failure: given.failure,
     failedIndexes: given.failedIndexes,
     steps: given.steps?.map(writeStepStatus),
+    pendingReason: given.pendingReason,
   };
 }
 

@@ -1300,6 +1300,25 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Step",
                   "id": 1
+                },
+                "env": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 2
+                },
+                "cwd": {
+                  "type": "string",
+                  "id": 3
+                },
+                "secrets": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 4
+                },
+                "secretEnv": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 5
                 }
               }
             },
@@ -1667,6 +1686,16 @@ const schema: unknown = {
                   "oneof": [
                     "skipped"
                   ]
+                },
+                "_startedAtMs": {
+                  "oneof": [
+                    "startedAtMs"
+                  ]
+                },
+                "_durationMs": {
+                  "oneof": [
+                    "durationMs"
+                  ]
                 }
               },
               "fields": {
@@ -1787,10 +1816,31 @@ const schema: unknown = {
                 "parts": {
                   "type": "Parts",
                   "id": 33
+                },
+                "startedAtMs": {
+                  "type": "int64",
+                  "id": 40,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "durationMs": {
+                  "type": "uint64",
+                  "id": 41,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
             "Parts": {
+              "oneofs": {
+                "_pendingReason": {
+                  "oneof": [
+                    "pendingReason"
+                  ]
+                }
+              },
               "fields": {
                 "size": {
                   "type": "uint32",
@@ -1836,6 +1886,13 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "StepStatus",
                   "id": 11
+                },
+                "pendingReason": {
+                  "type": "string",
+                  "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3790,6 +3847,10 @@ const schema: unknown = {
                 "parent": {
                   "type": "string",
                   "id": 11
+                },
+                "childJobs": {
+                  "type": "bool",
+                  "id": 13
                 }
               }
             },
@@ -4099,6 +4160,11 @@ const schema: unknown = {
                   "oneof": [
                     "untilMs"
                   ]
+                },
+                "_childJob": {
+                  "oneof": [
+                    "childJob"
+                  ]
                 }
               },
               "fields": {
@@ -4117,6 +4183,13 @@ const schema: unknown = {
                 "untilMs": {
                   "type": "int64",
                   "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "childJob": {
+                  "type": "string",
+                  "id": 5,
                   "options": {
                     "proto3_optional": true
                   }
@@ -4482,6 +4555,10 @@ const schema: unknown = {
                 "text": {
                   "type": "string",
                   "id": 8
+                },
+                "childJobs": {
+                  "type": "bool",
+                  "id": 9
                 }
               }
             },
@@ -4685,6 +4762,10 @@ const schema: unknown = {
                 "queue": {
                   "type": "string",
                   "id": 3
+                },
+                "childJobs": {
+                  "type": "bool",
+                  "id": 4
                 }
               }
             },

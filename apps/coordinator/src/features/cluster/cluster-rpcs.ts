@@ -14,6 +14,7 @@ import { reachesMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
+import { listedJobCounts } from '../jobs/index.js';
 import { healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
@@ -22,7 +23,7 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'counts' | 'hold' | 'workers'>;
+  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'hold' | 'workers'>;
   readonly base: number;
   /** Records a request in the audit log. */
   readonly note: NoteRequest;
@@ -71,7 +72,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           clusterId: modules.clusterId,
           leaderId,
           members,
-          jobsByState: { ...modules.view.counts() },
+          jobsByState: listedJobCounts(modules.view),
           base: String(modules.base),
           hold: wireHold(modules.view.hold),
           verdict: healthSummary({

@@ -23,11 +23,25 @@ export async function wantedEvents(
   const jobs = new Map<string, JobRecord | undefined>();
   for (const jobId of new Set(named.map(({ event }) => jobIdOf(event))))
     if (jobId !== '') jobs.set(jobId, await findJob(jobId));
+  if (schedule !== undefined) await addAncestors(jobs, findJob);
   return named.filter(({ event }) => {
     const job = jobs.get(jobIdOf(event));
     if (queue !== undefined && queue !== ('queue' in event ? event.queue : job?.spec.queue)) return false;
-    return schedule === undefined || schedule === ('scheduleId' in event ? event.scheduleId : job?.firing?.scheduleId);
+    return schedule === undefined || schedule === ('scheduleId' in event ? event.scheduleId : scheduleOf(job, jobs));
   });
+}
+
+/** Adds the parents of the child jobs in `jobs`. The loop visits the added entries too, and so adds their parents. */
+async function addAncestors(jobs: Map<string, JobRecord | undefined>, findJob: FindJob): Promise<void> {
+  for (const job of jobs.values()) {
+    const parent = job?.part?.parent;
+    if (parent !== undefined && !jobs.has(parent)) jobs.set(parent, await findJob(parent));
+  }
+}
+
+/** Returns the schedule that submitted the job, or the workflow or array that the job belongs to. */
+function scheduleOf(job: JobRecord | undefined, jobs: ReadonlyMap<string, JobRecord | undefined>): string | undefined {
+  return job?.part === undefined ? job?.firing?.scheduleId : scheduleOf(jobs.get(job.part.parent), jobs);
 }
 
 /** Keeps only the latest event of each job, worker, queue and schedule. `events` must be sorted newest first. */

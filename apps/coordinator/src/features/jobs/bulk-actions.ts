@@ -1,6 +1,6 @@
 import { cancelJobsFromWire, changeJobsFromWire, RequestRefusedError, retryJobsFromWire } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
-import { lacksSecrets, matchesFilter } from '@synod/jobs';
+import { childName, lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -12,6 +12,7 @@ import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
@@ -76,7 +77,13 @@ export function bulkRpcs(modules: BulkModules) {
             // not cancel such a job. So with such a filter, cancel only if the job's revision is unchanged.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
-            const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
+            const command = await cancelOfChild(afterRead(jobModules), {
+              type: 'cancelJob',
+              jobId,
+              reason,
+              ...condition,
+            });
+            const hadEnded = await cancelJob(jobModules, command);
             return hadEnded ? 'it has ended meanwhile' : undefined;
           },
         });
@@ -103,8 +110,13 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          apply: async (jobModules, { jobId, revision: ifRevision }) =>
-            void (await retryJob(jobModules, { type: 'retryJob', jobId, ifRevision })),
+          async apply(jobModules, { jobId, part, revision: ifRevision }) {
+            // The history also keeps the child jobs that a retry has replaced. Their work must not be repeated.
+            const current = part && (await jobModules.findJob(`${part.parent}.${childName(part)}`));
+            if (current !== undefined && current.jobId !== jobId) return 'it has been retried already';
+            const command = await retryOfChild(afterRead(jobModules), { type: 'retryJob', jobId, ifRevision });
+            return void (await retryJob(jobModules, command));
+          },
         }),
       ),
     },
@@ -128,13 +140,25 @@ export function bulkRpcs(modules: BulkModules) {
         const { priority, queue, ...selection } = changeJobsFromWire(request);
         if (queue !== undefined) checkQueue(call, queue);
         return act(modules, selection, call, {
-          states: ['waiting', 'ready'],
-          denial: ({ spec: { priority: currentPriority = 0, queue: currentQueue } }) =>
-            (priority ?? currentPriority) === currentPriority && (queue ?? currentQueue) === currentQueue
-              ? 'it already has these values'
-              : undefined,
-          apply: async (jobModules, { jobId, revision: ifRevision }) =>
-            void (await changeJob(jobModules, { type: 'changeJob', jobId, ifRevision, priority, queue })),
+          states: ['waiting', 'ready', 'running'],
+          denial({ state, parts, spec: { priority: currentPriority = 0, queue: currentQueue } }) {
+            if (state === 'running' && parts === undefined) return 'its state is running';
+            const isSame =
+              (priority ?? currentPriority) === currentPriority && (queue ?? currentQueue) === currentQueue;
+            return isSame ? 'it already has these values' : undefined;
+          },
+          async apply(jobModules, { jobId, revision, parts }) {
+            // The revision of a workflow or array rises whenever a child job progresses, so it can't be a condition.
+            const ifRevision = parts === undefined ? revision : undefined;
+            const command = await changeOfChild(afterRead(jobModules), {
+              type: 'changeJob',
+              jobId,
+              ifRevision,
+              priority,
+              queue,
+            });
+            return void (await changeJob(jobModules, command));
+          },
         });
       }),
     },
@@ -174,6 +198,11 @@ async function act(
   return { result: { jobIds, skipped, more } };
 }
 
+/** Prepares the modules for translating a command about a child job. A bulk action has already passed the read gate. */
+function afterRead({ findJob }: EndedJobModules) {
+  return { findJob, readPoint: () => Promise.resolve() };
+}
+
 /** Fails an aborted call, so that a partial result is never mistaken for a complete one. */
 function throwIfAborted({ signal }: CallContext): void {
   if (signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
@@ -210,7 +239,9 @@ async function actOn(
 ): Promise<string | undefined> {
   if (job === undefined) return 'there is no such job';
   if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
-  const denial = denialOf(job, action) ?? (matchesFilter(job, filter) ? undefined : 'the filter does not find it');
+  // A filter leaves out child jobs unless it asks for them. A child job that was named by its id is asked for.
+  const isMatch = matchesFilter(job, job.part === undefined ? filter : { ...filter, parent: job.part.parent });
+  const denial = denialOf(job, action) ?? (isMatch ? undefined : 'the filter does not find it');
   return denial !== undefined || dryRun ? denial : action.apply(jobModules, job);
 }
 

@@ -75,6 +75,6 @@ function choiceToWire({ attempts }: JobRecord) {
   return choice && { choice: { ...choice, policy: ENUM_NAMES.PlacementPolicy[choice.policy] } };
 }
 
-function pendingReasonToWire({ code, message, remedy, untilMs }: PendingReason) {
-  return { code, message, remedy, ...(untilMs === undefined ? {} : { untilMs }) };
+function pendingReasonToWire({ untilMs, ...reason }: PendingReason) {
+  return { ...reason, ...(untilMs === undefined ? {} : { untilMs }) };
 }

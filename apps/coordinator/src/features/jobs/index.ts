@@ -12,6 +12,8 @@ import type { JobRpcModules } from './job-rpcs.js';
 import { Submissions } from './submissions.js';
 import { TimeAdvancer } from './time-advancer.js';
 
+export { listedJobCounts } from './job-counts.js';
+
 export interface JobsOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;

@@ -1,8 +1,15 @@
-import type { JobState, JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
+import { listedJobCounts } from './job-counts.js';
+import type { CountsView } from './job-counts.js';
 
-export function addJobMetrics(metrics: ExposedMetrics, view: Pick<JobsView, 'counts'>): void {
+const UNFINISHED_STATES = ['waiting', 'ready', 'assigned', 'running'] as const;
+
+export function addJobMetrics(metrics: ExposedMetrics, view: CountsView): void {
   metrics.observed('synod_jobs', 'Jobs in the active state, by job state', ['state'], () =>
-    (Object.entries(view.counts()) as [JobState, number][]).map(([state, value]) => ({ value, labels: { state } })),
+    Object.entries(listedJobCounts(view)).map(([state, value]) => ({ value, labels: { state } })),
   );
+  metrics.observed('synod_child_jobs', 'Unfinished steps and array tasks, by job state', ['state'], () => {
+    const counts = view.childCounts();
+    return UNFINISHED_STATES.map((state) => ({ value: counts[state], labels: { state } }));
+  });
 }

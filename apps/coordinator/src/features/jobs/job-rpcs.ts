@@ -37,7 +37,7 @@ import type { Pacing } from '../../kernel/pacing.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { LivenessReader } from '../workers/index.js';
-import { checkStepsInSlices, listChildren } from '../workflows/index.js';
+import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflows/index.js';
 import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
@@ -138,7 +138,8 @@ export function jobRpcs(modules: JobRpcModules) {
         const jobId = jobIdFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
-        return { job: jobToWire(await knownJob(modules, jobId, call)) };
+        const [job] = await withPendingReasons(modules.view, [jobToWire(await knownJob(modules, jobId, call))]);
+        return { job: job ?? null };
       }),
     },
 
@@ -244,7 +245,8 @@ async function listVisible(
       : await listElsewhere(others, request, call);
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
-  return { jobs: jobs.filter(({ spec }) => isVisible(spec)), nextPageToken };
+  const visible = jobs.filter(({ spec }) => isVisible(spec));
+  return { jobs: await withPendingReasons(modules.view, visible), nextPageToken };
 }
 
 async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {

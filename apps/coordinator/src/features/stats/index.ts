@@ -5,7 +5,8 @@ import { JobStats } from './job-stats.js';
 import { endedJobs } from './job-times.js';
 import { statsRpcs } from './stats-rpcs.js';
 
-export { durationMs, headWaitsMs, readyForMs, waitMs } from './job-times.js';
+export { kindOf } from './job-kind.js';
+export { headWaitsMs, readyForMs, waitMs } from './job-times.js';
 export { OUTCOMES } from './tally.js';
 
 type JobsEndedListener = (jobs: readonly JobRecord[]) => void;

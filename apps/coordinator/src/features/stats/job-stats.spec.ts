@@ -4,7 +4,7 @@ import { JobStats } from './job-stats.js';
 
 const MINUTE_MS = 60_000;
 const START_MS = 30_000_000 * MINUTE_MS;
-const BY_MINUTE = { fromMs: START_MS, stepMs: MINUTE_MS };
+const BY_MINUTE = { fromMs: START_MS, stepMs: MINUTE_MS, childJobs: false };
 
 function ended(minute: number, state: string, tookMs = 1, queue = 'a'): JobRecord {
   const finishedAtMs = START_MS + minute * MINUTE_MS;
@@ -44,6 +44,24 @@ describe('statistics', () => {
     expect(stats.read(BY_MINUTE, ['a'])).toMatchObject({
       total: { failed: 0, wait: { maxMs: 7 } },
       lastFailedJobId: 'at 0.5',
+    });
+  });
+
+  it('count a workflow once, or its child jobs in its place', () => {
+    const stats = statsOf();
+    const part = { parent: 'workflow', index: 0 };
+    const parts = { startedAtMs: START_MS - 400 } as JobRecord['parts'] & object;
+    const workflow = { ...ended(0, 'failed', 1_000), jobId: 'workflow', attempts: [], parts };
+    const item = { ...ended(0, 'failed', 20), part };
+    stats.ended([ended(0, 'succeeded'), item, item, { ...workflow, jobId: 'forEach step', part }, workflow]);
+    expect(stats.read(BY_MINUTE, [])).toMatchObject({
+      total: { succeeded: 1, failed: 1, duration: { maxMs: 400 }, wait: { maxMs: 607 } },
+      lastFailedJobId: 'workflow',
+    });
+    expect(stats.read({ ...BY_MINUTE, childJobs: true }, ['a']).total).toMatchObject({
+      succeeded: 1,
+      failed: 2,
+      duration: { maxMs: 20 },
     });
   });
 

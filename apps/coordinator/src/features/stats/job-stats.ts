@@ -3,6 +3,8 @@ import type { StatsQuery } from '@synod/contracts';
 import type { JobRecord, JobsView } from '@synod/jobs';
 import type { WireGetStatsResponseInput, WireStatsPointInput } from '@synod/wire';
 import type { History } from '../../kernel/history/history.js';
+import { kindOf } from './job-kind.js';
+import type { JobKind } from './job-kind.js';
 import { OUTCOMES, Tally } from './tally.js';
 
 export interface JobStatsModules {
@@ -19,14 +21,25 @@ const MINUTE_MS = 60_000;
  */
 const KEPT_MINUTES = 25 * 60;
 /**
- * The most per-queue statistics records to keep. There is one record per queue and minute, of about 1 KB. Above this
- * limit, the oldest minutes lose their per-queue records and keep only the total over all queues.
+ * The most per-queue statistics records to keep. There is one record per queue, minute and kind of job, of about 1 KB.
+ * Above this limit, the oldest minutes lose their per-queue records and keep only the total over all queues.
  */
 const MAX_QUEUE_TALLIES = 50_000;
 
 interface Minute {
-  readonly all: Tally;
+  readonly all: Readonly<Record<JobKind, Tally>>;
+  /** The tallies of single queues, by {@link queueKey}. */
   queues: Map<string, Tally> | undefined;
+}
+
+function queueKey(kind: JobKind, queue: string): string {
+  return `${kind} ${queue}`;
+}
+
+/** Returns a minute's tallies for the given queues, or for all queues if the list is empty. */
+function talliesOf(minute: Minute, kind: JobKind, queues: readonly string[]): readonly Tally[] {
+  if (queues.length === 0) return [minute.all[kind]];
+  return queues.flatMap((queue) => minute.queues?.get(queueKey(kind, queue)) ?? []);
 }
 
 /**
@@ -72,6 +85,8 @@ export class JobStats {
       for (const job of jobs) if (this.isEarlier(job)) this.add(job);
     };
     take(view.listJobs({ states: OUTCOMES, queue: '' }, undefined, Infinity));
+    const withChildJobs = view.listJobs({ states: OUTCOMES, queue: '', childJobs: true }, undefined, Infinity);
+    take(withChildJobs.filter(({ part }) => part !== undefined));
     try {
       for await (const jobs of history.endedThrough(view.appliedSlot)) {
         if (this.earlier !== earlier) return;
@@ -87,7 +102,8 @@ export class JobStats {
   }
 
   /** Returns the statistics for the given queues, or for all queues if the list is empty. */
-  read({ fromMs, stepMs }: Omit<StatsQuery, 'queue'>, queues: readonly string[]): WireGetStatsResponseInput {
+  read({ fromMs, stepMs, childJobs }: Omit<StatsQuery, 'queue'>, queues: readonly string[]): WireGetStatsResponseInput {
+    const kinds: readonly JobKind[] = ['single', childJobs ? 'child' : 'parent'];
     const total = new Tally();
     const points: WireStatsPointInput[] = [];
     let partial = this.earlier !== undefined && fromMs <= this.earlierThroughMs;
@@ -98,8 +114,7 @@ export class JobStats {
         const minute = this.minutes.get(atMs / MINUTE_MS);
         if (minute === undefined) continue;
         partial ||= queues.length > 0 && minute.queues === undefined;
-        const tallies = queues.length === 0 ? [minute.all] : queues.flatMap((queue) => minute.queues?.get(queue) ?? []);
-        for (const tally of tallies) step.include(tally);
+        for (const tally of kinds.flatMap((kind) => talliesOf(minute, kind, queues))) step.include(tally);
       }
       total.include(step);
       points.push(step.toWire(startMs));
@@ -112,13 +127,16 @@ export class JobStats {
   }
 
   private add(job: JobRecord): void {
+    const kind = kindOf(job);
+    if (kind === undefined) return;
     const number = Math.floor((job.finishedAtMs ?? 0) / MINUTE_MS);
     const minute = this.minutes.get(number) ?? this.open(number);
-    minute?.all.add(job);
+    minute?.all[kind].add(job);
     if (minute?.queues === undefined) return;
-    let tally = minute.queues.get(job.spec.queue);
+    const key = queueKey(kind, job.spec.queue);
+    let tally = minute.queues.get(key);
     if (tally === undefined) {
-      minute.queues.set(job.spec.queue, (tally = new Tally()));
+      minute.queues.set(key, (tally = new Tally()));
       if ((this.queueTallies += 1) > MAX_QUEUE_TALLIES) this.makeRoom();
     }
     tally.add(job);
@@ -136,7 +154,8 @@ export class JobStats {
       this.forgetQueues(known);
       this.minutes.delete(known);
     }
-    const minute = { all: new Tally(), queues: new Map<string, Tally>() };
+    const all = { single: new Tally(), parent: new Tally(), child: new Tally() };
+    const minute = { all, queues: new Map<string, Tally>() };
     this.minutes.set(number, minute);
     return minute;
   }

@@ -1,3 +1,4 @@
+import { dueAtMs, startedAtMs } from '@synod/jobs';
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
 /**
@@ -19,23 +20,17 @@ export function endedJobs({ events, retired }: AppliedEntry, view: Pick<JobsView
   return ended;
 }
 
-/** The time from which the job was allowed to run: its submission, its delayed start time, or its manual retry. */
-function dueAtMs({ spec, submittedAtMs, retriedAtMs }: JobRecord): number {
-  return retriedAtMs ?? Math.max(spec.runAtMs ?? 0, submittedAtMs + (spec.delayMs ?? 0));
-}
-
-/** How long the job waited between becoming due and being assigned to a worker. Undefined if it was never assigned. */
+/**
+ * How long the job waited between becoming due and being assigned to a worker. For a workflow or array, the wait ends
+ * when its first child job is assigned. Undefined if that never happened, or wasn't recorded.
+ */
 export function waitMs(job: JobRecord): number | undefined {
   const dueMs = dueAtMs(job);
-  const first = job.attempts.find(({ assignedAtMs }) => assignedAtMs >= dueMs);
-  return first && first.assignedAtMs - dueMs;
-}
-
-/** The duration of the job's last attempt. Undefined if that attempt never started or hasn't finished. */
-export function durationMs({ attempts }: JobRecord): number | undefined {
-  const last = attempts.at(-1);
-  if (last?.startedAtMs === undefined || last.finishedAtMs === undefined) return undefined;
-  return Math.max(0, last.finishedAtMs - last.startedAtMs);
+  const assignedMs =
+    job.parts?.startedAtMs === undefined
+      ? job.attempts.find(({ assignedAtMs }) => assignedAtMs >= dueMs)?.assignedAtMs
+      : startedAtMs(job);
+  return assignedMs === undefined ? undefined : Math.max(0, assignedMs - dueMs);
 }
 
 /**

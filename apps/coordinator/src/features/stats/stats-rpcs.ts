@@ -30,7 +30,7 @@ export function statsRpcs(modules: StatsRpcModules) {
         path: '/v1/stats',
         tag: 'jobs',
         summary: 'Get job outcomes, wait times and durations over time',
-        inQuery: ['queue'],
+        inQuery: ['queue', 'childJobs'],
         times: {
           since: time('The start of the period, within the last 24 hours'),
           step: duration('The time that each point covers, in whole minutes, such as 5m.'),

@@ -1,6 +1,7 @@
+import { durationMs } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { WireDurationsInput, WireStatsPointInput } from '@synod/wire';
-import { durationMs, waitMs } from './job-times.js';
+import { waitMs } from './job-times.js';
 
 /**
  * Each histogram bucket's upper bound is this factor times the previous bucket's. With 1.2, every value is within 10 %

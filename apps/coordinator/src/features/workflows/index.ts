@@ -14,3 +14,4 @@ export function workflowsFeature({ view, history }: Kernel, options: { readonly 
     exports: { findJob: findingChildren({ view, history, findJob: options.findJob }) },
   } satisfies Feature;
 }
+export { withPendingReasons } from './pending-reasons.js';

@@ -1,4 +1,4 @@
-import { matchesFilter, parseJobId } from '@synod/jobs';
+import { matchesFilter, parseJobId, textSearchCost } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage';
 import { termsOfFilter } from './history-terms.js';
@@ -49,6 +49,7 @@ export async function searchHistory(
   const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
   let scanned = 0;
+  let work = 0;
   for await (const place of places) {
     const jobId = idOf(place);
     const record = recordOf(jobId, place.block);
@@ -56,7 +57,9 @@ export async function searchHistory(
     if (record !== undefined && matchesFilter(record, filter)) records.push(record);
     scanned += 1;
     if (records.length >= limit || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
-    if (scanned % SCANNED_AT_ONCE === 0) await yieldToEventLoop();
+    if ((work += costOf(record, filter)) < SCANNED_AT_ONCE) continue;
+    work = 0;
+    await yieldToEventLoop();
   }
   return { records, nextBeforeJobId: undefined };
 }
@@ -70,16 +73,22 @@ export async function* scanHistory(history: SearchedHistory, filter: JobFilter):
   yield records;
   if (nextBeforeJobId === undefined) return;
   const batch: JobRecord[] = [];
-  let scanned = 0;
+  let work = 0;
   for await (const place of allPlaces(store, parseJobId(nextBeforeJobId))) {
     const record = recordOf(idOf(place), place.block);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) batch.push(record);
-    if ((scanned += 1) % LISTED_AT_ONCE !== 0) continue;
+    if ((work += costOf(record, filter)) < LISTED_AT_ONCE) continue;
+    work = 0;
     yield batch.splice(0);
     await yieldToEventLoop();
   }
   yield batch;
+}
+
+/** The work of checking one record against the filter, as a number of ordinary records. */
+function costOf(record: JobRecord | undefined, { text }: JobFilter): number {
+  return record === undefined || text === undefined ? 1 : textSearchCost(record.spec.task);
 }
 
 async function* allPlaces(

@@ -1,4 +1,5 @@
 import type { JobRecord } from './job.js';
+import { containsText } from './text-search.js';
 import { childGroupOf } from '../workflows/records.js';
 import type { JobFilter } from '../../state-machine/state-machine-port.js';
 
@@ -7,6 +8,7 @@ export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> 
   readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
   readonly firing?: { readonly scheduleId: string } | undefined;
   readonly part?: JobRecord['part'] | undefined;
+  readonly parts?: object | undefined;
   readonly attempts: readonly { readonly workerId: string }[];
 }
 
@@ -25,19 +27,12 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
-  return filter.text === undefined || searchedText(job).toLowerCase().includes(filter.text);
+  return filter.text === undefined || containsText(job, filter.text);
 }
 
-/** Returns the text that a search covers. It contains no field that can be marked as secret. */
-function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
-  const parts = [firing?.scheduleId ?? '', ...Object.values(labels)];
-  if (task.kind === 'exec') parts.push([task.script ?? task.command, ...task.args].join(' '));
-  if (task.kind === 'handler') parts.push(task.handler);
-  if (task.kind === 'http') parts.push(task.url);
-  return parts.join('\n');
-}
-
-function matchesParent({ part }: FilteredJob, { parent, partGroup, worker = '' }: JobFilter): boolean {
-  if (parent === undefined) return part === undefined || worker !== '';
+function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {
+  const { parent, partGroup, worker = '', childJobs = false } = filter;
+  if (childJobs && parts !== undefined) return false;
+  if (parent === undefined) return part === undefined || worker !== '' || childJobs;
   return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
 }

@@ -2,7 +2,7 @@ import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from './job.js';
-import { LOSS_BACK_OFF_LEVEL } from '../../state-machine/feature-levels.js';
+import { LOSS_BACK_OFF_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd } from '../notifications/alerts.js';
@@ -33,6 +33,7 @@ function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (!hasChildren(job)) return state.jobs.move(job, 'ready');
   const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
   job.parts.deadlineMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
+  if (state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) job.parts.startedAtMs = 0;
   state.jobs.move(job, 'running');
   state.parents.running.set(job.jobId, job);
   state.parents.changed.add(job);
@@ -99,6 +100,7 @@ export function assignJob(
   given.choice = choice;
   state.jobs.give(job, given);
   state.parents.childMoved(job, 'running');
+  state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
   state.activeByQueue.add(job.spec.queue, workerId);
   assert(worker.activeJobs.size <= worker.description.capacity, 'J3 capacity is never exceeded', () => workerId);

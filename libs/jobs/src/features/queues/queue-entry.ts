@@ -22,6 +22,9 @@ export class QueueEntry {
     expired: 0,
   };
 
+  /** How many of the jobs in `counts.waiting` are running workflows and arrays. */
+  private runningParents = 0;
+
   constructor(
     readonly queue: string,
     private readonly ready: ReadyJobs,
@@ -47,6 +50,7 @@ export class QueueEntry {
     const to = after && stateInQueue(job, after);
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
+    if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
     const key = job.terms.limitKey;
     if (this.keys === undefined || key === undefined) {
       if (from === 'ready') this.ready.remove(job);
@@ -111,7 +115,7 @@ export class QueueEntry {
       paused: setup?.paused ?? false,
       pauseReason: setup?.pauseReason ?? '',
       revision: setup?.revision ?? 0,
-      counts: { ...this.counts },
+      counts: { ...this.counts, waiting: this.counts.waiting - this.runningParents },
       waitingForKey: this.keys?.waiting ?? 0,
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,

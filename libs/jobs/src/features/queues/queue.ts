@@ -55,7 +55,10 @@ export interface QueueRecord {
   readonly pauseReason: string;
   /** Increases with each change to the settings. 0 if the queue has no settings. */
   readonly revision: number;
-  /** The queue's jobs, counted by job state. Finished jobs that have moved to the on-disk history are not counted. */
+  /**
+   * The queue's jobs, counted by job state. A running workflow or array is represented by its child jobs. Finished jobs
+   * that have moved to the on-disk history are not counted.
+   */
   readonly counts: Readonly<Record<JobState, number>>;
   /**
    * The number of ready jobs that must wait because too many jobs with the same `limitKey` are running. The limit is

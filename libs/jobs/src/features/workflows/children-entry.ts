@@ -30,7 +30,7 @@ interface StepOrder {
  * rebuilt after a restart.
  */
 export class ChildrenEntry {
-  readonly steps: readonly Step[];
+  steps: readonly Step[];
   states: ChildStates;
   items: readonly string[];
   failure: string;
@@ -39,6 +39,7 @@ export class ChildrenEntry {
   failedBefore: number;
   /** When the workflow was stopped with clean-up steps left to run, or 0. */
   stoppedAtMs: number;
+  startedAtMs: number | undefined;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
@@ -56,12 +57,19 @@ export class ChildrenEntry {
     this.deadlineMs = record?.deadlineMs ?? 0;
     this.failedBefore = record?.failedBefore ?? 0;
     this.stoppedAtMs = record?.stoppedAtMs ?? 0;
+    this.startedAtMs = record?.startedAtMs;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
   get nextDueMs(): number | undefined {
     const dueMs = Math.min(this.resumeAtMs || Infinity, this.deadlineMs || Infinity);
     return dueMs === Infinity ? undefined : dueMs;
+  }
+
+  /** Adopts the parent's new spec, for the child jobs that are created from now on. */
+  respecify(spec: JobSpec): void {
+    this.steps = stepsOf(spec);
+    this.arrayTaskSpec = undefined;
   }
 
   /** Sets the list of items that this job iterates over, and adds one child in the state `waiting` for each item. */
@@ -151,7 +159,7 @@ export class ChildrenEntry {
   }
 
   toRecord(): ChildrenRecord {
-    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore, stoppedAtMs } = this;
+    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore, stoppedAtMs, startedAtMs } = this;
     const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
     return {
       size: states.size,
@@ -163,6 +171,7 @@ export class ChildrenEntry {
       deadlineMs,
       failedBefore,
       ...(stoppedAtMs > 0 && { stoppedAtMs }),
+      ...(startedAtMs === undefined ? {} : { startedAtMs }),
     };
   }
 

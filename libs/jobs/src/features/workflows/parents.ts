@@ -43,6 +43,16 @@ export class Parents {
     this.changed.add(parent);
   }
 
+  /** Records that a child job was assigned to a worker. The first assignment starts the parent, and its parent too. */
+  childAssigned({ part }: JobEntry, timeMs: number): void {
+    if (part === undefined) return;
+    const parent = this.of(part);
+    if (parent.parts.startedAtMs !== 0) return;
+    parent.parts.startedAtMs = timeMs;
+    this.changed.add(parent);
+    this.childAssigned(parent, timeMs);
+  }
+
   /**
    * Records in the parent job that one of its child jobs is finishing. Returns the child's final state, which is
    * normally `wanted`. It is `failed` instead when later workflow steps need a result that can't be stored, for example

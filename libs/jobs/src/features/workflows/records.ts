@@ -96,6 +96,11 @@ export const childrenRecord = record({
    * since feature level 10.
    */
   stoppedAtMs: added(count),
+  /**
+   * When the first child job was assigned to a worker, counting from the parent's last retry. 0 until then. Absent if
+   * the parent started below feature level 10.
+   */
+  startedAtMs: added(count),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

@@ -2,10 +2,14 @@ import type { ChangeJob, RetryJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../../state-machine/entry-context.js';
 import { FINAL_JOB_STATES } from '../job.js';
-import type { JobId, JobRecord, JobSpec } from '../job.js';
+import type { JobId, JobRecord } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../../state-machine/feature-levels.js';
+import { changeParent, hasPendingChildren } from '../../workflows/change-parent.js';
+import { hasChildren } from '../../workflows/parents.js';
+import { changedSpec } from '../changed-spec.js';
 import { endWait, reopenJob } from '../transitions.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
@@ -46,28 +50,26 @@ function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ende
 
 /**
  * Changes a job's priority or queue. Refused while an attempt is active, since the attempt counts against the old
- * queue's limits.
+ * queue's limits. A workflow or array can be changed until all of its child jobs have started.
  */
 export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
   const job = findJob(state, command);
   if ('type' in job) return job;
+  if (hasChildren(job) && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
+    if (FINAL_JOB_STATES.has(job.state) || !hasPendingChildren(job)) return unfit(job);
+    changeParent(state, entry, job, command);
+    return changed(job);
+  }
   if (job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { spec } = job;
   const next = changedSpec(spec, command);
   if (next === spec) return changed(job);
-  // A workflow can't change queues, because its steps would stay in their own queues.
+  // Below feature level 10, a workflow can't change queues, because its steps would stay in their own queues.
   if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
   state.jobs.respecify(job, state.specs.share(next));
   const { jobId, priority } = job;
   emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
   return changed(job);
-}
-
-/** Returns the spec with the new priority and queue. Priority 0 is stored as an absent field, as in a submission. */
-function changedSpec(spec: JobSpec, { priority = spec.priority ?? 0, queue = spec.queue }: ChangeJob): JobSpec {
-  if (priority === (spec.priority ?? 0) && queue === spec.queue) return spec;
-  const { priority: _, ...rest } = spec;
-  return priority === 0 ? { ...rest, queue } : { ...rest, queue, priority };
 }
 
 function findJob(state: JobsState, { jobId, ifRevision }: RetryJob | ChangeJob): JobEntry | StoredReply {

@@ -2,6 +2,7 @@ import { matchesFilter } from '../job-filter.js';
 import { parseJobId } from '../job-id.js';
 import type { JobId, JobRecord, JobState } from '../job.js';
 import type { FoundJobs, JobFilter } from '../../../state-machine/state-machine-port.js';
+import { textSearchCost } from '../text-search.js';
 import type { JobEntry } from './job-entry.js';
 import { isOlder, OrderedJobs } from './ordered-jobs.js';
 import type { JobOrder } from './ordered-jobs.js';
@@ -91,6 +92,7 @@ export class JobIndex {
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(job.toRecord());
       scanned += job.isPacked && job.page !== lastPage ? UNPACK_SCAN_COST : 1;
+      if (filter.text !== undefined && !job.isPacked) scanned += textSearchCost(job.spec.task) - 1;
       lastPage = job.page;
       if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: job.jobId };
     }

@@ -46,18 +46,12 @@ export class JobTable {
   private readonly leaving: JobEntry[] = [];
   /** How many succeeded jobs and how many cancelled jobs have been removed from this table. */
   left = { succeeded: 0, cancelled: 0 };
+  /** Whether `left` counts child jobs too, as it does below feature level 10. */
+  leftHasChildren = true;
   readonly origins = new JobOrigins();
   readonly index = new JobIndex(this.jobs);
-  private readonly byState: Record<JobState, number> = {
-    waiting: 0,
-    ready: 0,
-    assigned: 0,
-    running: 0,
-    succeeded: 0,
-    failed: 0,
-    cancelled: 0,
-    expired: 0,
-  };
+  private readonly byState = noJobsByState();
+  private readonly childrenByState = noJobsByState();
 
   constructor(
     private readonly groupId: number,
@@ -92,7 +86,7 @@ export class JobTable {
 
   add(job: JobEntry): void {
     assert(this.jobs.insert(job), 'job id is minted once', () => job.jobId);
-    this.byState[job.state] += 1;
+    this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
     this.index.add(job);
     if (job.parts === undefined) this.rows.add(job);
@@ -117,8 +111,8 @@ export class JobTable {
   private shift(job: JobEntry, state: JobState): void {
     const from = job.state;
     if (state !== 'waiting' && state !== 'ready') job.unpack();
-    this.byState[from] -= 1;
-    this.byState[state] += 1;
+    this.count(job, from, -1);
+    this.count(job, state, 1);
     job.state = state;
     if (state !== 'waiting') {
       job.waitReason = undefined;
@@ -156,7 +150,7 @@ export class JobTable {
    * attempt is active.
    */
   respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
-    assert(job.state === 'waiting' || job.state === 'ready', 'limits held by an attempt stay', () => job.jobId);
+    assert(job.activeAttempt === undefined, 'limits held by an attempt stay', () => job.jobId);
     const before = this.queues.of(job);
     before.moved(job, job.state, undefined);
     this.index.queues.remove(job.terms.queue, job);
@@ -228,7 +222,7 @@ export class JobTable {
     this.finishedOf(job).add(job);
     // The job is in the table again, so subtract it from the count of removed jobs. That count may already be 0,
     // because jobs removed before feature level 4 were never counted.
-    if (job.state === 'succeeded' || job.state === 'cancelled')
+    if (this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
       this.left[job.state] = Math.max(0, this.left[job.state] - 1);
     return job;
   }
@@ -257,7 +251,7 @@ export class JobTable {
   restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
     if (job === undefined || !this.jobs.insert(job)) return undefined;
-    this.byState[job.state] += 1;
+    this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
     this.timers.set(job, job.nextDueMs);
     this.schedules.file(job);
@@ -300,14 +294,29 @@ export class JobTable {
   }
 
   private drop(job: JobEntry): void {
-    if (this.settledLeave && (job.state === 'succeeded' || job.state === 'cancelled')) this.left[job.state] += 1;
-    this.byState[job.state] -= 1;
+    if (this.settledLeave && this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
+      this.left[job.state] += 1;
+    this.count(job, job.state, -1);
     assert(this.jobs.remove(job), 'finished job is in the table', () => job.jobId);
     this.index.remove(job);
     const queue = this.queues.of(job);
     queue.moved(job, job.state, undefined);
     this.queues.dropIfEmpty(queue);
     this.rows.remove(job);
+  }
+
+  private countsAsLeft({ part }: JobEntry): boolean {
+    return part === undefined || this.leftHasChildren;
+  }
+
+  private count({ part }: JobEntry, state: JobState, change: number): void {
+    this.byState[state] += change;
+    if (part !== undefined) this.childrenByState[state] += change;
+  }
+
+  /** Counts the child jobs in this table, by job state. */
+  childCounts(): Readonly<Record<JobState, number>> {
+    return { ...this.childrenByState };
   }
 
   /** Counts the jobs in this table, by job state. */
@@ -319,6 +328,10 @@ export class JobTable {
   values(): IterableIterator<JobEntry> {
     return this.jobs.ascending();
   }
+}
+
+function noJobsByState(): Record<JobState, number> {
+  return { waiting: 0, ready: 0, assigned: 0, running: 0, succeeded: 0, failed: 0, cancelled: 0, expired: 0 };
 }
 
 /**

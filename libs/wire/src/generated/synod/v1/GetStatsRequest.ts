@@ -6,6 +6,7 @@ export interface GetStatsRequest {
   'sinceMs'?: (number | string | Long) | undefined;
   'stepMs'?: (number) | undefined;
   'queue'?: (string) | undefined;
+  'childJobs'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
 }
 
@@ -13,5 +14,6 @@ export interface GetStatsRequest__Output {
   'sinceMs'?: (string);
   'stepMs': (number);
   'queue': (string);
+  'childJobs': (boolean);
   '_sinceMs'?: "sinceMs";
 }

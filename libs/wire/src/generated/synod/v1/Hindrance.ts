@@ -7,7 +7,9 @@ export interface Hindrance {
   'message'?: (string) | undefined;
   'remedy'?: (string) | undefined;
   'untilMs'?: (number | string | Long) | undefined;
+  'childJob'?: (string) | undefined;
   '_untilMs'?: "untilMs" | undefined;
+  '_childJob'?: "childJob" | undefined;
 }
 
 export interface Hindrance__Output {
@@ -15,5 +17,7 @@ export interface Hindrance__Output {
   'message': (string);
   'remedy': (string);
   'untilMs'?: (string);
+  'childJob'?: (string);
   '_untilMs'?: "untilMs";
+  '_childJob'?: "childJob";
 }

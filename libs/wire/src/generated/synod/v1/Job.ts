@@ -32,6 +32,8 @@ export interface Job {
   'part'?: (string) | undefined;
   'skipped'?: (boolean) | undefined;
   'parts'?: (_synod_v1_Parts | null) | undefined;
+  'startedAtMs'?: (number | string | Long) | undefined;
+  'durationMs'?: (number | string | Long) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -39,6 +41,8 @@ export interface Job {
   '_parent'?: "parent" | undefined;
   '_part'?: "part" | undefined;
   '_skipped'?: "skipped" | undefined;
+  '_startedAtMs'?: "startedAtMs" | undefined;
+  '_durationMs'?: "durationMs" | undefined;
 }
 
 export interface Job__Output {
@@ -66,6 +70,8 @@ export interface Job__Output {
   'part'?: (string);
   'skipped'?: (boolean);
   'parts': (_synod_v1_Parts__Output | null);
+  'startedAtMs'?: (string);
+  'durationMs'?: (string);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -73,4 +79,6 @@ export interface Job__Output {
   '_parent'?: "parent";
   '_part'?: "part";
   '_skipped'?: "skipped";
+  '_startedAtMs'?: "startedAtMs";
+  '_durationMs'?: "durationMs";
 }

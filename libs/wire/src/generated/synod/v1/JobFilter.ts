@@ -12,6 +12,7 @@ export interface JobFilter {
   'sinceMs'?: (number | string | Long) | undefined;
   'untilMs'?: (number | string | Long) | undefined;
   'text'?: (string) | undefined;
+  'childJobs'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
 }
@@ -25,6 +26,7 @@ export interface JobFilter__Output {
   'sinceMs'?: (string);
   'untilMs'?: (string);
   'text': (string);
+  'childJobs': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
 }

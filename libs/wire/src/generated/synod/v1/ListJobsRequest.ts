@@ -17,6 +17,7 @@ export interface ListJobsRequest {
   'view'?: (_synod_v1_JobView) | undefined;
   'parent'?: (string) | undefined;
   'text'?: (string) | undefined;
+  'childJobs'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
 }
@@ -34,6 +35,7 @@ export interface ListJobsRequest__Output {
   'view': (_synod_v1_JobView__Output);
   'parent': (string);
   'text': (string);
+  'childJobs': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
 }

@@ -14,6 +14,8 @@ export interface Parts {
   'failure'?: (string) | undefined;
   'failedIndexes'?: (string) | undefined;
   'steps'?: readonly (_synod_v1_StepStatus)[] | undefined;
+  'pendingReason'?: (string) | undefined;
+  '_pendingReason'?: "pendingReason" | undefined;
 }
 
 export interface Parts__Output {
@@ -28,4 +30,6 @@ export interface Parts__Output {
   'failure': (string);
   'failedIndexes': (string);
   'steps': (_synod_v1_StepStatus__Output)[];
+  'pendingReason'?: (string);
+  '_pendingReason'?: "pendingReason";
 }

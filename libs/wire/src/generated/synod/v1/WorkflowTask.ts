@@ -4,8 +4,16 @@ import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } f
 
 export interface WorkflowTask {
   'steps'?: readonly (_synod_v1_Step)[] | undefined;
+  'env'?: ({[key: string]: string}) | undefined;
+  'cwd'?: (string) | undefined;
+  'secrets'?: ({[key: string]: string}) | undefined;
+  'secretEnv'?: readonly (string)[] | undefined;
 }
 
 export interface WorkflowTask__Output {
   'steps': (_synod_v1_Step__Output)[];
+  'env': ({[key: string]: string});
+  'cwd': (string);
+  'secrets': ({[key: string]: string});
+  'secretEnv': (string)[];
 }

@@ -1,0 +1,38 @@
+import type { JobSpec, WorkflowTaskSpec } from '@synod/client';
+import { inheritedEnvironment } from '@synod/wire';
+import { malformed, scalar, textMap } from './fields.js';
+import type { Fields } from './fields.js';
+import type { FilePlace } from './file-place.js';
+
+/** The keys that can stand beside `jobs`, or beside the command of a single job, to describe the environment. */
+export const ENVIRONMENT_KEYS: readonly string[] = ['env', 'cwd', 'secrets', 'secretEnv'];
+
+type Environment = Omit<WorkflowTaskSpec, 'steps'>;
+
+/** Parses the keys of {@link ENVIRONMENT_KEYS}. The result has only the keys that are present. */
+export function parseEnvironment({ env, cwd, secrets, secretEnv }: Fields, place: FilePlace): Environment {
+  if (secretEnv !== undefined && !Array.isArray(secretEnv))
+    throw malformed(place.at('secretEnv'), 'needs a list of names');
+  return {
+    ...(env === undefined ? {} : { env: textMap(env, place.at('env')) }),
+    ...(cwd === undefined ? {} : { cwd: scalar(cwd, place.at('cwd')) }),
+    ...(secrets === undefined ? {} : { secrets: textMap(secrets, place.at('secrets')) }),
+    ...(secretEnv === undefined ? {} : { secretEnv: secretEnv.map((name) => scalar(name, place.at('secretEnv'))) }),
+  };
+}
+
+/** Lets a command, or the commands of a workflow, inherit an environment. Other jobs are returned unchanged. */
+export function inEnvironment(job: JobSpec, outer: Environment): JobSpec {
+  if (Object.keys(outer).length === 0) return job;
+  if (job.exec !== undefined) return { ...job, exec: { ...job.exec, ...inheritedEnvironment(job.exec, outer) } };
+  if (job.workflow === undefined) return job;
+  return { ...job, workflow: { ...job.workflow, ...inheritedEnvironment(job.workflow, outer) } };
+}
+
+/** Applies the environment keys that a job has beside its task. Throws if the task runs no command. */
+export function inOwnEnvironment(job: JobSpec, fields: Fields, place: FilePlace): JobSpec {
+  const key = ENVIRONMENT_KEYS.find((name) => name in fields);
+  if (key !== undefined && job.exec === undefined && job.workflow === undefined)
+    throw malformed(place.at(key, ''), `has the key ${key}, which is only for commands and scripts`);
+  return inEnvironment(job, parseEnvironment(fields, place));
+}

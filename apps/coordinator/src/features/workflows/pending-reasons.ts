@@ -1,0 +1,26 @@
+import type { JobsView } from '@synod/jobs';
+import { explainJob } from '@synod/scheduling';
+import type { WireJobInput } from '@synod/wire';
+
+/** How many jobs are explained before yielding to the event loop. An explanation looks at every worker. */
+const EXPLAINED_AT_ONCE = 5;
+
+/**
+ * Adds a pending reason to each running workflow or array of which no child job can start. Such a job is in the state
+ * `running`, although nothing runs.
+ */
+export async function withPendingReasons(view: JobsView, jobs: readonly WireJobInput[]): Promise<WireJobInput[]> {
+  const shown: WireJobInput[] = [];
+  let explained = 0;
+  for (const job of jobs) {
+    const { jobId = '', parts, state } = job;
+    if (!parts || state !== 'JOB_STATE_RUNNING') {
+      shown.push(job);
+      continue;
+    }
+    if ((explained += 1) % EXPLAINED_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
+    const pendingReason = explainJob(view, jobId)?.stalledBy;
+    shown.push(pendingReason === undefined ? job : { ...job, parts: { ...parts, pendingReason } });
+  }
+  return shown;
+}

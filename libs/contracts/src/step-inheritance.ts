@@ -1,0 +1,45 @@
+import { inheritedEnvironment } from '@synod/wire';
+import type { Environment, WireJobSpec, WireStep } from '@synod/wire';
+import { readEnvironment } from './exec-task.js';
+import { WORKFLOW_MAX_BYTES } from './limits.js';
+import type { Violations } from './violations.js';
+
+// A workflow's queue and environment are copied into its steps at submission. Everything that handles a step, such as
+// the masking of secrets and the choice of a worker, therefore sees them as the step's own.
+
+/**
+ * Returns a function that fills in what a step's job inherits from the workflow `wire`. Problems with the workflow's
+ * environment are added to `violations`, with paths relative to the workflow.
+ */
+export function stepInheritance(
+  wire: WireJobSpec,
+  steps: readonly WireStep[],
+  violations: Violations,
+): (job: WireJobSpec) => WireJobSpec {
+  const environment = environmentOf(wire, steps, violations);
+  return (job) => {
+    const inQueue = job.queue || !wire.queue ? job : { ...job, queue: wire.queue };
+    if (!job.exec || environment === undefined) return inQueue;
+    return { ...inQueue, exec: { ...job.exec, ...inheritedEnvironment(job.exec, environment) } };
+  };
+}
+
+/** Returns undefined if the workflow has no environment, or an invalid one. */
+function environmentOf(wire: WireJobSpec, steps: readonly WireStep[], violations: Violations): Environment | undefined {
+  const environment = readEnvironment(wire.workflow ?? {}, '', violations);
+  const { env = {}, cwd = '', secrets = {}, secretEnv = [] } = environment;
+  const isEmpty = cwd === '' && Object.keys({ ...env, ...secrets }).length === 0;
+  if (violations.any || isEmpty) return undefined;
+  const stepBytes = Buffer.byteLength(JSON.stringify([cwd, env, secrets]));
+  const tasks = steps.flatMap(({ job }) => job?.exec ?? []);
+  if (stepBytes * tasks.length > WORKFLOW_MAX_BYTES) {
+    const most = `a workflow may take at most ${WORKFLOW_MAX_BYTES}: keep large values in a file`;
+    violations.add('', 'env', `takes ${stepBytes} bytes in each of ${tasks.length} steps; ${most}`);
+    return undefined;
+  }
+  // If one step marks an inherited value as secret, the copies in the other steps must be hidden too.
+  const markedBySteps = tasks.flatMap((task) =>
+    task.secretEnv.filter((name) => Object.hasOwn(env, name) && !Object.hasOwn(task.env, name)),
+  );
+  return { ...environment, secretEnv: [...new Set([...secretEnv, ...markedBySteps])] };
+}

@@ -1,0 +1,73 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { changedSpec } from '../jobs/changed-spec.js';
+import type { SpecChange } from '../jobs/changed-spec.js';
+import type { JobSpec, Step } from '../jobs/job.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { SharedSpec } from '../jobs/state/shared-specs.js';
+import { hasChildren } from './parents.js';
+import type { ParentEntry } from './parents.js';
+
+/** Whether the workflow or array has a child job, created or not, that has yet to be assigned to a worker. */
+export function hasPendingChildren({ parts }: ParentEntry): boolean {
+  const { size, counts } = parts.states;
+  // A broadcast has no children until a worker matches it.
+  if (size === 0 || counts.waiting + counts.ready > 0) return true;
+  return [...parts.live.values()].some((child) => hasChildren(child) && hasPendingChildren(child));
+}
+
+/**
+ * Changes the priority or queue of an unfinished workflow or array, and of its child jobs that no worker has. Child jobs
+ * that are created later get the new values from the parent's spec.
+ */
+export function changeParent(state: JobsState, entry: EntryContext, parent: ParentEntry, change: SpecChange): void {
+  const { spec: before, parts } = parent;
+  const { steps } = parts;
+  const after = withMovedSteps(changedSpec(before, change), before.queue);
+  if (after !== before) {
+    respecify(state, entry, parent, state.specs.share(after));
+    parts.respecify(parent.spec);
+  }
+  // The tasks of an array share one spec, which may be large. Change and hash it only once.
+  const changedSpecs = new Map<JobSpec, SharedSpec>();
+  for (const [index, child] of [...parts.live].sort(([left], [right]) => left - right)) {
+    const step = steps[index];
+    const inherited = step === undefined ? change : inheritedBy(step, change, before.queue);
+    if (hasChildren(child)) {
+      changeParent(state, entry, child, inherited);
+    } else if (child.activeAttempt === undefined) {
+      const { spec } = child;
+      const next = changedSpec(spec, inherited);
+      if (next === spec) continue;
+      const shared = changedSpecs.get(spec) ?? state.specs.share(next);
+      if (step === undefined) changedSpecs.set(spec, shared);
+      respecify(state, entry, child, shared);
+    }
+  }
+}
+
+/** Returns the part of a workflow's change that applies to a step. A step keeps a priority or queue of its own. */
+function inheritedBy({ job }: Step, { priority, queue }: SpecChange, workflowQueue: string): SpecChange {
+  return {
+    priority: job.priority === undefined ? priority : undefined,
+    queue: job.queue === workflowQueue ? queue : undefined,
+  };
+}
+
+/** Moves the steps that were in the workflow's old queue to its new queue. */
+function withMovedSteps(spec: JobSpec, oldQueue: string): JobSpec {
+  const { task, queue } = spec;
+  if (task.kind !== 'workflow' || queue === oldQueue) return spec;
+  const steps = task.steps.map((step) =>
+    step.job.queue === oldQueue ? { ...step, job: { ...step.job, queue } } : step,
+  );
+  return { ...spec, task: { ...task, steps } };
+}
+
+function respecify(state: JobsState, entry: EntryContext, job: JobEntry, shared: SharedSpec): void {
+  state.jobs.respecify(job, shared);
+  if (job.part?.quiet) return;
+  const { jobId, priority } = job;
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: shared.spec.queue });
+}
