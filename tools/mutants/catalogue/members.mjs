@@ -154,6 +154,7 @@ export const MEMBER_MUTANTS = [
     title: 'a lagging leader counts the vote of a node that joined under a removed member’s id',
     quietBecause: 'no leader lags',
     ...COINCIDENCES,
+    dies: [tests('libs/consensus', 'admission.spec'), SIMULATOR],
     edits: [edit(consensus('admission.ts'), 'if (!VOTES.has(body.type) && membership', 'if (membership')],
   }),
   mutant({
