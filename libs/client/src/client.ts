@@ -19,7 +19,8 @@ import { AccessClient } from './access.js';
 import { addressesOr, tokenOr } from './addresses.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
-import { checked } from './convert/checks.js';
+import { checked, unknownField } from './convert/checks.js';
+import { warnOfJobSettings } from './convert/field-hints.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
@@ -114,6 +115,8 @@ export interface SubmitOptions extends CallOptions {
 export interface JobChange {
   readonly priority?: number;
   readonly queue?: string;
+  /** The new delay, counted from now. It replaces the job's start time or the wait for its next retry. 0 ends the wait. */
+  readonly delayMs?: number;
   /** If set, the call rejects with `aborted` unless the job has this revision. */
   readonly ifRevision?: number;
 }
@@ -191,6 +194,7 @@ export class SynodClient {
     spec: JobSpec,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
+    warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     if (spec.workflow !== undefined) {
@@ -215,6 +219,7 @@ export class SynodClient {
     specs: readonly JobSpec[],
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<readonly string[]> {
+    warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
@@ -283,9 +288,20 @@ export class SynodClient {
     await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', { jobId, ifRevision }, once), options);
   }
 
-  /** Changes the priority or queue of a job that is not assigned to a worker. */
-  async change(jobId: string, { ifRevision = 0, priority, queue, ...options }: CallOptions & JobChange): Promise<void> {
-    const request = { jobId, ifRevision, ...(priority === undefined ? {} : { priority }), queue: queue ?? '' };
+  /** Changes the priority, queue or delay of a job that is not assigned to a worker. */
+  async change(
+    jobId: string,
+    { ifRevision = 0, priority, queue, delayMs, ...options }: CallOptions & JobChange,
+  ): Promise<void> {
+    if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
+    checked('ChangeJobRequest', { delayMs });
+    const request = {
+      jobId,
+      ifRevision,
+      ...(priority === undefined ? {} : { priority }),
+      queue: queue ?? '',
+      ...(delayMs === undefined ? {} : { delayMs }),
+    };
     await this.calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
   }
 

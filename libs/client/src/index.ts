@@ -122,6 +122,7 @@ export type {
 export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
 export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';
 export type { JobProgress, ProgressOptions } from './progress.js';
+export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions } from './schedules.js';
 export { readHttpResult } from './http-result.js';

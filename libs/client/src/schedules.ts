@@ -8,7 +8,7 @@ import {
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
-import { clientError, SynodClientError } from './errors.js';
+import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
 import type { CalendarQuery, FiringOutcome, OverlapPolicy } from './generated/api-types.js';
 import type {
@@ -145,11 +145,7 @@ export class Schedules {
     );
     const { fired, skipped, firstFiredMs, lastFiredMs } = await this.once(scheduleId, options, (schedules, once) =>
       callUnary(schedules, 'backfillSchedule', request, once),
-    ).catch((error: unknown) => {
-      throw isTextIgnored(span, error)
-        ? clientError('failedPrecondition', 'this coordinator is too old for `from` and `through`: upgrade it')
-        : error;
-    });
+    );
     return {
       fired: Number(fired),
       skipped: Number(skipped),
@@ -209,12 +205,6 @@ export class Schedules {
       throw unknownOutcome(scheduleId, toClientError(error));
     }
   }
-}
-
-/** True if a coordinator of version 0.2, which doesn't know `from` and `through`, asked for milliseconds instead. */
-function isTextIgnored({ from, through }: BackfillSpan, error: unknown): boolean {
-  const fields = error instanceof SynodClientError ? error.facts.violations.map(({ field }) => field) : [];
-  return (Boolean(from) && fields.includes('from_ms')) || (Boolean(through) && fields.includes('to_ms'));
 }
 
 /**

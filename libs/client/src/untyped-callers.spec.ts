@@ -37,4 +37,26 @@ describe('input from untyped callers', () => {
     expect(error).toMatchObject({ facts: { code: 'invalidArgument', violations: [{ field }] } });
     expect((error as Error).message).toContain(`${field} `);
   });
+
+  it.each<[string, (client: SynodClient) => Promise<unknown>]>([
+    ['write delayMs', (client) => client.submit({ exec, delay: 5 } as never)],
+    ['write delayMs', (client) => client.change('j', { delay: 5 } as never)],
+    ['write runAtMs', (client) => client.submitMany([{ exec, runAt: 5 } as never])],
+    ['write initialMs', (client) => client.submit({ exec, retry: { initial: 5 } } as never)],
+    ['write startToCloseTimeoutMs', (client) => client.submit({ exec, timeout: 5 } as never)],
+    ['write retry: { maxAttempts }', (client) => client.submit({ exec, retries: 5 } as never)],
+    ['client.submit(spec, { idempotencyKey })', (client) => client.submit({ exec, idempotencyKey: 'k' } as never)],
+    ['delayMs is a whole number', (client) => client.change('j', { delayMs: -1 })],
+  ])('gets the hint: %s', async (hint, call) => {
+    await expect(call(client)).rejects.toThrow(hint);
+  });
+
+  it('gets one warning for a job setting among the options of a submission', async () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const options = { delay: 5, signal: AbortSignal.abort() };
+    await expect(client.submit({ exec }, options)).rejects.toThrow();
+    await expect(client.submitMany([{ exec }], options)).rejects.toThrow();
+    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('set delayMs in the job'), 'SynodWarning']]);
+    emitWarning.mockRestore();
+  });
 });

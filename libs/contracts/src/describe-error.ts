@@ -1,4 +1,5 @@
 import { unreachable } from '@synod/base';
+import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
@@ -108,7 +109,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return status(
         'FAILED_PRECONDITION',
         'JOB_STATE_UNFIT',
-        `Job ${refusal.jobId} is ${refusal.state}: only a job that has ended or waits can be retried, and only one that no worker has can be changed.`,
+        FINAL_JOB_STATES.has(refusal.state)
+          ? `Job ${refusal.jobId} is ${refusal.state}: a job that has ended can't be changed, and a child job is retried through its parent.`
+          : `Job ${refusal.jobId} is ${refusal.state}: only a job that has ended or waits can be retried, only one that no worker has can be changed, and only one that waits or is ready can be delayed.`,
         { metadata: { jobId: refusal.jobId, state: refusal.state } },
       );
     case 'tooManyQueues':
@@ -256,8 +259,8 @@ function describeRequestRefusal(refusal: RequestRefusal): StatusDescription {
       return status(
         'FAILED_PRECONDITION',
         'JOB_RETIRED',
-        `Job ${refusal.jobId} ended too long ago to be changed, only its record is left: submit it again.`,
-        { metadata: { jobId: refusal.jobId } },
+        `Job ${refusal.jobId} is ${refusal.state}, and a job that has ended can't be changed: retry it, or submit it again.`,
+        { metadata: { jobId: refusal.jobId, state: refusal.state } },
       );
     case 'cursorOutdated':
       return status(

@@ -69,7 +69,7 @@ export type RequestRefusal =
   | { readonly code: 'workerUnknown'; readonly workerId: string }
   | { readonly code: 'queueUnknown'; readonly queue: string }
   /** The job has finished and was moved from the active state to the history, so it can no longer be changed. */
-  | { readonly code: 'jobRetired'; readonly jobId: string }
+  | { readonly code: 'jobRetired'; readonly jobId: string; readonly state: string }
   /** The events after the cursor are no longer retained. `oldestCursor` is the earliest cursor that still works. */
   | { readonly code: 'cursorOutdated'; readonly oldestCursor: string }
   /**

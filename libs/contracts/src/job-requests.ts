@@ -25,6 +25,7 @@ import {
   KEY_LIFETIME_MIN_MS,
   PAGE_DEFAULT_JOBS,
   PAGE_MAX_JOBS,
+  DELAY_MAX_MS,
   PRIORITY_MAX,
   SUBMIT_MAX_JOBS,
   WATCH_MAX_JOBS,
@@ -207,8 +208,12 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
   const change = readChange(request, violations);
+  const delayMs = request.delayMs === undefined ? undefined : violations.unsigned('', 'delay_ms', request.delayMs);
+  if ((delayMs ?? 0) > DELAY_MAX_MS) violations.add('', 'delay_ms', `must be at most ${DELAY_MAX_MS} ms`);
+  if ((change.priority ?? change.queue ?? delayMs) === undefined)
+    violations.add('', 'priority', 'is missing: give it, queue or delayMs');
   violations.throwIfAny();
-  return { type: 'changeJob', jobId, ifRevision, ...change };
+  return { type: 'changeJob', jobId, ifRevision, ...change, ...(delayMs === undefined ? {} : { delayMs }) };
 }
 
 /**
@@ -234,7 +239,6 @@ export function readChange(
   const priority =
     request.priority === undefined ? undefined : violations.integer('', 'priority', request.priority, range);
   const queue = violations.text('', 'queue', request.queue, QUEUE_RULE);
-  if (priority === undefined && queue === '') violations.add('', 'priority', 'is missing: give it, or queue, or both');
   return { priority, queue: queue === '' ? undefined : queue };
 }
 

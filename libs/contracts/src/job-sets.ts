@@ -89,7 +89,10 @@ export function cancelJobsFromWire(request: WireCancelJobsRequest): Selection & 
 
 export function changeJobsFromWire(request: WireChangeJobsRequest): Selection & Pick<ChangeJob, 'priority' | 'queue'> {
   const violations = new Violations();
-  return { ...readChange(request, violations), ...selectionOf(request, violations) };
+  const change = readChange(request, violations);
+  if ((change.priority ?? change.queue) === undefined)
+    violations.add('', 'priority', 'is missing: give it, or queue, or both');
+  return { ...change, ...selectionOf(request, violations) };
 }
 
 function selectionOf(request: WireRetryJobsRequest, violations: Violations): Selection {

@@ -1,5 +1,6 @@
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
+import { anyDelay } from '../flags/time-flags.js';
 import { explanationText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
 
@@ -53,25 +54,29 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
 interface ChangeFlags {
   readonly priority?: number;
   readonly queue?: string;
+  readonly delay?: number;
   readonly ifRevision?: number;
 }
 
 function addChange(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('change')
-    .summary('change the priority or queue of a pending job')
+    .summary('change the priority, queue or delay of a pending job')
     .description(
       'Changes the priority or queue of a job that no worker has. For a workflow or array, the change applies to ' +
-        'the steps or array tasks that have not started. A step keeps a priority or queue of its own.',
+        'the steps or array tasks that have not started. A step keeps a priority or queue of its own. A delay can be set ' +
+        'only for a job that is waiting or ready.',
     )
     .argument('<id>', 'id of the job')
     .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
     .option('--queue <name>', 'move the job to this queue')
+    .option('--delay <duration>', 'start the job this long from now; 0s ends its wait', checked('--delay', anyDelay))
     .option(...IF_REVISION);
   withExamples(command, [['synod job change ID --priority 100', 'move the job ahead in its queue']]);
-  command.action(async (jobId: string, flags: ChangeFlags) => {
-    if (flags.priority === undefined && flags.queue === undefined) {
-      throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue or both');
+  command.action(async (jobId: string, { delay, ...given }: ChangeFlags) => {
+    const flags = { ...given, ...(delay === undefined ? {} : { delayMs: delay }) };
+    if ((flags.priority ?? flags.queue ?? delay) === undefined) {
+      throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue or --delay');
     }
     await session.client.change(jobId, flags);
     const { ifRevision: _, ...changes } = flags;

@@ -13,6 +13,7 @@ import { addJobChangeCommands } from './job-change.js';
 import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
+import { latestProgress } from './job-progress.js';
 
 const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
@@ -34,7 +35,11 @@ function addShow(job: UsageCommand, session: CliSession): void {
     watching(session, flags, async () => {
       const found = await session.client.get(jobId);
       const changes = await changesText(session, 'job', found.jobId);
-      await session.show(found, (shown) => jobText(shown, session.paint) + changes);
+      const progress = await latestProgress(session.client, found);
+      await session.show(
+        { ...found, ...(progress && { progress }) },
+        (shown) => jobText(shown, session.paint, shown.progress) + changes,
+      );
     }),
   );
 }

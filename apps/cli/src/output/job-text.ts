@@ -1,10 +1,11 @@
 import { basename } from 'node:path';
-import type { Attempt, Job, JobSpec } from '@synod/client';
+import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
 import { failureTail } from './failure-tail.js';
+import { dataLines } from './job-data-text.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
@@ -41,7 +42,7 @@ export function originText({ scheduleId, file, submitter, principal }: Job): str
 }
 
 /** Formats a job and its attempts for `job show`. */
-export function jobText(job: Job, paint: Paint): string {
+export function jobText(job: Job, paint: Paint, progress?: ProgressMark): string {
   const { spec } = job;
   const labels = Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [
@@ -74,8 +75,16 @@ export function jobText(job: Job, paint: Paint): string {
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
-  const text = lines.map(([name, value]) => `${`${name}:`.padEnd(11)} ${value}\n`).join('');
+  lines.push(...dataLines(job, progress));
+  const text = lines.map(fieldText).join('');
   return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + failureTailText(job);
+}
+
+const NAME_WIDTH = 12;
+
+/** Formats a name and its value. Further lines of the value are aligned with its first. */
+function fieldText([name, value]: readonly [string, string]): string {
+  return `${`${name}: `.padEnd(NAME_WIDTH)}${value.replaceAll('\n', `\n${' '.repeat(NAME_WIDTH)}`)}\n`;
 }
 
 /** Formats the tail of the last attempt's output, if that attempt failed. */

@@ -93,6 +93,8 @@ export class FakeCluster {
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
+  /** The lines of any job's output. If undefined, a request for lines fails. */
+  lines: readonly string[] | undefined = ['hi'];
   /** Returns the chunks of a backup for the given passphrase. */
   backup: (key: string) => Iterable<string> = (key) => ['a backup', key === '' ? '' : ` under ${key}`];
   /** How many `cluster release` requests took effect, letting a cluster restored from a backup start jobs again. */
@@ -126,11 +128,15 @@ export class FakeCluster {
         this.changes.push({ retry: request.jobId, ifRevision: request.ifRevision });
         return { revision: 2 };
       }),
-      changeJob: unary(async ({ jobId, priority, queue, ifRevision }) => {
-        this.changes.push({ change: jobId, priority, queue, ifRevision });
+      changeJob: unary(async ({ jobId, priority, queue, delayMs, ifRevision }) => {
+        this.changes.push({ change: jobId, priority, queue, delayMs, ifRevision });
         return { revision: 2 };
       }),
       ...JOB_SET_ANSWERS,
+      getJobLines: unary(async () => {
+        if (this.lines === undefined) throw notFound('OUTPUT_GONE', 'the output is gone');
+        return { attempt: 1, lines: this.lines.map((text) => ({ text })), stdout: { to: 3, sizeBytes: 3 } };
+      }),
       explainJob: unary(async () => this.explained),
       planJobs: unary(async () => ({
         jobs: [{ runs: 1, outcome: 'starts', message: 'at once', workers: { online: 2, fitting: 1 } }],

@@ -15,7 +15,6 @@ export const JOB_SET_ANSWERS = {
   changeJobs: bulk(),
   countJobs: unary(async () => ({ total: 12 })),
   getStats: unary(async () => ({ points: [point], total: point })),
-  getJobLines: unary(async () => ({ attempt: 1, lines: [{ text: 'hi' }], stdout: { to: 3, sizeBytes: 3 } })),
   resubmitJob: unary(async () => ({ jobId: 'j2' })),
 };
 

@@ -1,10 +1,16 @@
 import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
+import { fieldHint } from './field-hints.js';
 
 /** Creates an `invalidArgument` error. `description` follows the field name, as in `must be …` or `is missing`. */
 export function invalid(field: string, description: string): SynodClientError {
   return clientError('invalidArgument', `${field} ${description}`, { violations: [{ field, description }] });
+}
+
+/** Creates the error for a field that the proto message doesn't have, with a hint at what to write instead. */
+export function unknownField(message: string, name: string, path = ''): SynodClientError {
+  return invalid(`${path}${name}`, `is not a known field: ${fieldHint(message, name)}`);
 }
 
 /** Runs `convert`, and prefixes the field path of any validation error with `field`. */
@@ -42,7 +48,7 @@ export function checked<Given extends object>(message: string, given: Given, pat
     const value = given[name];
     if (value === undefined) continue;
     const check = known.get(name);
-    if (check === undefined) throw invalid(`${path}${name}`, 'is not a known field: check its name');
+    if (check === undefined) throw unknownField(message, name, path);
     check(value, path, name);
   }
   return given;

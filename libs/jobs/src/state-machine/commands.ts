@@ -82,8 +82,13 @@ const changeJob = record({
   ifRevision: orUndefined(count),
   priority: orUndefined(integer),
   queue: orUndefined(text),
+  /** The job's new delay, counted from the time of this command. Available since feature level 10. */
+  delayMs: optional(count),
 });
-/** Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. */
+/**
+ * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that
+ * is waiting or ready can get a new delay.
+ */
 export type ChangeJob = ValueOf<typeof changeJob>;
 
 const setQueue = record({

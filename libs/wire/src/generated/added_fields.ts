@@ -6,6 +6,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "BackfillScheduleRequest.through",
   "BackfillScheduleResponse.firstFiredMs",
   "BackfillScheduleResponse.lastFiredMs",
+  "ChangeJobRequest.delayMs",
   "ExecTask.script",
   "GetStatsRequest.childJobs",
   "Hello.features",

@@ -3952,6 +3952,11 @@ const schema: unknown = {
                   "oneof": [
                     "priority"
                   ]
+                },
+                "_delayMs": {
+                  "oneof": [
+                    "delayMs"
+                  ]
                 }
               },
               "fields": {
@@ -3973,6 +3978,13 @@ const schema: unknown = {
                 "queue": {
                   "type": "string",
                   "id": 4
+                },
+                "delayMs": {
+                  "type": "uint64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

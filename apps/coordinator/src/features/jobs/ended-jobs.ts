@@ -45,9 +45,8 @@ export async function retryJob({ propose, findJob }: EndedJobModules, command: R
 export async function changeJob({ propose, findJob }: EndedJobModules, command: ChangeJob): Promise<number> {
   const reply = await propose(command);
   const { jobId } = command;
-  if (isUnknown(reply) && (await findJob(jobId)) !== undefined) {
-    throw new RequestRefusedError({ code: 'jobRetired', jobId });
-  }
+  const ended = isUnknown(reply) ? await findJob(jobId) : undefined;
+  if (ended !== undefined) throw new RequestRefusedError({ code: 'jobRetired', jobId, state: ended.state });
   return expectReply(reply, 'jobChanged').revision;
 }
 

@@ -51,7 +51,12 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'retryJob':
       return auditEvent('job', command.jobId, 'retried');
     case 'changeJob':
-      return auditEvent('job', command.jobId, 'changed', given({ priority: command.priority, queue: command.queue }));
+      return auditEvent(
+        'job',
+        command.jobId,
+        'changed',
+        given({ priority: command.priority, queue: command.queue, delayMs: command.delayMs }),
+      );
     case 'setQueue':
       return auditEvent('queue', command.queue, 'set');
     case 'pauseQueue':

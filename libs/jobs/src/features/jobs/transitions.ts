@@ -51,7 +51,14 @@ function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEn
   state.parents.changed.add(parent);
 }
 
-function waitUntil(state: JobsState, entry: EntryContext, job: JobEntry, reason: WaitReason, untilMs: number): void {
+/** Makes a job wait until `untilMs`, when its timer makes it ready. */
+export function waitUntil(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: WaitReason,
+  untilMs: number,
+): void {
   state.jobs.wait(job, reason, untilMs);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }

@@ -1,6 +1,7 @@
 import type { ChangeJob, RetryJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../../state-machine/entry-context.js';
+import { changeDelay } from '../change-delay.js';
 import { FINAL_JOB_STATES } from '../job.js';
 import type { JobId, JobRecord } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
@@ -48,13 +49,23 @@ function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ende
   return changed(job);
 }
 
+/** Changes a job's priority, queue or delay. If one of the changes is refused, nothing changes. */
+export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
+  const job = findJob(state, command);
+  if ('type' in job) return job;
+  const { delayMs } = command;
+  if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
+  const reply = changePriorityOrQueue(state, entry, job, command);
+  if (delayMs === undefined || reply.type === 'refused') return reply;
+  changeDelay(state, entry, job, delayMs);
+  return changed(job);
+}
+
 /**
  * Changes a job's priority or queue. Refused while an attempt is active, since the attempt counts against the old
  * queue's limits. A workflow or array can be changed until all of its child jobs have started.
  */
-export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
-  const job = findJob(state, command);
-  if ('type' in job) return job;
+function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEntry, command: ChangeJob): StoredReply {
   if (hasChildren(job) && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     if (FINAL_JOB_STATES.has(job.state) || !hasPendingChildren(job)) return unfit(job);
     changeParent(state, entry, job, command);

@@ -7,7 +7,9 @@ export interface ChangeJobRequest {
   'ifRevision'?: (number | string | Long) | undefined;
   'priority'?: (number) | undefined;
   'queue'?: (string) | undefined;
+  'delayMs'?: (number | string | Long) | undefined;
   '_priority'?: "priority" | undefined;
+  '_delayMs'?: "delayMs" | undefined;
 }
 
 export interface ChangeJobRequest__Output {
@@ -15,5 +17,7 @@ export interface ChangeJobRequest__Output {
   'ifRevision': (string);
   'priority'?: (number);
   'queue': (string);
+  'delayMs'?: (string);
   '_priority'?: "priority";
+  '_delayMs'?: "delayMs";
 }

@@ -1,0 +1,31 @@
+import { isUtf8 } from 'node:buffer';
+import type { Job, ProgressMark } from '@synod/client';
+import { counted } from '../text/counted.js';
+import { printable } from '../text/printable.js';
+
+const MAX_CHARACTERS = 2_000;
+const MAX_LINES = 20;
+
+/** Returns the lines of `job show` for a job's payload, progress and result. A value may span several lines. */
+export function dataLines({ spec, attempts }: Job, progress: ProgressMark | undefined): [string, string][] {
+  const lines: [string, string][] = [
+    ['payload', bytesText(spec.handler?.payload)],
+    ['progress', progress === undefined ? '' : progressText(progress)],
+    ['result', bytesText(attempts.at(-1)?.result)],
+  ];
+  return lines.filter(([, value]) => value !== '');
+}
+
+function progressText({ fraction, text }: ProgressMark): string {
+  return `${Math.round(fraction * 1_000) / 10}% ${text}`.trimEnd();
+}
+
+/** Formats bytes as text that is safe for a terminal. Long text is cut, and binary data is only counted. */
+function bytesText(bytes: Uint8Array = new Uint8Array()): string {
+  const size = counted(bytes.length, 'byte', 'bytes');
+  if (!isUtf8(bytes)) return `(${size} of binary data; see --output json)`;
+  const text = Buffer.from(bytes).toString().trimEnd();
+  const lines = text.slice(0, MAX_CHARACTERS).split('\n').slice(0, MAX_LINES);
+  const isCut = lines.join('\n').length < text.length;
+  return printable(lines).join('\n') + (isCut ? `… (${size} in all; see --output json)` : '');
+}

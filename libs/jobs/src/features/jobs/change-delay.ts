@@ -1,0 +1,20 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobEntry } from './state/job-entry.js';
+import { endWait, waitUntil } from './transitions.js';
+
+/**
+ * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay or the wait for its next retry.
+ * A job that waits for earlier jobs of its schedule keeps waiting for them too.
+ */
+export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
+  // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
+  const { delayMs: _, ...spec } = job.spec;
+  const runAtMs = entry.timeMs + delayMs;
+  state.jobs.respecify(job, state.specs.share({ ...spec, runAtMs }));
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
+  if (job.waitReason === 'overlap') return;
+  if (delayMs > 0) waitUntil(state, entry, job, job.waitReason ?? 'delay', runAtMs);
+  else if (job.state === 'waiting') endWait(state, entry, job);
+}
