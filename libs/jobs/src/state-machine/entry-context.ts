@@ -14,6 +14,8 @@ export interface EntryContext {
    * `forEach`. Used to limit the work done per entry. Absent means 0.
    */
   readUnits?: number;
+  /** How many workflow steps got their jobs in this log entry. Used to limit the work done per entry. Absent means 0. */
+  createdSteps?: number;
 }
 
 /**

@@ -2,10 +2,13 @@ import type { StateChange } from '@synod/jobs';
 import type { CheckpointBatch } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { advance, quiet, settled } from '../../testing/basics.spec-support.js';
-import { CheckpointWriter } from './checkpoint-writer.js';
+import { WorkPerTurn } from '../../testing/turns.spec-support.js';
+import { CheckpointWriter, ENCODE_SLICE_BYTES } from './checkpoint-writer.js';
 
 /** A fake state of numbered records, and a store whose writes the test can delay. */
 class Harness {
+  readonly encoded = new WorkPerTurn();
+  recordBytes = 0;
   readonly clock = new VirtualClock();
   readonly written: CheckpointBatch[] = [];
   readonly flushed: number[] = [];
@@ -43,7 +46,10 @@ class Harness {
             this.written.push(batch);
           },
         },
-        encode: ({ key, value }) => ({ key, bytes: Buffer.from(String(value)) }),
+        encode: ({ key, value }) => {
+          this.encoded.count();
+          return { key, bytes: Buffer.from(String(value).padEnd(this.recordBytes)) };
+        },
         prepared: () => this.history,
         mayWrite: () => this.mayWrite,
         newPacer: () => ({ rest: () => new Promise((resolve) => setImmediate(resolve)) }),
@@ -203,6 +209,17 @@ describe('checkpoint writer', () => {
     harness.apply('a');
     await harness.writer.stop();
     expect(harness.written).toHaveLength(1);
+  });
+
+  it.each([
+    ['small records are encoded a slice at a time', 1, 2],
+    ['large records are encoded one at a time', ENCODE_SLICE_BYTES, 1],
+  ])('%s', async (_claim, recordBytes, most) => {
+    const harness = new Harness();
+    harness.recordBytes = recordBytes;
+    harness.apply('a', 'b', 'c', 'd');
+    await harness.writer.flush();
+    expect(harness.encoded).toMatchObject({ total: 4, most });
   });
 
   it('a failed write is reported as failed, and not as flushed', async () => {

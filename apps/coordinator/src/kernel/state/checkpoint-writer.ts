@@ -88,6 +88,8 @@ export interface CheckpointWriterStats {
 }
 
 const SLICE_GROWTH = 0.02;
+/** Encoding also pauses after this many bytes, because the record of one large workflow can take megabytes. */
+export const ENCODE_SLICE_BYTES = 256 * 1024;
 
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
@@ -259,9 +261,16 @@ export class CheckpointWriter {
   private async encodeAll(taken: readonly StateChange[], pacer: Pacer): Promise<CheckpointChange[]> {
     const { encodeSlice } = this.options;
     const changes: CheckpointChange[] = [];
-    for (let from = 0; from < taken.length; from += encodeSlice) {
-      if (from > 0) await pacer.rest();
-      for (const change of taken.slice(from, from + encodeSlice)) changes.push(this.modules.encode(change));
+    let slice = { records: 0, bytes: 0 };
+    for (const change of taken) {
+      if (slice.records >= encodeSlice || slice.bytes >= ENCODE_SLICE_BYTES) {
+        await pacer.rest();
+        slice = { records: 0, bytes: 0 };
+      }
+      const encoded = this.modules.encode(change);
+      changes.push(encoded);
+      slice.records += 1;
+      slice.bytes += encoded.bytes?.length ?? 0;
     }
     return changes;
   }

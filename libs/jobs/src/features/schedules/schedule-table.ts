@@ -38,6 +38,12 @@ export class ScheduleTable {
     this.rows.add(schedule);
   }
 
+  /** Moves a schedule to a checkpoint record of its own, so that it isn't rewritten whenever another schedule changes. */
+  storeAlone(schedule: ScheduleEntry): void {
+    this.rows.remove(schedule);
+    this.rows.addAlone(schedule);
+  }
+
   /** Restores a schedule from a checkpoint. Returns undefined if the schedule already exists. */
   restore(row: ScheduleRow): ScheduleEntry | undefined {
     if (this.byId.has(row.scheduleId)) return undefined;

@@ -1,5 +1,6 @@
 import { createJob } from '../jobs/create-job.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobSpec, Step } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -33,6 +34,11 @@ const INITIAL_TASKS = 32;
  */
 const MAX_JOBS_BEFORE_DEFERRING = 10_000;
 /**
+ * From feature level 10, the most workflow steps that get their jobs in one log entry. Each step has a spec of its own
+ * to build and hash, so a step costs several times as much as a task of an array. Later entries create the other steps.
+ */
+export const MAX_STEPS_PER_ENTRY = 1_000;
+/**
  * Limits the work of applying one log entry. Creating a workflow step's job may require reading the results of earlier
  * steps. After one entry has read this many characters of results, the creation of further child jobs is postponed.
  */
@@ -59,6 +65,10 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
   while (canCreateChildOrDefer(state, entry, parent)) {
     const index = parts.dueStep();
     if (index === undefined) return;
+    if (state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL && (entry.createdSteps ?? 0) >= MAX_STEPS_PER_ENTRY) {
+      parts.resumeAtMs = entry.timeMs + 1;
+      return;
+    }
     const step = parts.steps[index] as Step;
     if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
     const units = readUnitsOf(parts, index);
@@ -71,6 +81,7 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
     const spec = state.specs.share(forThisRun(parent, stepSpec(parent.spec, step)));
     const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
+    entry.createdSteps = (entry.createdSteps ?? 0) + 1;
     parts.note(index, { jobId: job.jobId });
     if (decision.items !== undefined) job.parts?.setItems(decision.items);
     beginJob(state, entry, job);
