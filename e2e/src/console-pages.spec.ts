@@ -269,11 +269,14 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await see(page, '3 succeeded', 'Failed indexes: 2');
     await follow(page.getByRole('table'), '2');
     await page.waitForURL(/\.2$/);
-    await press(page, 'Retry');
-    await see(page, `synod workflow retry ${jobId} --from convert`);
+    await Promise.all([page.waitForResponse(/:retry$/), press(page, 'Retry')]);
+    await client.wait(jobId);
+    expect((await client.get(`${jobId}.convert.2`)).attempts).toHaveLength(2);
     await page.goto(`${base}/jobs/${jobId}.convert`);
     const [retried] = await Promise.all([page.waitForResponse(/:retry$/), press(page, 'Retry')]);
     expect(retried.status()).toBe(200);
+    await client.wait(jobId);
+    expect((await client.get(`${jobId}.convert.0`)).attempts).toHaveLength(1);
   });
 
   it('more tabs are live than a browser has connections to one host', async () => {

@@ -81,6 +81,8 @@ const RESULTS = {
   RefusedCaller: {},
   SnapshotProgress: {},
   StatsPoint: {},
+  RetryResult: { from: 'RetryJobResponse', optional: ['correction'] },
+  WorkflowCorrection: {},
   StepStatus: { optional: ['always'] },
   StoreStatus: {},
   TestedReceiver: {},

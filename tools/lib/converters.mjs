@@ -7,7 +7,8 @@ import protobuf from 'protobufjs';
  * The protobuf messages for which a decoding function is generated. Messages nested in these are included
  * automatically.
  */
-const READ = `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse
+const READ =
+  `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
   GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);

@@ -8,6 +8,7 @@ import {
   readPlanJobsResponse,
   readReleaseClusterResponse,
   readRemoveMemberResponse,
+  readRetryJobResponse,
   readShowPlacementResponse,
   readSimulatePlacementResponse,
   readTransferLeadershipResponse,
@@ -41,6 +42,7 @@ import type {
   MemberRemoval,
   PlacementSimulation,
   PlannedJob,
+  RetryResult,
   ShowPlacementQuery,
   SimulatePlacementQuery,
   Worker,
@@ -119,6 +121,19 @@ export interface JobChange {
   readonly delayMs?: number;
   /** If set, the call rejects with `aborted` unless the job has this revision. */
   readonly ifRevision?: number;
+}
+
+export interface RetryOptions extends CallOptions {
+  readonly ifRevision?: number;
+  /**
+   * Applies to the retry of a step with items or array tasks. By default, all of them run again. If true, only those
+   * that didn't succeed do.
+   */
+  readonly failedItemsOnly?: boolean;
+  /** A corrected definition of the workflow, with the same queue, steps and dependencies. It replaces the old one. */
+  readonly spec?: JobSpec;
+  /** The file that `spec` comes from. */
+  readonly file?: string;
 }
 
 export interface SubmitResult {
@@ -276,16 +291,20 @@ export class SynodClient {
   /**
    * Runs a finished job again under the same id, or makes a waiting job ready immediately. For a workflow or an array,
    * it reruns the child jobs that didn't succeed, or all of them if all succeeded. An id such as `ID.load` reruns the
-   * step `load` and the steps that depend on it.
+   * step `load` and the steps that depend on it, and `ID.send.2` reruns one item of the step `send`.
    * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
    * `ifRevision` doesn't match. If a response is lost and the call is resent, it may reject with `failedPrecondition`
    * even though it took effect.
    */
   async retry(
     jobId: string,
-    { ifRevision = 0, ...options }: CallOptions & { readonly ifRevision?: number } = {},
-  ): Promise<void> {
-    await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', { jobId, ifRevision }, once), options);
+    { ifRevision = 0, failedItemsOnly = false, spec, file = '', ...options }: RetryOptions = {},
+  ): Promise<RetryResult> {
+    const corrected = spec && { spec: specToWire(spec), submitter: this.submittedBy, file };
+    const request = { jobId, ifRevision, failedItemsOnly, ...corrected };
+    return readRetryJobResponse(
+      await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
+    );
   }
 
   /** Changes the priority, queue or delay of a job that is not assigned to a worker. */

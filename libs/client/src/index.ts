@@ -1,7 +1,7 @@
 export type { CallOptions, UnavailableNotice } from './calls.js';
 export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
-export type { SubmitOptions, SubmitResult, SynodClientOptions } from './client.js';
+export type { RetryOptions, SubmitOptions, SubmitResult, SynodClientOptions } from './client.js';
 export type {
   AccessMode,
   AccessReport,
@@ -74,6 +74,7 @@ export type {
   RateLimit,
   RefusedCaller,
   RetryPolicy,
+  RetryResult,
   ShowPlacementQuery,
   SimulatePlacementQuery,
   SnapshotProgress,
@@ -95,6 +96,7 @@ export type {
   WorkerScheduling,
   WorkerSearch,
   WorkerState,
+  WorkflowCorrection,
   WorkflowTaskSpec,
 } from './generated/api-types.js';
 export type {

@@ -59,6 +59,7 @@ export {
   jobLogsFromWire,
   listJobsFromWire,
   resubmitJobFromWire,
+  correctedSpecFromWire,
   retryJobFromWire,
   pageTokenToWire,
   SubmissionReader,

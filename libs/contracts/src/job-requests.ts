@@ -4,6 +4,7 @@ import type {
   WireCancelJobRequest,
   WireChangeJobRequest,
   WireGetJobLogsRequest,
+  WireJobSpec,
   WireListJobsRequest,
   WireResubmitJobRequest,
   WireRetryJobRequest,
@@ -195,12 +196,28 @@ export function cancelJobFromWire(request: WireCancelJobRequest): CancelJob {
   return { type: 'cancelJob', jobId, reason, ...(ifRevision === undefined ? {} : { ifRevision }) };
 }
 
-export function retryJobFromWire(request: WireRetryJobRequest): RetryJob {
+export function retryJobFromWire(
+  request: Pick<WireRetryJobRequest, 'jobId' | 'ifRevision'> & { readonly failedItemsOnly?: boolean },
+): RetryJob {
   const violations = new Violations();
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
   violations.throwIfAny();
-  return { type: 'retryJob', jobId, ifRevision };
+  return { type: 'retryJob', jobId, ifRevision, ...(request.failedItemsOnly && { failedItemsOnly: true }) };
+}
+
+/** Reads the corrected spec of a RetryJob request, and where that spec comes from. */
+export function correctedSpecFromWire(
+  wire: WireJobSpec,
+  request: GivenSource,
+  defaults: SpecDefaults,
+): Pick<RetryJob, 'source'> & { readonly spec: JobSpec } {
+  const violations = new Violations();
+  const spec = readJobSpec(wire, 'spec', violations, defaults);
+  if (!wire.workflow) violations.add('', 'spec', 'must be a workflow: give all of its steps');
+  const source = readSource(request, violations);
+  violations.throwIfAny();
+  return { spec, ...source };
 }
 
 export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {

@@ -194,6 +194,8 @@ export type { PartInput } from './features/workflows/child-input.js';
 export { arrayTaskSpec, stepSpec } from './features/workflows/child-specs.js';
 export { hasEnded, ChildStates } from './features/workflows/child-states.js';
 export type { PartState } from './features/workflows/child-states.js';
+export { haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
+export { retriedSteps, retriesAllItems } from './features/workflows/retry-children.js';
 export { isParent } from './features/workflows/children-entry.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './features/workflows/records.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './features/workflows/records.js';
@@ -209,7 +211,7 @@ export {
   withResources,
 } from './features/placement/resources.js';
 export type { Resources } from './features/placement/resources.js';
-export { jobSpec, stepList } from './features/jobs/job.js';
+export { jobSpec, stepList, workflowStep } from './features/jobs/job.js';
 export { SpecsHasher } from './features/jobs/specs-hash.js';
 export type { SpecsHash } from './features/jobs/specs-hash.js';
 export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';

@@ -48,7 +48,7 @@ export const WORKFLOW_MUTANTS = [
     id: 'p25-retry-leaves-steps-behind',
     title: 'a retry does not run the steps that depend on the failed steps',
     quietBecause: 'no workflow is retried',
-    edits: [edit(jobs('features/workflows/children-entry.ts'), 'reachable(graphOf(steps).behind, first)', 'first')],
+    edits: [edit(jobs('features/workflows/retry-children.ts'), 'reachable(behind, chosen)', 'new Set(chosen)')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),

@@ -3,6 +3,7 @@ import { checked, withExamples } from '../flags/flags.js';
 import { anyDelay } from '../flags/time-flags.js';
 import { explanationText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
+import { retryNotices } from './workflow-retry.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
 
@@ -27,13 +28,18 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     .summary('retry a finished job, or start a waiting job now')
     .description(
       'Runs a job again under the same id; attempt numbers continue. A job that is waiting for its start time or ' +
-        'its next retry becomes ready at once.',
+        'its next retry becomes ready at once. Of a workflow, an array or a step with items, only what did not ' +
+        'succeed runs again, unless everything succeeded.',
     )
     .argument('<id>', 'id of the job')
     .option(...IF_REVISION);
   withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output']]);
   command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
-    await session.client.retry(jobId, flags);
+    const { parent, spec } = await session.client.get(jobId);
+    // A coordinator of version 0.2 refuses `failedItemsOnly`, so set it only for a step that has items.
+    const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
+    const result = await session.client.retry(jobId, { ...flags, failedItemsOnly });
+    for (const notice of retryNotices(jobId, result)) session.note(notice);
     await session.show({ jobId }, () => `job ${jobId} is ready to run\n`);
   });
 }

@@ -95,6 +95,7 @@ describe('queue', () => {
 
 describe('job retry, change and explain', () => {
   it('ask for just that', async () => {
+    await run('submit', '--', 'true');
     await run('job', 'retry', 'j1');
     await run('job', 'change', 'j1', '--priority', '-3');
     await run('job', 'change', 'j1', '--queue', 'mail', '--if-revision', '4');

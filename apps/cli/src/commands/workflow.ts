@@ -7,11 +7,12 @@ import { graphText } from '../output/graph-text.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching } from '../waiting/watch.js';
 import type { WatchFlags } from '../waiting/watch.js';
+import { addWorkflowRetry } from './workflow-retry.js';
 
 export function addWorkflowCommand(root: UsageCommand, session: CliSession): void {
   const workflow = root.command('workflow').summary('draw a workflow, or retry its failed steps');
   addGraph(workflow, session);
-  addRetry(workflow, session);
+  addWorkflowRetry(workflow, session);
 }
 
 function addGraph(workflow: UsageCommand, session: CliSession): void {
@@ -41,32 +42,4 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
       );
     }),
   );
-}
-
-function addRetry(workflow: UsageCommand, session: CliSession): void {
-  const command = workflow
-    .command('retry')
-    .summary('retry the steps or array tasks that did not succeed')
-    .description(
-      'Retries the steps of a workflow that did not succeed, and all steps downstream of them. For an array, ' +
-        'retries the array tasks that did not succeed. The workflow or array must have finished. The results of the ' +
-        'other steps are kept.',
-    )
-    .argument('<id>', 'id of the workflow or array')
-    .option('--from <step>', 'instead, rerun this step and all steps downstream of it');
-  withExamples(command, [
-    ['synod workflow retry ID --from load', 'rerun from the step load, without repeating the steps before it'],
-  ]);
-  command.action(async (jobId: string, { from }: { readonly from?: string }) => {
-    const { state, revision } = await session.client.get(jobId);
-    if (from === undefined && state === 'succeeded') {
-      return session.show(
-        { jobId, retried: false },
-        () => `job ${jobId} has succeeded: nothing runs again without --from\n`,
-      );
-    }
-    if (from === undefined) await session.client.retry(jobId, { ifRevision: revision });
-    else await session.client.retry(`${jobId}.${from}`);
-    await session.show({ jobId, retried: true }, () => `job ${jobId} runs again\n`);
-  });
 }

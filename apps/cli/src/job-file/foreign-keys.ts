@@ -5,6 +5,7 @@ import type { FilePlace } from './file-place.js';
 const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
   [/^(after|depends|depends_on|dependsOn|dependencies|requires)$/, 'needs: [extract]'],
   [/^(withItems|withParam|for_each|matrix)$/, 'forEach: [a, b], or forEach: extract.files'],
+  [/^(finally|onExit|on_exit|ensure)$/, 'a step with always: true'],
   [/^if$/, 'when: extract.rows > 0'],
   [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
   [/^(run|command|commands|cmd)$/, 'exec: for one command, or script: for several lines'],

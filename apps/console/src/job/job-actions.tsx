@@ -13,10 +13,12 @@ export function JobActions({ job }: { job: Job }) {
   const { jobId, spec, state, revision } = job;
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
-    await change('POST', `${at}:retry`, { ifRevision: revision });
+    const request = { ifRevision: revision, failedItemsOnly: true };
+    const { scheduleChanged } = await change<{ scheduleChanged?: boolean }>('POST', `${at}:retry`, request);
     // A retry can give a workflow step or array task a new job id. So address such a job as `PARENT.NAME`, which stays
     // valid.
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
+    return scheduleChanged ? 'The schedule has changed since, but this run keeps its earlier definition.' : undefined;
   };
   const resubmit = async () => {
     const created = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});

@@ -18,6 +18,8 @@ export class ParentModel {
    * index.
    */
   readonly known = new Map<string, Standing>();
+  /** For each step with `forEach` that has had a job, the model of its items. */
+  readonly loops = new Map<string, ParentModel>();
   live = 0;
   cancelRequested = false;
 
@@ -46,6 +48,21 @@ export class ParentModel {
       this.cancelRequested ||
       (maxFailed > 0 && [...this.known.values()].filter((it) => it === 'failed').length >= maxFailed)
     );
+  }
+
+  /** Models a cancellation: no step may start any more, except those with `always`. */
+  cancel(): void {
+    this.cancelRequested = true;
+    for (const { name, always } of this.steps.values()) {
+      if (!always && !this.known.has(name)) this.known.set(name, 'cancelled');
+    }
+  }
+
+  /** Whether a step that the step `name` depends on, directly or indirectly, has an unfinished job. */
+  hasOpenUpstream(name: string): boolean {
+    const upstream = new Set(Object.keys(this.steps.get(name)?.needs ?? {}));
+    for (const step of upstream) for (const next of Object.keys(this.steps.get(step)?.needs ?? {})) upstream.add(next);
+    return [...upstream].some((step) => this.known.get(step) === 'open');
   }
 
   standing(name: string): Standing {
@@ -89,22 +106,32 @@ export class ParentModel {
 
   /**
    * Models a retry: failed and cancelled steps run again, and so do all steps that depend on them. If no step failed or
-   * was cancelled, every step runs again.
+   * was cancelled, every step runs again. A step with `forEach` keeps the items that succeeded, unless a step that it
+   * depends on runs again.
    */
   reopen(): void {
     this.cancelRequested = false;
     const again = new Set(this.names.filter((name) => isBad(this.standing(name))));
-    if (again.size === 0) this.known.clear();
+    if (again.size === 0) {
+      this.known.clear();
+      this.loops.clear();
+    }
     for (const name of again) {
       this.known.delete(name);
-      for (const step of this.steps.values()) if (name in step.needs) again.add(step.name);
+      for (const step of this.steps.values()) {
+        if (!(name in step.needs)) continue;
+        again.add(step.name);
+        this.loops.delete(step.name);
+      }
     }
   }
 
   private judge({ needs, when, forEach }: Step): Standing {
     const wanted = Object.entries(needs);
     if (wanted.some(([name]) => ['open', 'due'].includes(this.standing(name)))) return 'open';
-    if (wanted.some(([name, end]) => end === 'succeeded' && isBad(this.standing(name)))) return 'cancelled';
+    if (wanted.some(([name, end]) => ['succeeded', 'ran'].includes(end) && isBad(this.standing(name))))
+      return 'cancelled';
+    if (wanted.some(([name, end]) => end === 'ran' && this.standing(name) === 'skipped')) return 'skipped';
     if (wanted.some(([name, end]) => end === 'failed' && !isBad(this.standing(name)))) return 'skipped';
     const expression = when ?? forEach;
     if (expression !== undefined && this.standing(stepIn(expression)) !== 'succeeded') return 'skipped';

@@ -23,6 +23,8 @@ export class WorkflowChecker {
   /** For each job, the results of earlier steps that its process must receive. */
   private readonly owed = new Map<string, readonly (readonly [step: string, result: string])[]>();
   private readonly holders = new Map<string, Holder>();
+  /** The number of each step's last attempt, by `WORKFLOW.STEP`. */
+  private readonly attempts = new Map<string, number>();
   private readonly pinned = new Set<string>();
 
   constructor(private readonly modules: QueueCheckerModules) {}
@@ -35,10 +37,10 @@ export class WorkflowChecker {
       const parent = this.parents.get(jobId);
       if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.childCreated(jobId, part));
       else if (type === 'jobSubmitted') this.submitted(jobId, specs.get(jobId));
-      else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt);
+      else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt, part);
       else if (type === 'attemptFinished') this.holders.delete(jobId);
       else if (type === 'jobFinished') this.finished(jobId, event.state, part);
-      else if (type === 'cancelRequested' && parent !== undefined) parent.cancelRequested = true;
+      else if (type === 'cancelRequested' && parent !== undefined) parent.cancel();
       else if (type === 'jobReopened' && parent !== undefined) {
         parent.reopen();
         this.modules.event('parentRanAgain');
@@ -78,7 +80,12 @@ export class WorkflowChecker {
     const name = childName(part);
     const at = (): string => `${part.parent}.${name} is ${parent.standing(name)}`;
     expect(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
-    expect(!parent.isStopped, 'nothing begins after a cancellation or maxFailed', at);
+    const isCleanUp = parent.steps.get(name)?.always === true;
+    expect(!parent.isStopped || isCleanUp, 'only clean-up begins after a cancellation or maxFailed', at);
+    if (parent.isStopped) {
+      expect(!parent.hasOpenUpstream(name), 'clean-up waits until the steps before it have stopped', at);
+      event('cleanedUpAfterCancellation');
+    }
     parent.known.set(name, 'open');
     parent.live += 1;
     expect(parent.live <= (parent.spec.array?.maxRunning || Infinity), 'an array keeps to its maxRunning', at);
@@ -87,9 +94,20 @@ export class WorkflowChecker {
     this.owed.set(jobId, this.owed.get(part.parent) ?? succeeded.map((step) => [step, parent.resultOf(step)]));
     this.specs.set(jobId, job);
     if (parent.spec.broadcast) this.pinned.add(jobId);
-    if (forEach !== undefined) this.parents.set(jobId, new ParentModel(job, parent.read(forEach).files.length));
+    if (forEach !== undefined)
+      this.loopCreated(jobId, parent, name, new ParentModel(job, parent.read(forEach).files.length));
     event(forEach !== undefined ? 'stepLooped' : part.step === undefined ? 'indexMade' : 'stepMade');
     return job;
+  }
+
+  /** Starts to track the items of a step. Those that succeeded before a retry must not run again. */
+  private loopCreated(jobId: string, workflow: ParentModel, step: string, loop: ParentModel): void {
+    for (const [item, standing] of workflow.loops.get(step)?.known ?? []) {
+      if (standing === 'succeeded') loop.known.set(item, standing);
+    }
+    if (loop.known.size > 0) this.modules.event('succeededItemsKept');
+    workflow.loops.set(step, loop);
+    this.parents.set(jobId, loop);
   }
 
   private finished(jobId: string, state: string, part: ChildPlace | undefined): void {
@@ -108,22 +126,33 @@ export class WorkflowChecker {
     const { expect, event } = this.modules;
     expect(parent.live === 0, 'a parent ends after its parts', () => jobId);
     const { isStopped, names, known } = parent;
-    if (isStopped) for (const name of names) known.set(name, known.get(name) ?? 'cancelled');
+    // A cancelled workflow has marked its steps already, and must not leave out its clean-up steps.
+    if (isStopped && parent.steps.size === 0) for (const name of names) known.set(name, known.get(name) ?? 'cancelled');
     const ends = names.map((name) => parent.standing(name));
     expect(
       !ends.includes('due') && !ends.includes('open'),
       'no part is left out',
       () => `${jobId}.${names[ends.indexOf('due')]}`,
     );
-    const wanted = parent.cancelRequested ? 'cancelled' : ends.some(isBad) ? 'failed' : 'succeeded';
+    const isComplete = !ends.some(isBad) && (ends.length > 0 || !parent.cancelRequested);
+    const wanted = isComplete ? 'succeeded' : parent.cancelRequested ? 'cancelled' : 'failed';
     expect(state === wanted, 'a parent ends as its parts did', () => `${jobId} ${state}, not ${wanted}`);
     if (isStopped) event('restOfPartsCancelled');
     else if (ends.includes('cancelled')) event('stepCancelledByFailure');
     if (ends.includes('skipped')) event('stepSkipped');
   }
 
-  private assigned(jobId: string, workerId: string, attempt: number): void {
+  private assigned(jobId: string, workerId: string, attempt: number, part: ChildPlace | undefined): void {
     const { expect, event } = this.modules;
+    if (part?.step !== undefined) {
+      const step = `${part.parent}.${part.step}`;
+      expect(
+        attempt === (this.attempts.get(step) ?? 0) + 1,
+        'the attempts of a step continue through a retry',
+        () => step,
+      );
+      this.attempts.set(step, attempt);
+    }
     const { resources, constraints } = this.specs.get(jobId) ?? {};
     // In this simulation, a job with constraints must run in zone `a`, which consists of the odd-numbered workers.
     expect(

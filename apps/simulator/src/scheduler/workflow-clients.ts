@@ -2,7 +2,7 @@ import { jobSpecToWire } from '@synod/contracts';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobSpec, JobState } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
-import { randomArray, randomWorkflow } from './workflow-shapes.js';
+import { longLoop, randomArray, randomWorkflow } from './workflow-shapes.js';
 
 export interface WorkflowClientModules {
   readonly random: SeededRandom;
@@ -14,28 +14,44 @@ export interface WorkflowClientModules {
   readonly isStopped: () => boolean;
 }
 
+interface Run {
+  readonly spec: JobSpec;
+  readonly cancelAfterMs: number | undefined;
+}
+
 const SMALL_ONES = 10;
+const LONG_LOOPS = 3;
 
 /**
  * Submits one workflow with `steps` steps, plus several small workflows and arrays. Some of the small ones are
- * cancelled. Any that finishes without success before the clients stop is retried once.
+ * cancelled, and so are a few workflows in the middle of a long loop. Any that finishes without success before the clients stop is retried once.
  */
 export async function runWorkflowClients(steps: number, modules: WorkflowClientModules): Promise<void> {
   const { random } = modules;
   const small = Array.from({ length: SMALL_ONES }, () =>
     random.chance(0.4) ? randomWorkflow(random, 20) : randomArray(random),
   );
-  await Promise.all([randomWorkflow(random, steps), ...small].map((spec, number) => follow(spec, number, modules)));
+  const runs: readonly Run[] = [
+    { spec: randomWorkflow(random, steps), cancelAfterMs: undefined },
+    ...small.map((spec) => ({ spec, cancelAfterMs: random.chance(0.3) ? random.between(0, 500) : undefined })),
+    ...Array.from({ length: LONG_LOOPS }, () => ({
+      spec: longLoop(random),
+      cancelAfterMs: random.between(500, 3_000),
+    })),
+  ];
+  await Promise.all(runs.map((run, number) => follow(run, number, modules)));
 }
 
-async function follow(spec: JobSpec, number: number, modules: WorkflowClientModules): Promise<void> {
-  const { random, call, wait, stateOf, isStopped } = modules;
+async function follow({ spec, cancelAfterMs }: Run, number: number, modules: WorkflowClientModules): Promise<void> {
+  const { call, wait, stateOf, isStopped } = modules;
   await wait(number * 1_000);
   const answer = await call('submit', { specs: [jobSpecToWire(spec)], idempotencyKey: `parent-${number}` });
   const [jobId = ''] = (answer as { readonly jobIds: readonly string[] }).jobIds;
   modules.acknowledged.add(jobId);
-  await wait(random.between(0, 500));
-  if (number > 0 && random.chance(0.3)) await call('cancel', { jobId, reason: 'simulated' });
+  if (cancelAfterMs !== undefined) {
+    await wait(cancelAfterMs);
+    await call('cancel', { jobId, reason: 'simulated' });
+  }
   while (!isStopped() && !FINAL_JOB_STATES.has(stateOf(jobId) as JobState)) await wait(300);
   if (!isStopped() && stateOf(jobId) !== 'succeeded') await call('retryJob', { jobId });
 }

@@ -35,6 +35,19 @@ export function randomWorkflow(random: SeededRandom, size: number): JobSpec {
   return { ...PLAIN, queue: 'narrow', task: { kind: 'workflow', steps: random.shuffle(steps) } };
 }
 
+/** Creates a workflow that spends seconds in one loop and then cleans up, so that a cancellation finds the loop half done. */
+export function longLoop(random: SeededRandom): JobSpec {
+  const files = Array.from({ length: 30 }, (_, index) => `f${index}`);
+  const array = { size: 0, maxRunning: 1, maxFailed: 0 };
+  const steps: Step[] = [
+    { name: 'list', needs: {}, job: randomJob(random, 0, { rows: files.length, files }) },
+    { name: 'send', needs: { list: 'succeeded' }, forEach: 'list.files', job: { ...randomJob(random, 0), array } },
+    { name: 'report', needs: { send: 'ran' }, job: randomJob(random, 0) },
+    { name: 'tidy', needs: { report: 'finished' }, always: true, job: randomJob(random, 0) },
+  ];
+  return { ...PLAIN, queue: 'default', task: { kind: 'workflow', steps } };
+}
+
 /** Creates a random array job or broadcast job. */
 export function randomArray(random: SeededRandom): JobSpec {
   const job = randomJob(random, 0.3);
@@ -50,18 +63,21 @@ function randomStep(random: SeededRandom, name: string, earlier: readonly Step[]
   const needs = Object.fromEntries(
     needed.map((step) => [
       step.name,
-      random.chance(0.7) ? 'succeeded' : random.pick(['finished', 'finished', 'failed']),
+      random.chance(0.7) ? 'succeeded' : random.pick(['finished', 'finished', 'failed', 'ran']),
     ]),
   );
-  const step = { name, needs, job: randomJob(random, failureRate) };
+  const step: Step = { name, needs, job: randomJob(random, failureRate), ...(random.chance(0.1) && { always: true }) };
   const read = needed.find(({ forEach }) => forEach === undefined);
   if (read === undefined || random.chance(0.85)) return step;
   return random.chance(0.7) ? { ...step, when: `${read.name}.rows > 1` } : { ...step, forEach: `${read.name}.files` };
 }
 
-function randomJob(random: SeededRandom, failureRate: number): InnerSpec {
+function randomResult(random: SeededRandom): SimulatedResult {
   const rows = random.integer(0, 3);
-  const result: SimulatedResult = { rows, files: ['a', 'b', 'c'].slice(0, rows) };
+  return { rows, files: ['a', 'b', 'c'].slice(0, rows) };
+}
+
+function randomJob(random: SeededRandom, failureRate: number, result = randomResult(random)): InnerSpec {
   const args = [
     ...commandLine(random.integer(10, 300), Number(random.chance(failureRate)), false),
     JSON.stringify(result),

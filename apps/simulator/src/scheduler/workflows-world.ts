@@ -10,6 +10,8 @@ const MUST_REACH = {
   stepLooped: 'a step ran for each item of a result',
   restOfPartsCancelled: 'a cancellation or maxFailed ended what was left',
   parentRanAgain: 'a workflow or an array was retried',
+  succeededItemsKept: 'a retried step left out the items that had succeeded',
+  cleanedUpAfterCancellation: 'a step with always began after its workflow was cancelled',
   resourceWasFull: 'all of a resource of a worker was held',
 };
 

@@ -1610,6 +1610,22 @@ export interface StatsPoint {
   readonly duration: Durations | undefined;
 }
 
+export interface RetryResult {
+  readonly revision: number;
+  /** True if the job's schedule now has a different definition than the one with which the job runs again. */
+  readonly scheduleChanged: boolean;
+  /** Set if the request had a corrected definition. */
+  readonly correction?: WorkflowCorrection | undefined;
+}
+
+/** The names of the steps that a corrected definition changed. */
+export interface WorkflowCorrection {
+  /** The changed steps that run again. */
+  readonly retriedSteps: readonly string[];
+  /** The changed steps that don't run again. They keep their outcomes and results. */
+  readonly keptSteps: readonly string[];
+}
+
 /** The status of one workflow step. */
 export interface StepStatus {
   readonly name: string;

@@ -86,7 +86,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'release':
       return release(state, entry, body);
     case 'retryJob':
-      return retryJob(state, entry, body);
+      return retryJob(state, entry, body, envelope.principal);
     case 'changeJob':
       return changeJob(state, entry, body);
     case 'setQueue':

@@ -69,6 +69,17 @@ const retryJob = record({
    * The value is the child's index. Available since feature level 8.
    */
   part: optional(count),
+  /**
+   * If set, the step `part` leaves out the items or array tasks that succeeded. This field and the following ones are
+   * available since feature level 10.
+   */
+  failedItemsOnly: optional(only(true)),
+  /** If set, the step `part` retries only the item or array task with this index. */
+  item: optional(count),
+  /** A spec that replaces the workflow's own. It must have the same steps, in the same order, and the same queue. */
+  corrected: optional(jobSpec),
+  /** Who wrote the `corrected` spec, and in which job file. */
+  source: optional(jobSource),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is

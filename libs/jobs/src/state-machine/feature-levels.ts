@@ -124,6 +124,9 @@ function stepNeedsCorrectionsLevel({ job, needs, always }: Step): boolean {
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if (command.type === 'retryJob' && (command.failedItemsOnly ?? command.item ?? command.corrected) !== undefined) {
+    return WORKFLOW_CORRECTIONS_LEVEL;
+  }
   if ('specs' in command && command.specs.some(needsCorrectionsLevel)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'setSchedule' && needsCorrectionsLevel(command.spec.job)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'changeJob' && command.delayMs !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;

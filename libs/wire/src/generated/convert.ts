@@ -81,6 +81,7 @@ import type {
   WireRejection,
   WireReleaseClusterResponse,
   WireRemoveMemberResponse,
+  WireRetryJobResponse,
   WireRetryPolicy,
   WireRetryPolicyInput,
   WireSchedule,
@@ -122,6 +123,7 @@ import type {
   WireWorkerLoadInput,
   WireWorkerScore,
   WireWorkerSearch,
+  WireWorkflowCorrection,
   WireWorkflowTask,
   WireWorkflowTaskInput,
 } from './types.js';
@@ -497,6 +499,32 @@ export function readRejection(wire: WireRejection): ReadRejection {
     need: wire.need,
     workers: wire.workers,
     workerIds: wire.workerIds,
+  };
+}
+
+export interface ReadRetryJobResponse {
+  readonly revision: number;
+  readonly scheduleChanged: boolean;
+  readonly correction: ReadWorkflowCorrection | undefined;
+}
+
+export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobResponse {
+  return {
+    revision: Number(wire.revision),
+    scheduleChanged: wire.scheduleChanged,
+    correction: wire.correction ? readWorkflowCorrection(wire.correction) : undefined,
+  };
+}
+
+export interface ReadWorkflowCorrection {
+  readonly retriedSteps: readonly (string)[];
+  readonly keptSteps: readonly (string)[];
+}
+
+export function readWorkflowCorrection(wire: WireWorkflowCorrection): ReadWorkflowCorrection {
+  return {
+    retriedSteps: wire.retriedSteps,
+    keptSteps: wire.keptSteps,
   };
 }
 

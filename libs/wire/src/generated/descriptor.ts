@@ -3907,6 +3907,22 @@ const schema: unknown = {
                 "ifRevision": {
                   "type": "uint64",
                   "id": 2
+                },
+                "failedItemsOnly": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "spec": {
+                  "type": "JobSpec",
+                  "id": 4
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 5
+                },
+                "file": {
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
@@ -3915,6 +3931,28 @@ const schema: unknown = {
                 "revision": {
                   "type": "uint64",
                   "id": 1
+                },
+                "scheduleChanged": {
+                  "type": "bool",
+                  "id": 2
+                },
+                "correction": {
+                  "type": "WorkflowCorrection",
+                  "id": 3
+                }
+              }
+            },
+            "WorkflowCorrection": {
+              "fields": {
+                "retriedSteps": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "keptSteps": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
                 }
               }
             },

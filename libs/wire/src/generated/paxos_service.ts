@@ -163,6 +163,7 @@ import type { WorkerSearch as _synod_v1_WorkerSearch, WorkerSearch__Output as _s
 import type { WorkerServiceClient as _synod_v1_WorkerServiceClient, WorkerServiceDefinition as _synod_v1_WorkerServiceDefinition } from './synod/v1/WorkerService.js';
 import type { WorkersHeard as _synod_v1_WorkersHeard, WorkersHeard__Output as _synod_v1_WorkersHeard__Output } from './synod/v1/WorkersHeard.js';
 import type { WorkersHeardQuery as _synod_v1_WorkersHeardQuery, WorkersHeardQuery__Output as _synod_v1_WorkersHeardQuery__Output } from './synod/v1/WorkersHeardQuery.js';
+import type { WorkflowCorrection as _synod_v1_WorkflowCorrection, WorkflowCorrection__Output as _synod_v1_WorkflowCorrection__Output } from './synod/v1/WorkflowCorrection.js';
 import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -353,6 +354,7 @@ export interface ProtoGrpcType {
       WorkerState: EnumTypeDefinition
       WorkersHeard: MessageTypeDefinition<_synod_v1_WorkersHeard, _synod_v1_WorkersHeard__Output>
       WorkersHeardQuery: MessageTypeDefinition<_synod_v1_WorkersHeardQuery, _synod_v1_WorkersHeardQuery__Output>
+      WorkflowCorrection: MessageTypeDefinition<_synod_v1_WorkflowCorrection, _synod_v1_WorkflowCorrection__Output>
       WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
     }
   }

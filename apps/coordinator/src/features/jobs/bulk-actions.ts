@@ -114,7 +114,8 @@ export function bulkRpcs(modules: BulkModules) {
             // The history also keeps the child jobs that a retry has replaced. Their work must not be repeated.
             const current = part && (await jobModules.findJob(`${part.parent}.${childName(part)}`));
             if (current !== undefined && current.jobId !== jobId) return 'it has been retried already';
-            const command = await retryOfChild(afterRead(jobModules), { type: 'retryJob', jobId, ifRevision });
+            const asked = { type: 'retryJob', jobId, ifRevision, failedItemsOnly: true } as const;
+            const command = await retryOfChild(afterRead(jobModules), asked, modules.view);
             return void (await retryJob(jobModules, command));
           },
         }),

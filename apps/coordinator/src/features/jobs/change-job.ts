@@ -1,12 +1,13 @@
-import { cancelJobFromWire, changeJobFromWire, retryJobFromWire } from '@synod/contracts';
+import { cancelJobFromWire, changeJobFromWire } from '@synod/contracts';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { SUBMIT } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
-import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
+import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
+import { handleRetry } from './retry-job.js';
 
 /** The RPCs that cancel, retry or change a single job, which may be a child job. */
 export function changeRpcs(context: RpcContext) {
@@ -42,10 +43,7 @@ export function changeRpcs(context: RpcContext) {
         inPath: ['jobId'],
         problems: [404, 409],
       },
-      handler: unary(async (request, call) => {
-        const modules = modulesFor(call);
-        return { revision: await retryJob(modules, await retryOfChild(modules, retryJobFromWire(request))) };
-      }),
+      handler: unary((request, call) => handleRetry(context, request, call)),
     },
 
     changeJob: {

@@ -36,7 +36,7 @@ export async function cancelJob({ propose, findJob }: EndedJobModules, command: 
 export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
-  if (ended !== undefined) checkSecretsKept(ended);
+  if (ended !== undefined && command.corrected === undefined) checkSecretsKept(ended);
   const last = ended === undefined ? reply : await propose({ ...command, ended });
   return expectReply(last, 'jobChanged').revision;
 }

@@ -4,6 +4,7 @@ import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponse, WireGetJobLogsResponseInput } from '@synod/wire';
 import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
+import type { FoundAttempt } from '../../kernel/state/job-lookup.js';
 import type { AgentSession } from '../workers/index.js';
 import type { LogArchive } from './log-archive.js';
 import type { LogTails, TailRequest } from './log-tails.js';
@@ -60,10 +61,10 @@ export class JobLogs {
       wanted ||= lastAttempt(job)?.attempt ?? 0;
       // A job record keeps only its latest attempts, so skip any that were dropped.
       if (request.attempt === undefined) wanted = Math.max(wanted, job.attempts[0]?.attempt ?? 0);
-      const attempt = job.attempts.find((candidate) => candidate.attempt === wanted);
+      const attempt: FoundAttempt | undefined = job.attempts.find((candidate) => candidate.attempt === wanted);
       if (attempt !== undefined) {
         const tail = {
-          jobId: job.jobId,
+          jobId: attempt.jobId ?? job.jobId,
           attempt: wanted,
           follow,
           lossless,

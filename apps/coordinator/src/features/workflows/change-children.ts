@@ -31,28 +31,8 @@ export async function changeOfChild(modules: ChildChangeModules, command: Change
   return job === undefined ? command : { ...command, jobId: ownId(job) };
 }
 
-/**
- * Converts a command to retry a finished child job (a workflow step or array task) into the matching command for its
- * parent. A workflow step that runs one job per item can only be retried as a whole, so a retry of a single item's job
- * is refused.
- */
-export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
-  const job = await findChild(modules, command);
-  if (job?.part === undefined) return command;
-  if (!isFinal(job)) return { ...command, jobId: ownId(job) };
-  const { parent, index } = job.part;
-  const step = (await modules.findJob(parent))?.part;
-  if (step !== undefined) {
-    const retryCommand = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
-    throw failedPrecondition(
-      'JOB_STATE_UNFIT',
-      `A single item of a step can't be retried. To retry all of its items, run: ${retryCommand}`,
-    );
-  }
-  return { type: 'retryJob', jobId: parent, part: index, ifRevision: undefined };
-}
-
-async function findChild(
+/** Returns the child job that a command names, or undefined if it names none. Checks the command's `ifRevision`. */
+export async function findChild(
   { findJob, readPoint }: ChildChangeModules,
   { jobId, ifRevision }: CancelJob | ChangeJob | RetryJob,
 ): Promise<JobRecord | undefined> {
@@ -63,7 +43,8 @@ async function findChild(
   throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
 }
 
-function ownId(job: JobRecord): string {
+/** Returns the id of a child's own job. Throws if that job has not been created yet. */
+export function ownId(job: JobRecord): string {
   if (!isChildName(job.jobId) || isFinal(job)) return job.jobId;
   throw failedPrecondition(
     'JOB_STATE_UNFIT',

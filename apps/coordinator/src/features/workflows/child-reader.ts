@@ -4,6 +4,7 @@ import {
   FINAL_JOB_STATES,
   graphOf,
   hasEnded,
+  MAX_KEPT_ATTEMPTS,
   arrayTaskSpec,
   childName,
   stepsOf,
@@ -13,6 +14,7 @@ import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } 
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
+import { withEarlierAttempts } from './earlier-attempts.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'liveChild'>;
@@ -46,7 +48,10 @@ const MAX_PAGES = 8;
 export function findingChildren(modules: ChildReaderModules): FindJob {
   const find: FindJob = async (jobId) => {
     const dot = jobId.lastIndexOf('.');
-    if (dot < 0) return modules.findJob(jobId);
+    if (dot < 0) {
+      const job = await modules.findJob(jobId);
+      return job && withEarlierAttempts(modules.findJob, job);
+    }
     const parent = await find(jobId.slice(0, dot));
     return parent?.parts && new ChildReader(modules, parent, parent.parts).named(jobId.slice(dot + 1));
   };
@@ -61,6 +66,8 @@ export class ChildReader {
   readonly states: ChildStates;
   private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
   private group: { readonly number: number; readonly ended: readonly JobRecord[] } | undefined;
+  /** The reader for the job that ran the same step before a retry. */
+  private previous: Promise<ChildReader | undefined> | undefined;
 
   constructor(
     private readonly modules: ChildReaderModules,
@@ -78,9 +85,9 @@ export class ChildReader {
   }
 
   async at(index: number): Promise<JobRecord> {
-    return (
-      this.modules.view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.placeholder(index)
-    );
+    const { view, findJob } = this.modules;
+    const job = view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.placeholder(index);
+    return withEarlierAttempts(findJob, job);
   }
 
   private async recordOf(index: number): Promise<JobRecord | undefined> {
@@ -88,12 +95,32 @@ export class ChildReader {
     const jobId = this.notes.get(index)?.jobId;
     if (jobId) return this.modules.findJob(jobId);
     if (state === 'waiting' || this.parent.spec.task.kind === 'workflow') return undefined;
-    const number = childGroupOf(index);
-    if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
-    const newest = this.group.ended.find(({ part }) => part?.index === index);
+    const newest = await this.newestEnded(index, MAX_KEPT_ATTEMPTS);
     // The parent job also tracks each child's state. If the child's own record disagrees with the parent, that record
     // dates from before the child was retried, so ignore it.
     return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
+  }
+
+  /**
+   * Returns the newest finished job of an array task. A retried step doesn't run all of its tasks again, so the task's
+   * job may be a child of one of the step's earlier jobs. At most `maxRetries` of those are searched.
+   */
+  private async newestEnded(index: number, maxRetries: number): Promise<JobRecord | undefined> {
+    const number = childGroupOf(index);
+    if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
+    const own = this.group.ended.find(({ part }) => part?.index === index);
+    // A task that was cancelled before its turn has no job, and must not be given that of an earlier run.
+    if (own !== undefined || maxRetries === 0 || this.states.get(index) === 'cancelled') return own;
+    const previous = await (this.previous ??= this.readPrevious());
+    const kept =
+      previous && index < previous.states.size ? await previous.newestEnded(index, maxRetries - 1) : undefined;
+    return kept?.part && { ...kept, part: { ...kept.part, parent: this.parent.jobId } };
+  }
+
+  private async readPrevious(): Promise<ChildReader | undefined> {
+    const jobId = this.parent.part?.previous?.jobId;
+    const job = jobId === undefined ? undefined : await this.modules.findJob(jobId);
+    return job?.parts && new ChildReader(this.modules, job, job.parts);
   }
 
   /**
@@ -116,7 +143,8 @@ export class ChildReader {
   private placeholder(index: number): JobRecord {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
-    const part = { parent, index, ...(step && { step: step.name }) };
+    const previous = this.notes.get(index)?.lastRun;
+    const part = { parent, index, ...(step && { step: step.name }), ...(previous && { previous }) };
     const state = this.states.get(index);
     const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {

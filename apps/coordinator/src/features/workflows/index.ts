@@ -3,8 +3,10 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
 import { findingChildren } from './child-reader.js';
 
-export { cancelOfChild, changeOfChild, isChildName, retryOfChild } from './change-children.js';
+export { cancelOfChild, changeOfChild, isChildName } from './change-children.js';
 export { checkStepsInSlices } from './check-steps.js';
+export { correctedRetry, hasScheduleChanged } from './corrected-retry.js';
+export { retryOfChild } from './retry-child.js';
 export { listChildren } from './list-children.js';
 
 /** Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`. */

@@ -9,5 +9,11 @@ export function lastAttempt(job: JobRecord): AttemptRecord | undefined {
   return job.attempts.at(-1);
 }
 
+/**
+ * An attempt of a job that was looked up. A retried workflow step or array task also lists the attempts of the jobs that
+ * ran it before, and `jobId` then names that job.
+ */
+export type FoundAttempt = AttemptRecord & { readonly jobId?: JobId };
+
 /** Finds a job in the active state or among the finished jobs. */
 export type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;

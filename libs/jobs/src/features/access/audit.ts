@@ -49,7 +49,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'cancelJob':
       return auditEvent('job', command.jobId, 'cancelled', command.reason);
     case 'retryJob':
-      return auditEvent('job', command.jobId, 'retried');
+      return auditEvent('job', command.jobId, 'retried', command.corrected && 'with a corrected workflow');
     case 'changeJob':
       return auditEvent(
         'job',

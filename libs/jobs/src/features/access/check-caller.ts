@@ -59,6 +59,7 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
     'ended' in command ? command.ended?.spec : undefined,
+    'corrected' in command ? command.corrected : undefined,
     'scheduleId' in command ? state.schedules.get(command.scheduleId)?.job : undefined,
   ];
   const named = 'queue' in command ? command.queue : undefined;

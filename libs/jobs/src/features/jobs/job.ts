@@ -255,7 +255,7 @@ const innerSpec = record({ ...releasedSpec.fields, ...laterFields });
 /** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
-const step = record({
+export const workflowStep = record({
   name: text,
   job: innerSpec,
   /**
@@ -274,9 +274,9 @@ const step = record({
   /** If true, the step also runs after its workflow was cancelled or timed out. Available since feature level 10. */
   always: added(only(true)),
 });
-export type Step = ValueOf<typeof step>;
+export type Step = ValueOf<typeof workflowStep>;
 
-export const stepList = hashedOnce(encodedOnce(list(step)));
+export const stepList = hashedOnce(encodedOnce(list(workflowStep)));
 
 const workflowTask = record({ kind: only('workflow'), steps: stepList });
 /**

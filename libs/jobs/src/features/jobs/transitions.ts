@@ -9,6 +9,9 @@ import { noteJobEnd } from '../notifications/alerts.js';
 import { onFailureSpec } from './on-failure.js';
 import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
+import { rememberRun } from '../workflows/remember-run.js';
+import { resetChildren } from '../workflows/retry-children.js';
+import type { ChildSelection } from '../workflows/retry-children.js';
 import type { WorkerChoice } from '../placement/placement.js';
 import { AttemptEntry } from './state/attempt-entry.js';
 import type { JobEntry } from './state/job-entry.js';
@@ -82,10 +85,10 @@ export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): v
 }
 
 /** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
-export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, fromChild?: number): void {
+export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   state.jobs.reopen(job, entry.timeMs);
   if (hasChildren(job)) {
-    job.parts.reset(fromChild);
+    resetChildren(job.spec, job.parts, children);
     makeReady(state, entry, job);
   }
   emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
@@ -329,6 +332,9 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     state.parents.running.delete(job.jobId);
   }
   const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
+  if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
+    rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
+  }
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;

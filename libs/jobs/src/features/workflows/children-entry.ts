@@ -4,12 +4,21 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { hasEnded, ChildStates } from './child-states.js';
 import type { PartState } from './child-states.js';
-import type { ChildNote, ChildrenRecord } from './records.js';
-import { graphOf, reachable, stepsOf } from './step-graph.js';
+import type { ChildNote, ChildrenRecord, TasksRecord } from './records.js';
+import { graphOf, stepsOf } from './step-graph.js';
 
 /** Whether the spec is a workflow, an array or a broadcast: a job that runs child jobs instead of running itself. */
 export function isParent({ task, array, broadcast }: JobSpec): boolean {
   return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
+}
+
+/** About what a note takes apart from its result, in UTF-16 code units. */
+const NOTE_UNITS = 64;
+
+/** Estimates the stored size of a step's progress, in UTF-16 code units. */
+export function unitsOfTasks({ states, notes, workerIds }: TasksRecord): number {
+  const textUnits = [...states, ...workerIds].reduce((sum, { length }) => sum + length, 0);
+  return notes.reduce((sum, { result }) => sum + NOTE_UNITS + result.length, textUnits);
 }
 
 interface StepOrder {
@@ -43,6 +52,10 @@ export class ChildrenEntry {
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
+  /** The total size of the notes' `tasks`. See {@link unitsOfTasks}. */
+  taskUnits = 0;
+  /** How many notes have a `lastRun`. */
+  rememberedRuns = 0;
   /** The spec that all tasks of an array share, cached when the first task is created. */
   arrayTaskSpec: SharedSpec | undefined = undefined;
   private readonly notes = new Map<number, ChildNote>();
@@ -82,11 +95,12 @@ export class ChildrenEntry {
     return this.notes.get(index) ?? { index, jobId: '', reason: '', result: '' };
   }
 
+  notedIndexes(): readonly number[] {
+    return [...this.notes.keys()];
+  }
+
   note(index: number, changes: Partial<ChildNote>): void {
-    const before = this.noteOf(index);
-    const after = { ...before, ...changes };
-    this.resultUnits += after.result.length - before.result.length;
-    this.notes.set(index, after);
+    this.replaceNote(index, { ...this.noteOf(index), ...changes });
   }
 
   /**
@@ -133,29 +147,30 @@ export class ChildrenEntry {
     this.order = this.arrayTaskSpec = undefined;
   }
 
-  /**
-   * Prepares a retry by setting child jobs back to `waiting`. If `from` is given, the child with that index is reset.
-   * Without `from`, the failed and cancelled children are reset. If there are none, all children are reset. Steps that
-   * depend on a reset step are reset too.
-   */
-  reset(from: number | undefined): void {
-    const { states, steps } = this;
-    const again: readonly PartState[] =
-      states.counts.failed + states.counts.cancelled > 0 ? ['failed', 'cancelled'] : ['succeeded', 'skipped'];
-    this.failure = '';
-    this.stoppedAtMs = 0;
-    if (steps.length === 0 && from === undefined) {
-      for (const state of again) states.replace(state, 'waiting');
-      this.failedBefore = 0;
-      return;
-    }
-    const first = from === undefined ? [...steps.keys()].filter((index) => again.includes(states.get(index))) : [from];
-    for (const index of reachable(graphOf(steps).behind, first)) {
-      states.set(index, 'waiting');
-      this.resultUnits -= this.noteOf(index).result.length;
-      this.notes.delete(index);
-    }
-    this.failedBefore = states.counts.failed;
+  /** Sets a finished child back to `waiting`, and forgets everything about it except which job last ran it. */
+  resetChild(index: number): void {
+    const { lastRun } = this.noteOf(index);
+    this.states.set(index, 'waiting');
+    this.replaceNote(index, lastRun && { index, jobId: '', reason: '', result: '', lastRun });
+  }
+
+  forgetTasks(index: number): void {
+    const { tasks, ...note } = this.noteOf(index);
+    if (tasks !== undefined) this.replaceNote(index, note);
+  }
+
+  /** Continues from the progress that an earlier job of the same step made. Call it before any task is created. */
+  resume({ size, states, notes, workerIds }: TasksRecord): void {
+    if (workerIds.length > 0) this.items = workerIds;
+    this.states = new ChildStates(size, states);
+    for (const note of notes) this.note(note.index, note);
+    this.failedBefore = this.states.counts.failed;
+  }
+
+  /** Returns the progress of a step's tasks, in the form that {@link resume} takes. */
+  toTasks({ broadcast }: JobSpec): TasksRecord {
+    const { size, states, notes, items } = this.toRecord();
+    return { size, states, notes, workerIds: broadcast ? items : [] };
   }
 
   toRecord(): ChildrenRecord {
@@ -173,6 +188,20 @@ export class ChildrenEntry {
       ...(stoppedAtMs > 0 && { stoppedAtMs }),
       ...(startedAtMs === undefined ? {} : { startedAtMs }),
     };
+  }
+
+  private replaceNote(index: number, note: ChildNote | undefined): void {
+    this.countNote(this.notes.get(index), -1);
+    this.countNote(note, 1);
+    if (note === undefined) this.notes.delete(index);
+    else this.notes.set(index, note);
+  }
+
+  private countNote(note: ChildNote | undefined, sign: 1 | -1): void {
+    if (note === undefined) return;
+    this.resultUnits += sign * note.result.length;
+    if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
+    if (note.lastRun !== undefined) this.rememberedRuns += sign;
   }
 
   private orderOfSteps(): StepOrder {

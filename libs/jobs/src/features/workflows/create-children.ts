@@ -11,6 +11,7 @@ import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
 import type { ChildStates } from './child-states.js';
+import type { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from './records.js';
 import { MAX_ITEMS } from './records.js';
 
@@ -84,8 +85,17 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     entry.createdSteps = (entry.createdSteps ?? 0) + 1;
     parts.note(index, { jobId: job.jobId });
     if (decision.items !== undefined) job.parts?.setItems(decision.items);
+    resumeTasks(parts, index, job);
     beginJob(state, entry, job);
   }
+}
+
+/** After a retry, hands the progress that the workflow kept for a step's tasks over to the step's new job. */
+function resumeTasks(parts: ChildrenEntry, index: number, job: JobEntry): void {
+  const { tasks } = parts.noteOf(index);
+  if (tasks === undefined) return;
+  parts.forgetTasks(index);
+  if (job.spec.broadcast || job.parts?.states.size === tasks.size) job.parts?.resume(tasks);
 }
 
 function unitsOfLoops({ parts }: ParentEntry): number {
@@ -177,8 +187,10 @@ function createChild(
   entry: EntryContext,
   { parts, submittedBy }: ParentEntry,
   spec: SharedSpec,
-  part: ChildPlace,
+  place: ChildPlace,
 ): JobEntry {
+  const { lastRun: previous } = parts.noteOf(place.index);
+  const part = previous === undefined ? place : { ...place, previous };
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
   parts.states.set(part.index, 'ready');

@@ -1,5 +1,5 @@
 import { added, count, only, optional, text, texts } from '../../record-declarations/cells.js';
-import { list, record } from '../../record-declarations/records.js';
+import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 // Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
@@ -37,6 +37,9 @@ export const arraySpec = record({
 });
 export type ArraySpec = ValueOf<typeof arraySpec>;
 
+/** The job that last ran a workflow step or array task, and the number of its last attempt. */
+const lastRun = record({ jobId: text, lastAttempt: count });
+
 export const childPlace = record({
   parent: text,
   /** The child job's index among the tasks of its array, or among the steps of its workflow. */
@@ -49,11 +52,16 @@ export const childPlace = record({
    * history.
    */
   quiet: optional(only(true)),
+  /**
+   * The job that ran this step or task before its parent was retried. Attempt numbers continue from that job. Available
+   * since feature level 10.
+   */
+  previous: added(lastRun),
 });
 /** Says which workflow or array a child job belongs to, and which step or task it is. */
 export type ChildPlace = ValueOf<typeof childPlace>;
 
-const childNote = record({
+const taskNote = record({
   index: count,
   /** The id of the step's job, once the job has been created. */
   jobId: text,
@@ -61,6 +69,28 @@ const childNote = record({
   reason: text,
   /** The child job's result. Stored only if a later workflow step may read it. */
   result: text,
+  /** Kept through a retry, which links the next job of this child to it. Available since feature level 10. */
+  lastRun: added(lastRun),
+});
+
+const tasksRecord = record({
+  size: count,
+  /** The state of each task, in the encoding of the class `ChildStates`. */
+  states: texts,
+  notes: list(taskNote),
+  /** For a broadcast, the worker of each task. Other items are not stored, because the step's spec determines them. */
+  workerIds: texts,
+});
+/** The progress of a step that runs several tasks: one for each item, array index or worker. */
+export type TasksRecord = ValueOf<typeof tasksRecord>;
+
+const childNote = record({
+  ...taskNote.fields,
+  /**
+   * How the tasks of a step ended, so that a retry can leave out those that succeeded. Absent while the step has an
+   * unfinished job, which holds the progress itself. Available since feature level 10.
+   */
+  tasks: added(hashedOnce(tasksRecord)),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

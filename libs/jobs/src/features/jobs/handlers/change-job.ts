@@ -12,12 +12,13 @@ import { changeParent, hasPendingChildren } from '../../workflows/change-parent.
 import { hasChildren } from '../../workflows/parents.js';
 import { changedSpec } from '../changed-spec.js';
 import { endWait, reopenJob } from '../transitions.js';
+import { correctWorkflow, isCorrectionOf } from '../../workflows/correct-workflow.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
-export function retryJob(state: JobsState, entry: EntryContext, command: RetryJob): StoredReply {
+export function retryJob(state: JobsState, entry: EntryContext, command: RetryJob, principal: string): StoredReply {
   const { ended } = command;
   if (ended !== undefined && state.jobs.find(command.jobId) === undefined)
-    return runAgain(state, entry, command, ended);
+    return runAgain(state, entry, command, ended, principal);
   const job = findJob(state, command);
   if ('type' in job) return job;
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
@@ -25,7 +26,7 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
     if (!hasRoom(state)) return tooManyJobs(state);
-    reopenJob(state, entry, job, command.part);
+    reopen(state, entry, job, command, principal);
   } else {
     return unfit(job);
   }
@@ -37,7 +38,13 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
  * is the job's record from the history. That record can't be made outdated by an earlier retry: a retried job stays in
  * the replicated state, and this function is called only for jobs that aren't there.
  */
-function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ended: JobRecord): StoredReply {
+function runAgain(
+  state: JobsState,
+  entry: EntryContext,
+  command: RetryJob,
+  ended: JobRecord,
+  principal: string,
+): StoredReply {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
   if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
@@ -45,8 +52,14 @@ function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ende
   if (!hasRoom(state)) return tooManyJobs(state);
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
-  reopenJob(state, entry, job, command.part);
+  reopen(state, entry, job, command, principal);
   return changed(job);
+}
+
+function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {
+  const { corrected, source } = command;
+  if (corrected !== undefined && hasChildren(job)) correctWorkflow(state, job, corrected, { principal, source });
+  reopenJob(state, entry, job, command);
 }
 
 /** Changes a job's priority, queue or delay. If one of the changes is refused, nothing changes. */
@@ -109,8 +122,13 @@ function revisionMismatch(revision: number): StoredReply {
  * Whether the retry command is allowed for this job. A finished child of a workflow or array can't be retried directly.
  * To retry a child, the command must name the finished parent job, and give the child's index in `command.part`.
  */
-function mayRunAgain({ part, parts, state }: JobRecord, command: RetryJob): boolean {
-  if (!FINAL_JOB_STATES.has(state)) return command.part === undefined;
+function mayRunAgain({ spec, part, parts, state }: JobRecord, command: RetryJob): boolean {
+  const { item, corrected } = command;
+  if (!FINAL_JOB_STATES.has(state)) return command.part === undefined && corrected === undefined;
+  if (corrected !== undefined && !isCorrectionOf(spec, corrected)) return false;
+  if (item !== undefined && item >= (parts?.notes.find(({ index }) => index === command.part)?.tasks?.size ?? 0)) {
+    return false;
+  }
   return part === undefined && (command.part === undefined || command.part < (parts?.size ?? 0));
 }
 

@@ -89,7 +89,7 @@ export class JobEntry extends Row implements Timed {
     readonly index: number,
     { spec, classKey, isPackable }: SharedSpec,
     readonly submittedAtMs: number,
-    private readonly origin: JobOrigin,
+    private origin: JobOrigin,
   ) {
     super();
     this.terms = spec;
@@ -146,6 +146,13 @@ export class JobEntry extends Row implements Timed {
     this.terms = spec;
     this.packed = undefined;
     this.setFlag(PACKABLE, false);
+  }
+
+  /** Replaces the job's definition, and the record of who submitted it. */
+  redefine({ spec, classKey }: SharedSpec, origin: JobOrigin): void {
+    this.spec = spec;
+    this.classKey = classKey;
+    this.origin = origin;
   }
 
   get isPacked(): boolean {
@@ -328,7 +335,7 @@ export class JobEntry extends Row implements Timed {
   }
 
   get lastAttemptNumber(): number {
-    return this.attempts.at(-1)?.attempt ?? 0;
+    return this.attempts.at(-1)?.attempt ?? this.part?.previous?.lastAttempt ?? 0;
   }
 
   get timerKind(): 'job' {

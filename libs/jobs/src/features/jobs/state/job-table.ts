@@ -9,7 +9,9 @@ import { JobEntry } from './job-entry.js';
 import type { JobRow } from './job-entry.js';
 import { isIndexed, JobIndex } from './job-index.js';
 import { JobOrigins } from './job-origins.js';
+import type { JobOrigin } from './job-origins.js';
 import { OrderedJobs } from './ordered-jobs.js';
+import type { ChildrenEntry } from '../../workflows/children-entry.js';
 import type { QueueTable } from '../../queues/queue-table.js';
 import type { ReadyIndex } from '../../queues/ready-index.js';
 import type { RowTable } from '../../../checkpoints/rows.js';
@@ -160,6 +162,17 @@ export class JobTable {
     this.queues.of(job).moved(job, undefined, job.state);
     this.queues.dropIfEmpty(before);
     this.touch(job);
+  }
+
+  /** Gives a finished workflow a new definition in the same queue. The caller then reopens the workflow. */
+  redefine(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry): void {
+    assert(FINAL_JOB_STATES.has(job.state), 'a job is redefined after it has ended', () => job.jobId);
+    // The lists of finished jobs track the size of their jobs' text, which changes here.
+    const list = this.leaving.includes(job) ? undefined : this.finishedOf(job);
+    list?.remove(job);
+    job.redefine(shared, origin);
+    job.parts = parts;
+    list?.add(job);
   }
 
   /**

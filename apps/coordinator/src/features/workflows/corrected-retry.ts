@@ -1,0 +1,110 @@
+import { ContractError, RequestRefusedError } from '@synod/contracts';
+import {
+  ChildStates,
+  haveSameDependencies,
+  jobSpec,
+  keepsItems,
+  retriedSteps,
+  retriesAllItems,
+  stepsOf,
+  workflowStep,
+} from '@synod/jobs';
+import type { ChildrenRecord, JobRecord, JobSpec, JobsView, RetryJob, Step } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+
+/** A retry that replaces a workflow's spec, and the names of the steps that the new spec changes. */
+export interface CorrectedRetry {
+  readonly command: RetryJob;
+  readonly retriedSteps: string[];
+  readonly keptSteps: string[];
+}
+
+const SAME_GRAPH = 'a retry keeps the steps and their dependencies; to change those, submit a new workflow';
+
+/**
+ * Checks that `given` can replace the spec of the workflow that `command` retries, and returns the command that does
+ * so. Throws `invalidRequest` if it can't.
+ */
+export function correctedRetry(workflow: JobRecord | undefined, command: RetryJob, given: JobSpec): CorrectedRetry {
+  const { jobId } = command;
+  if (workflow === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  const { spec, parts, state, revision } = workflow;
+  const steps = stepsOf(spec);
+  if (steps.length === 0 || parts === undefined) {
+    throw invalid('spec', `is only for a workflow, and ${jobId} is none: submit the corrected job`);
+  }
+  if (!isFinal(workflow)) {
+    throw failedPrecondition('JOB_STATE_UNFIT', `Workflow ${jobId} is ${state}: wait for its end, or cancel it.`);
+  }
+  if (given.queue !== spec.queue) throw invalid('spec.queue', `must stay ${spec.queue}, the queue of ${jobId}`);
+  const correctedSteps = inOrderOf(steps, stepsOf(given));
+  const corrected: JobSpec = { ...given, task: { kind: 'workflow', steps: correctedSteps } };
+  checkItems(spec, parts, corrected, command);
+  const { all } = retriedSteps(steps, new ChildStates(parts.size, parts.states), command.part);
+  const changedSteps = (isRetried: boolean): string[] =>
+    correctedSteps
+      .filter((step, index) => all.has(index) === isRetried && !workflowStep.equal(step, steps[index] as Step))
+      .map(({ name }) => name);
+  return {
+    // The checks above hold only for this revision of the workflow.
+    command: { ...command, ifRevision: command.ifRevision ?? revision, corrected },
+    retriedSteps: changedSteps(true),
+    keptSteps: changedSteps(false),
+  };
+}
+
+/** Whether a schedule submitted the job, and would now submit a different one. */
+export function hasScheduleChanged(view: Pick<JobsView, 'schedule'>, { firing, spec }: JobRecord): boolean {
+  const current = firing && view.schedule(firing.scheduleId)?.spec.job;
+  if (current === undefined) return false;
+  // `job change` can give a run another priority or queue without any change to its schedule.
+  const placement = { queue: '', priority: 0 };
+  return !jobSpec.equal({ ...current, ...placement }, { ...spec, ...placement });
+}
+
+/** Sorts the corrected steps like the workflow's own. Throws unless both have the same names and dependencies. */
+function inOrderOf(steps: readonly Step[], given: readonly Step[]): readonly Step[] {
+  const known = new Map(steps.map((step) => [step.name, step]));
+  for (const [index, step] of given.entries()) {
+    const field = `spec.workflow.steps[${index}]`;
+    const before = known.get(step.name);
+    if (before === undefined) throw invalid(field, `is no step of this run: ${SAME_GRAPH}`);
+    if (!haveSameDependencies(step, before)) {
+      const names = Object.keys(before.needs).slice(0, 10).join(', ') || 'no step';
+      throw invalid(field, `must depend on ${names}, as before: ${SAME_GRAPH}`);
+    }
+  }
+  const byName = new Map(given.map((step) => [step.name, step]));
+  return steps.map(({ name }) => {
+    const step = byName.get(name);
+    if (step === undefined) throw invalid('spec', `lacks the step ${name}: give the whole workflow`);
+    return step;
+  });
+}
+
+/** Throws if the correction changes a step's items, so that items which have succeeded would run again unasked. */
+function checkItems(spec: JobSpec, parts: ChildrenRecord, corrected: JobSpec, command: RetryJob): void {
+  const steps = stepsOf(spec);
+  const states = new ChildStates(parts.size, parts.states);
+  const { all, first } = retriedSteps(steps, states, command.part);
+  for (const { index, tasks } of parts.notes) {
+    if (tasks === undefined || keepsItems(spec, corrected, index)) continue;
+    const isItemRetried = index === command.part && command.item !== undefined;
+    const startsAfresh = all.has(index) && (!first.has(index) || retriesAllItems(command));
+    const { succeeded } = new ChildStates(tasks.size, tasks.states).counts;
+    if (!isItemRetried && (startsAfresh || succeeded === 0 || states.get(index) === 'succeeded')) continue;
+    const { name } = steps[index] as Step;
+    throw invalid(
+      'spec',
+      `changes the items of step ${name}, of which ${succeeded} succeeded: to run all of the new items, retry with --from ${name}`,
+    );
+  }
+}
+
+function invalid(field: string, description: string): ContractError {
+  return new ContractError(
+    { code: 'invalidRequest', violations: [{ field, description }] },
+    `${field}: ${description}.`,
+  );
+}

@@ -1,0 +1,57 @@
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobSpec, Step } from '../jobs/job.js';
+import type { JobOrigin } from '../jobs/state/job-origins.js';
+import { stepSpec } from './child-specs.js';
+import { ChildrenEntry } from './children-entry.js';
+import type { ParentEntry } from './parents.js';
+import { arraySpec } from './records.js';
+import { stepsOf } from './step-graph.js';
+
+/**
+ * Whether `corrected` may replace the spec of a workflow that has run. The states and results of steps are stored by
+ * index, and a result is kept only if another step depends on it. So the steps, their order and their dependencies must
+ * stay the same.
+ */
+export function isCorrectionOf(spec: JobSpec, corrected: JobSpec): boolean {
+  const steps = stepsOf(spec);
+  const correctedSteps = stepsOf(corrected);
+  if (steps.length === 0 || steps.length !== correctedSteps.length || spec.queue !== corrected.queue) return false;
+  return correctedSteps.every((step, index) => {
+    const before = steps[index] as Step;
+    return step.name === before.name && haveSameDependencies(step, before);
+  });
+}
+
+/** Whether two steps depend on the same steps, with whatever outcomes. */
+export function haveSameDependencies(left: Step, right: Step): boolean {
+  const names = Object.keys(left.needs);
+  return names.length === Object.keys(right.needs).length && names.every((name) => Object.hasOwn(right.needs, name));
+}
+
+/** Whether the step at `index` has the same items, array tasks or broadcast in both specs of a workflow. */
+export function keepsItems(spec: JobSpec, corrected: JobSpec, index: number): boolean {
+  const before = stepsOf(spec)[index] as Step;
+  const after = stepsOf(corrected)[index] as Step;
+  if (before.forEach !== after.forEach || JSON.stringify(before.items) !== JSON.stringify(after.items)) return false;
+  if (before.job.broadcast || after.job.broadcast) return before.job.broadcast === after.job.broadcast;
+  const left = stepSpec(spec, before).array;
+  const right = stepSpec(corrected, after).array;
+  if (left === undefined || right === undefined) return left === right;
+  return arraySpec.equal({ ...left, maxRunning: right.maxRunning, maxFailed: right.maxFailed }, right);
+}
+
+/**
+ * Replaces the spec of a finished workflow with one for which {@link isCorrectionOf} holds. The author of the new spec
+ * becomes the workflow's submitter, so that no command runs under the name of someone who didn't write it.
+ */
+export function correctWorkflow(
+  state: JobsState,
+  workflow: ParentEntry,
+  corrected: JobSpec,
+  { principal, source }: Pick<JobOrigin, 'principal' | 'source'>,
+): void {
+  const shared = state.specs.share(corrected);
+  const parts = new ChildrenEntry(shared.spec, workflow.parts.toRecord());
+  for (const index of parts.notedIndexes()) if (!keepsItems(workflow.spec, corrected, index)) parts.forgetTasks(index);
+  state.jobs.redefine(workflow, shared, state.jobs.origins.of(principal, source, workflow.firing), parts);
+}
