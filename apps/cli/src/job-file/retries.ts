@@ -15,7 +15,7 @@ export function parseRetries({ retries, retry }: Fields, place: FilePlace): Pick
   const policy = retry === undefined ? undefined : parsePolicy(retry, place.at('retry'));
   if (retries === undefined) {
     if (isNumber(retry)) noticeBareRetry(integer(retry, place), place.at('retry', ''));
-    return policy === undefined ? {} : { retry: policy as RetryPolicy };
+    return policy === undefined ? {} : { retry: policy };
   }
   if (policy?.maxAttempts !== undefined) {
     const other = isNumber(retry) ? 'retry' : 'retry.maxAttempts';
@@ -33,7 +33,7 @@ function parseCount(value: unknown, place: FilePlace): number {
   return count;
 }
 
-function parsePolicy(value: unknown, place: FilePlace): Partial<RetryPolicy> {
+function parsePolicy(value: unknown, place: FilePlace): RetryPolicy {
   if (isNumber(value)) return { maxAttempts: integer(value, place) };
   if (!isFields(value)) throw malformed(place, 'needs a mapping, such as {initial: 1m}; to count, write retries: 2');
   refuseUnknown(value, keysOf('RetryPolicy'), place);

@@ -244,6 +244,11 @@ describe('schedules over HTTP', () => {
     expect(byDays.json).toMatchObject({ fired: '2', firstFiredMs: '91800000' });
   });
 
+  it('a field that lacks its unit is refused with the name to write', async () => {
+    const { json } = await bench.post('/v1/schedules:preview', { every: 1_000 });
+    expect(json?.['detail']).toContain('write everyMs');
+  });
+
   it('an invalid schedule is refused with the name of the field', async () => {
     const refused = await bench.call('PUT', '/v1/schedules/wrong', {
       spec: { ...schedule.spec, timing: { cron: { expression: '61 * * * *', timeZone: 'Europe/Berlin' } } },

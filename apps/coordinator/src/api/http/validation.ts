@@ -166,9 +166,11 @@ function violationOf({ instancePath, keyword, params, message, schema, parentSch
   switch (keyword) {
     case 'additionalProperties': {
       const { additionalProperty } = params as { additionalProperty: string };
+      const inMs = `${additionalProperty}Ms`;
+      const known = (parentSchema?.['properties'] ?? {}) as object;
       return {
         field: field === '' ? additionalProperty : `${field}.${additionalProperty}`,
-        description: 'is not known here: check its spelling',
+        description: `is not known here: ${inMs in known ? `write ${inMs}, in milliseconds` : 'check its spelling'}`,
       };
     }
     case 'required': {

@@ -25,6 +25,6 @@ it.each([
   expect(described).toMatchObject({
     status: 'FAILED_PRECONDITION',
     metadata: { state },
-    message: expect.stringMatching(new RegExp(`is ${state}.* has ended can't be changed`)),
+    message: expect.stringMatching(new RegExp(`is ${state}.* has ended can't be changed`)) as unknown,
   });
 });

@@ -1,5 +1,5 @@
-import { aScheduleSpec, aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
-import { anArray } from '../workflows/workflows.spec-support.js';
+import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
+import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import type { JobSpec } from './job.js';
 
 const HOUR = 3_600_000;
@@ -37,6 +37,38 @@ describe('changing the delay of a job', () => {
     expect([...driver.machine.readyClasses()].flatMap((ready) => [...ready.jobs()])).toEqual([]);
     advance(driver, 1);
     expect(driver.job(jobId).state).toBe(state);
+  });
+
+  it.each<[string, Partial<JobSpec>]>([
+    ['a step', aWorkflow(aStep('a'), aStep('b'))],
+    ['an array task', anArray(2)],
+  ])('holds back %s alone, also after a restart from a checkpoint', (_, spec) => {
+    const driver = new WorkflowDriver();
+    const parent = driver.submitOne(spec);
+    const child = driver.part(parent, 0);
+    delay(driver, child, 5_000);
+    driver.run(parent, 1);
+    expect(driver.job(child).state).toBe('waiting');
+    driver.pass(5_000);
+    driver.run(parent, 0);
+    expect(driver.job(parent).state).toBe('succeeded');
+  });
+
+  it('replaces the wait for a retry', () => {
+    const driver = begun();
+    const retry = {
+      maxAttempts: 2,
+      backoff: 'fixed',
+      initialMs: HOUR,
+      maxMs: HOUR,
+      jitterPercent: 0,
+      notRetriedExitCodes: [],
+      notRetriedErrors: [],
+    } as const;
+    const jobId = driver.submitOne({ retry });
+    driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('failed'));
+    delay(driver, jobId, 5_000);
+    expect(driver.job(jobId)).toMatchObject({ waitReason: 'backOff', waitsUntilMs: driver.nowMs + 5_000 });
   });
 
   it('to 0 ends the wait, and may change the priority too', () => {
