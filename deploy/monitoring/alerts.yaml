@@ -31,7 +31,7 @@ groups:
           summary: 'The disk of {{ $labels.instance }} is {{ $labels.state }}.'
           description: 'Begin with: synod cluster status'
       - alert: SynodNoWorkers
-        expr: max by (job) (synod_workers{state="online"}) == 0 and max by (job) ({__name__=~"synod_(child_)?jobs",state="ready"}) > 0
+        expr: max by (job) (synod_workers{state="online"}) == 0 and max by (job) (synod_jobs{state="ready"} + synod_child_jobs{state="ready"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:

@@ -95,6 +95,11 @@ const changeJob = record({
   queue: orUndefined(text),
   /** The job's new delay, counted from the time of this command. Available since feature level 10. */
   delayMs: optional(count),
+  /**
+   * The index of a step that has no job yet. If set, `jobId` names a workflow, and only this step's priority or queue
+   * is changed. Available since feature level 10.
+   */
+  part: optional(count),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that

@@ -129,7 +129,8 @@ export function neededFeatureLevel(command: Command): number {
   }
   if ('specs' in command && command.specs.some(needsCorrectionsLevel)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'setSchedule' && needsCorrectionsLevel(command.spec.job)) return WORKFLOW_CORRECTIONS_LEVEL;
-  if (command.type === 'changeJob' && command.delayMs !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (command.type === 'changeJob' && (command.delayMs ?? command.part) !== undefined)
+    return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;

@@ -1,8 +1,8 @@
 import { cancelJobsFromWire, changeJobsFromWire, RequestRefusedError, retryJobsFromWire } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
-import { childName, lacksSecrets, matchesFilter } from '@synod/jobs';
+import { lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
-import { unary } from '@synod/rpc';
+import { RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
@@ -12,8 +12,9 @@ import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
-import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
+import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { BulkRetry } from './bulk-retry.js';
+import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
@@ -105,21 +106,15 @@ export function bulkRpcs(modules: BulkModules) {
             example: { filter: { queue: 'mail' }, dryRun: true },
           }),
         ),
-      handler: unary((request, call) =>
-        act(modules, retryJobsFromWire(request), call, {
+      handler: unary((request, call) => {
+        const bulkRetry = new BulkRetry();
+        return act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          async apply(jobModules, { jobId, part, revision: ifRevision }) {
-            // The history also keeps the child jobs that a retry has replaced. Their work must not be repeated.
-            const current = part && (await jobModules.findJob(`${part.parent}.${childName(part)}`));
-            if (current !== undefined && current.jobId !== jobId) return 'it has been retried already';
-            const asked = { type: 'retryJob', jobId, ifRevision, failedItemsOnly: true } as const;
-            const command = await retryOfChild(afterRead(jobModules), asked, modules.view);
-            return void (await retryJob(jobModules, command));
-          },
-        }),
-      ),
+          apply: (jobModules, job) => bulkRetry.retry(jobModules, job),
+        });
+      }),
     },
 
     changeJobs: {
@@ -251,7 +246,7 @@ function denialOf(job: JobRecord, { states, denial }: Action): string | undefine
 }
 
 function reasonOf({ describe }: BulkModules, error: unknown): string {
-  const refusal = describe(error);
+  const refusal = error instanceof RpcError ? error.facts : describe(error);
   if (refusal === undefined || !REFUSALS.has(refusal.status)) throw error;
   return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
 }

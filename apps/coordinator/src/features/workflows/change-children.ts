@@ -28,7 +28,16 @@ export async function cancelOfChild(modules: ChildChangeModules, command: Cancel
 
 export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {
   const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
-  return job === undefined ? command : { ...command, jobId: ownId(job) };
+  if (job?.part === undefined) return command;
+  const { parent, index, step } = job.part;
+  if (!isChildName(job.jobId) || isFinal(job)) return { ...command, jobId: job.jobId };
+  // The child has no job yet. A step has a definition of its own in its workflow, but an array task has none.
+  if (step !== undefined && command.delayMs === undefined)
+    return { ...command, jobId: parent, part: index, ifRevision: undefined };
+  throw failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `${job.jobId} is still waiting for its turn: change ${parent} instead, or try again when its turn has come.`,
+  );
 }
 
 /** Returns the child job that a command names, or undefined if it names none. Checks the command's `ifRevision`. */

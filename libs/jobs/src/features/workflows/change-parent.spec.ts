@@ -1,3 +1,4 @@
+import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
 import { aSpec, Driver } from '../../testing/machine.spec-support.js';
 import type { InnerSpec, JobId, JobSpec } from '../jobs/job.js';
 import { stepsOf } from './step-graph.js';
@@ -87,6 +88,44 @@ describe('changing a workflow', () => {
     expect(termsOf(driver, driver.part(loop, 0))).toBe('night 9');
     driver.run(loop, 0);
     expect(termsOf(driver, driver.part(loop, 1))).toBe('night 9');
+  });
+
+  it('can be limited to one step that has no job yet', () => {
+    const driver = new WorkflowDriver();
+    const workflow = driver.submitOne({
+      ...aWorkflow(aStep('a'), aStep('b', AFTER_A), aStep('c', AFTER_A)),
+      priority: 4,
+    });
+    const command = { type: 'changeJob', jobId: workflow, ifRevision: undefined, priority: 0, queue: 'gpu' } as const;
+    expect(neededFeatureLevel({ ...command, part: 1 })).toBe(10);
+    for (const part of [0, 3]) expect(driver.command({ ...command, part })).toMatchObject({ type: 'refused' });
+    driver.command({ ...command, part: 1 });
+    driver.run(workflow, 0);
+    expect([1, 2].map((index) => termsOf(driver, driver.part(workflow, index)))).toEqual(['gpu 0', 'default 4']);
+  });
+
+  it('needs a token for the new queue and for the queues of all steps', () => {
+    const driver = new WorkflowDriver();
+    const shared = driver.submitOne(aWorkflow(aStep('a'), aStep('b', {}, withJob({ queue: 'gpu' }))));
+    const own = driver.submitOne(aWorkflow(aStep('a')));
+    const token = {
+      tokenId: 't',
+      name: 't',
+      role: 'operator',
+      queues: ['default', 'night'],
+      hash: 'h',
+      expiresAtMs: undefined,
+    } as const;
+    driver.command({ type: 'createToken', token });
+    const caller = { address: 'here', tokenId: 't', trusted: false };
+    const move = (jobId: JobId, queue: string) => {
+      const command = { type: 'changeJob', jobId, ifRevision: undefined, priority: undefined, queue } as const;
+      return driver.apply(driver.envelope(command, { caller })).replies[0];
+    };
+    expect(move(shared, 'night')).toMatchObject({ refusal: { code: 'wrongQueue', queue: 'gpu' } });
+    expect(move(own, 'gpu')).toMatchObject({ refusal: { code: 'wrongQueue', queue: 'gpu' } });
+    move(own, 'night');
+    expect(termsOf(driver, driver.part(own, 0))).toBe('night 0');
   });
 
   it('moves the steps of a workflow that still waits for its start time', () => {

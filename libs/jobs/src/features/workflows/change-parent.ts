@@ -47,6 +47,27 @@ export function changeParent(state: JobsState, entry: EntryContext, parent: Pare
   }
 }
 
+/** Whether the workflow has a step with this index whose job is still to be created. */
+export function isWaitingStep({ parts }: ParentEntry, index: number): boolean {
+  return index < parts.steps.length && parts.states.get(index) === 'waiting';
+}
+
+/** Gives a step that has no job yet a priority or queue of its own. */
+export function changeWaitingStep(
+  state: JobsState,
+  entry: EntryContext,
+  workflow: ParentEntry,
+  index: number,
+  { priority, queue }: SpecChange,
+): void {
+  // Priority 0 is stored too, because a step without a priority inherits the workflow's.
+  const own = { ...(priority === undefined ? {} : { priority }), ...(queue === undefined ? {} : { queue }) };
+  const { spec, parts } = workflow;
+  const steps = parts.steps.map((step, at) => (at === index ? { ...step, job: { ...step.job, ...own } } : step));
+  respecify(state, entry, workflow, state.specs.share({ ...spec, task: { kind: 'workflow', steps } }));
+  parts.respecify(workflow.spec);
+}
+
 /** Returns the part of a workflow's change that applies to a step. A step keeps a priority or queue of its own. */
 function inheritedBy({ job }: Step, { priority, queue }: SpecChange, workflowQueue: string): SpecChange {
   return {

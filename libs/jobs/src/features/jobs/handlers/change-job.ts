@@ -8,7 +8,7 @@ import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../../state-machine/feature-levels.js';
-import { changeParent, hasPendingChildren } from '../../workflows/change-parent.js';
+import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../../workflows/change-parent.js';
 import { hasChildren } from '../../workflows/parents.js';
 import { changedSpec } from '../changed-spec.js';
 import { endWait, reopenJob } from '../transitions.js';
@@ -79,6 +79,11 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
  * queue's limits. A workflow or array can be changed until all of its child jobs have started.
  */
 function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEntry, command: ChangeJob): StoredReply {
+  if (command.part !== undefined) {
+    if (!hasChildren(job) || !isWaitingStep(job, command.part)) return unfit(job);
+    changeWaitingStep(state, entry, job, command.part, command);
+    return changed(job);
+  }
   if (hasChildren(job) && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     if (FINAL_JOB_STATES.has(job.state) || !hasPendingChildren(job)) return unfit(job);
     changeParent(state, entry, job, command);

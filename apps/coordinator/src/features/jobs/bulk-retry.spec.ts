@@ -1,0 +1,36 @@
+import type { Command, CommandReply, JobRecord } from '@synod/jobs';
+import { BulkRetry } from './bulk-retry.js';
+
+function aJob(jobId: string, state: string, parent?: string): JobRecord {
+  return { jobId, state, revision: 1, ...(parent && { part: { parent, index: 0 } }) } as JobRecord;
+}
+
+/** Retries the selected jobs in one bulk action. Returns the reasons for skipping, and the jobs that commands named. */
+async function retry(selected: readonly JobRecord[], ...parents: readonly JobRecord[]) {
+  const retried: string[] = [];
+  const propose = (command: Command): Promise<CommandReply> => {
+    const { jobId } = command as { jobId: string };
+    retried.push(jobId);
+    return Promise.resolve({ type: 'jobChanged', jobId, revision: 2 });
+  };
+  const findJob = (jobId: string) => Promise.resolve(parents.find((job) => job.jobId === jobId));
+  const bulkRetry = new BulkRetry();
+  const reasons = await Promise.all(selected.map((job) => bulkRetry.retry({ propose, findJob }, job)));
+  return { reasons, retried };
+}
+
+describe('a bulk retry', () => {
+  it('retries a workflow once for all of its selected steps and items', async () => {
+    const selected = [aJob('step', 'failed', 'flow'), aJob('item', 'expired', 'loop'), aJob('single', 'failed')];
+    const { reasons, retried } = await retry(selected, aJob('flow', 'failed'), aJob('loop', 'failed', 'flow'));
+    expect(reasons).toEqual([undefined, undefined, undefined]);
+    expect(retried.sort()).toEqual(['flow', 'single']);
+  });
+
+  it.each(['succeeded', 'running', 'cancelled'])('skips a failed child job of a parent that is %s', async (state) => {
+    expect(await retry([aJob('task', 'failed', 'array')], aJob('array', state))).toEqual({
+      reasons: [expect.stringContaining(state)],
+      retried: [],
+    });
+  });
+});

@@ -1,0 +1,44 @@
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
+import { retryJob } from './ended-jobs.js';
+import type { EndedJobModules } from './ended-jobs.js';
+
+/** The reason why a job was skipped, or undefined if it was retried. */
+type Outcome = Promise<string | undefined>;
+
+/**
+ * Retries the jobs of one bulk action. A child job that didn't succeed is retried by retrying its workflow or array,
+ * which runs all unsuccessful child jobs again. Retrying the children one by one wouldn't work: the first retry starts
+ * the parent, and only a finished parent can be retried.
+ */
+export class BulkRetry {
+  /** The outcome for each parent, so that a parent with several selected children is retried once. */
+  private readonly parents = new Map<JobId, Outcome>();
+
+  async retry(modules: EndedJobModules, job: JobRecord): Outcome {
+    const { jobId, part, state, revision } = job;
+    if (part !== undefined && FINAL_JOB_STATES.has(state)) {
+      if (state === 'succeeded') return 'it is a child job that succeeded: use synod job retry';
+      return this.retryParent(modules, part.parent, state === 'cancelled');
+    }
+    if (part !== undefined && job.waitReason === undefined) return 'it is still waiting for its turn';
+    await retryJob(modules, { type: 'retryJob', jobId, ifRevision: revision });
+    return undefined;
+  }
+
+  private retryParent(modules: EndedJobModules, jobId: JobId, evenIfCancelled: boolean): Outcome {
+    const retryOnce = async (): Outcome => {
+      const parent = await modules.findJob(jobId);
+      if (parent === undefined) return `its parent ${jobId} is no longer known`;
+      const { part, state, revision } = parent;
+      if (part !== undefined) return this.retryParent(modules, part.parent, evenIfCancelled);
+      if (state !== 'failed' && !(state === 'cancelled' && evenIfCancelled))
+        return `the state of its parent ${jobId} is ${state}`;
+      await retryJob(modules, { type: 'retryJob', jobId, ifRevision: revision });
+      return undefined;
+    };
+    const outcome = this.parents.get(jobId) ?? retryOnce();
+    this.parents.set(jobId, outcome);
+    return outcome;
+  }
+}
