@@ -19,43 +19,50 @@ interface RecordedLog {
 }
 
 /**
- * A recorded log, with the state hash after each entry. If replaying it gives other hashes, the state machine's
+ * Reads a recorded log, with the state hash after each entry. If replaying it gives other hashes, the state machine's
  * behaviour has changed. Such a change must be put behind a new feature level, or old and new replicas would diverge.
  */
-const recorded = JSON.parse(
-  readFileSync(join(__dirname, '..', '..', 'testdata', 'recorded-log.json'), 'utf8'),
-) as RecordedLog;
-const { options } = recorded;
-const hashes = recorded.entries.map(({ stateHash }) => stateHash);
-const entries = recorded.entries.map(({ commands }) =>
-  commands.map(({ stampMs, envelope }): CommandEnvelope => {
-    return { ...readOne(unstampedEnvelope, JSON.parse(envelope)), stampMs };
-  }),
-);
+function readLog(file: string) {
+  const recorded = JSON.parse(readFileSync(join(__dirname, '..', '..', 'testdata', file), 'utf8')) as RecordedLog;
+  const hashes = recorded.entries.map(({ stateHash }) => stateHash);
+  const entries = recorded.entries.map(({ commands }) =>
+    commands.map(({ stampMs, envelope }): CommandEnvelope => {
+      return { ...readOne(unstampedEnvelope, JSON.parse(envelope)), stampMs };
+    }),
+  );
+  return { recorded, options: recorded.options, hashes, entries };
+}
 
 /** Applies the entries above the machine's slot; returns the hash after each. */
-function replay(machine: CheckedJobsStateMachine): readonly string[] {
+function replay(machine: CheckedJobsStateMachine, entries: readonly (readonly CommandEnvelope[])[]): readonly string[] {
   return entries.slice(machine.appliedSlot).map((commands) => {
     machine.apply(machine.appliedSlot + 1, commands);
     return machine.stateHash();
   });
 }
 
-describe('the recorded log', () => {
+describe.each([
+  ['a log of all basic commands', 'recorded-log.json', 1],
+  // The hashes of this log were computed by version 0.2. It submits, cancels, changes and retries workflows and arrays.
+  ['a log of workflows at feature level 9', 'recorded-log-0.2.json', 40],
+])('%s', (_name, file, checkpointEverySlots) => {
+  const { recorded, options, hashes, entries } = readLog(file);
+
   it('replays to the state hashes that it had', () => {
     const machine = createJobsStateMachine(options);
-    expect(replay(machine)).toEqual(hashes);
+    expect(replay(machine, entries)).toEqual(hashes);
     machine.checkInvariants();
   });
 
-  it('replays to the same hashes from a checkpoint of any slot', () => {
+  it('replays to the same hashes from its checkpoints', () => {
     const machine = createJobsStateMachine(options);
     for (const [at, commands] of entries.entries()) {
       machine.apply(at + 1, commands);
+      if (at % checkpointEverySlots !== 0) continue;
       const checkpoint = JSON.parse(JSON.stringify([...machine.records()])) as ReturnType<typeof machine.takeChanges>;
       const restored = restoreJobsStateMachine(options, at + 1, checkpoint, hashes[at]);
       restored.checkInvariants();
-      expect(replay(restored)).toEqual(hashes.slice(at + 1));
+      expect(replay(restored, entries)).toEqual(hashes.slice(at + 1));
     }
   });
 
@@ -65,6 +72,10 @@ describe('the recorded log', () => {
       .map(({ stampMs: _, ...envelope }) => JSON.stringify(writeOne(unstampedEnvelope, envelope)));
     expect(texts).toEqual(recorded.entries.flatMap(({ commands }) => commands.map(({ envelope }) => envelope)));
   });
+});
+
+describe('the log of all basic commands', () => {
+  const { entries } = readLog('recorded-log.json');
 
   it('holds commands of every type that a running group has, at level 3 and at level 4', () => {
     const rise = entries.findIndex((commands) => commands.some(({ body }) => body.type === 'setFeatureLevel'));
