@@ -1,3 +1,4 @@
+import { SynodClientError } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
 import { anyDelay } from '../flags/time-flags.js';
@@ -38,10 +39,19 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     const { parent, spec } = await session.client.get(jobId);
     // A coordinator of version 0.2 refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
-    const result = await session.client.retry(jobId, { ...flags, failedItemsOnly });
+    const result = await session.client.retry(jobId, { ...flags, failedItemsOnly }).catch(async (error: unknown) => {
+      if (!failedItemsOnly || !isClusterTooOld(error)) throw error;
+      const ofAllItems = await session.client.retry(jobId, flags);
+      session.note('the cluster runs version 0.2, which retries all items of the step');
+      return ofAllItems;
+    });
     for (const notice of retryNotices(jobId, result)) session.note(notice);
     await session.show({ jobId }, () => `job ${jobId} is ready to run\n`);
   });
+}
+
+function isClusterTooOld(error: unknown): boolean {
+  return error instanceof SynodClientError && error.facts.reason === 'FEATURE_LEVEL_TOO_LOW';
 }
 
 function addResubmit(job: UsageCommand, session: CliSession): void {
