@@ -168,6 +168,8 @@ function assemble(inputs: AgentInputs): AgentProcess {
       runsHttp: () => guard.supports('http'),
       host: inputs.host,
       runsParts: () => guard.supports('results'),
+      // A script is saved beside the result file, which the guard provides.
+      features: () => (guard.supports('results') ? ['scripts'] : []),
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },

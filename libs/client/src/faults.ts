@@ -1,11 +1,10 @@
 import { RpcSetupError, toRpcError } from '@synod/rpc';
 import type { StatusName } from '@synod/wire';
-import { NEEDS_PARTS_LABEL, NEEDS_SCRIPTS_LABEL, NEEDS_SECRETS_LABEL } from '@synod/wire';
+import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL } from '@synod/wire';
 import { clientError, SynodClientError, type SynodClientErrorCode } from './errors.js';
 
 const NEEDED_FEATURES = {
   [NEEDS_SECRETS_LABEL]: 'secrets',
-  [NEEDS_SCRIPTS_LABEL]: 'scripts (script, or an exec that begins with #!)',
   [NEEDS_PARTS_LABEL]: 'workflows, arrays, resources and constraints',
 };
 

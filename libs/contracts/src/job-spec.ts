@@ -23,7 +23,6 @@ import {
   LOST_AFTER_MIN_MS,
   LOST_ATTEMPTS_DEFAULT,
   LOST_ATTEMPTS_MAX,
-  NEEDS_SCRIPTS_LABEL,
   NEEDS_SECRETS_LABEL,
   ON_FAILURE_ENV_MAX,
   ON_FAILURE_HEADERS_MAX,
@@ -73,7 +72,8 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
   {
     queue: text(QUEUE_RULE, DEFAULT_QUEUE),
     labels,
-    workerLabels: (value, violations, prefix, field) => labels(withoutMarkers(value), violations, prefix, field),
+    workerLabels: (value, violations, prefix, field) =>
+      labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: enumValue(executionModes, 'oneLiveHolder'),
     // An unset value becomes 0 here. `readJobSpec` later replaces that 0 with the queue's default.
@@ -226,12 +226,6 @@ function checkRoom(violations: Violations, prefix: string, field: string, map: o
   const count = Object.keys(map).length;
   if (count > most)
     violations.add(prefix, field, `has ${count} entries: at most ${most} here, as one more says which job failed`);
-}
-
-/** Removes the labels that clients add only so that older coordinators reject the job. */
-function withoutMarkers(workerLabels: unknown): unknown {
-  const markers = [NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, NEEDS_SCRIPTS_LABEL];
-  return markers.reduce((rest, marker) => without(marker, rest), workerLabels);
 }
 
 function without<Labels>(name: string, given: Labels): Labels {

@@ -45,9 +45,6 @@ export const GPUS_MAX = 1_024;
  */
 export const NEEDS_PARTS_LABEL = '!parts';
 
-/** Like {@link NEEDS_PARTS_LABEL}, for a job that runs a script. Coordinators of version 0.2 and older reject it. */
-export const NEEDS_SCRIPTS_LABEL = '!scripts';
-
 /**
  * The maximum number of labels in one set. It applies separately to a job's labels, its required worker labels, and a
  * node's labels.

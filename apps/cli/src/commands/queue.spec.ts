@@ -207,7 +207,7 @@ describe('a job file', () => {
     ['retry: many', 'needs a mapping'],
     ['priority: high', 'whole number'],
     ['runAt: tomorrow', 'a time with its zone'],
-    ['onFailure: {}', 'needs one of the keys exec, http and handler'],
+    ['onFailure: {}', 'needs one of the keys exec, script, http and handler'],
   ])('with %s is refused, with the place and what it should be', async (line, what) => {
     await expect(submitted('exec: "true"', line)).resolves.toBe(2);
     expect(io.stderr.text).toContain('job 1');

@@ -46,11 +46,12 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
   withExamples(command, [
     ["synod run -- sh -c 'echo hello; exit 3'", 'print hello and exit with 3'],
     ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'stop the command after 30 seconds'],
+    ['synod run --script backup.sh -- shop', 'send a local script to a worker and run it with one argument'],
     ['synod run --http https://example.org/health', 'send a request from a worker and print the response'],
     ['tar c . | synod run --stdin -- tar t', 'pass standard input to the command'],
   ]);
   command.action(async (words: string[], flags: JobFlags & HttpFlags & { readonly stdin?: boolean }) => {
-    refuseDataFile(words);
+    if (flags.script === undefined) refuseDataFile(words);
     refuseFolderAsCommand(session, words);
     const request = await httpSpec(session, words, flags);
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;

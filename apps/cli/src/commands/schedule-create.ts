@@ -1,7 +1,7 @@
 import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
-import { execSpec } from '../job-options/exec-options.js';
+import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
@@ -67,6 +67,7 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   if (request !== undefined) return request;
   const { handler, payload } = flags;
   if (handler === undefined) return execSpec(words, flags, undefined);
+  if (flags.script !== undefined) refuseExecFlags(flags, '--handler');
   return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
 }
 

@@ -136,7 +136,7 @@ describe('submit', () => {
   it.each<[string, string]>([
     ['- [', 'is no YAML or JSON'],
     ['[]', 'holds no job, no schedule and no queue'],
-    ['- {queue: x}', 'job 1 needs one of the keys exec, http and handler'],
+    ['- {queue: x}', 'job 1 needs one of the keys exec, script, http and handler'],
     ['- {exec: ls}\n- {exec: ls, http: "http://h/"}', ':2: job 2 has exec and http, which exclude each other'],
     ['- {exec: {command: ls, umask: 027}}', 'umask must be octal in quotes'],
     ['- {exec: {command: ls, memory: lots}}', 'memory must be a size'],
@@ -144,7 +144,7 @@ describe('submit', () => {
     ['- {http: {url: "http://h/", expectStatus: 20}}', 'expectStatus must be statuses'],
     ['- {http: {uri: "http://h/"}}', 'http has the key uri'],
     ['- {exec: ls, qeue: x}', 'has the key qeue; did you mean queue?'],
-    ['- {exec: ls, colour: x}', 'has the key colour; known are exec, http'],
+    ['- {exec: ls, colour: x}', 'has the key colour; known are exec, script, http'],
     [
       '- {exec: ls, timeout: 30x}',
       'timeout must be a duration from 0ms to 2147483647ms, such as 500ms, 10s or 5m, not "30x"',

@@ -79,8 +79,9 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
 export function filesOf(
   session: CliSession,
   words: readonly string[],
-  { file, handler }: SubmitFlags,
+  { file, handler, script }: SubmitFlags,
 ): readonly string[] | undefined {
+  if (file === undefined && script !== undefined) return undefined;
   const [first = ''] = words;
   if (file === undefined && handler === undefined && !FILE_NAME.test(first)) {
     refuseDataFile(words);

@@ -1,6 +1,7 @@
 import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { isUtf8 } from 'node:buffer';
+import { shellTask } from '../job-options/shell-text.js';
 import type { Fields } from './fields.js';
 
 // The inverse of `tasks.ts`: serializes a job's task in the shortest job-file form that loses nothing.
@@ -10,11 +11,14 @@ import type { Fields } from './fields.js';
  * doesn't know. Such a task is decoded as an `exec` task with an empty command.
  */
 export function isKnown({ exec, onFailure }: JobSpec): boolean {
-  return exec?.command !== '' && (onFailure === undefined || isKnown(onFailure));
+  const isKnownTask = exec?.command !== '' || exec.script !== undefined;
+  return isKnownTask && (onFailure === undefined || isKnown(onFailure));
 }
 
 /** Returns the job-file keys that define the job's task. */
 export function taskFields({ exec, http, handler }: JobSpec): Fields {
+  if (exec?.script !== undefined)
+    return { script: exec.script, ...filled({ args: exec.args }), ...processFields(exec) };
   if (exec !== undefined) return { exec: execForm(exec) };
   if (http !== undefined) return { http: httpForm(http) };
   return {
@@ -26,15 +30,21 @@ export function taskFields({ exec, http, handler }: JobSpec): Fields {
 
 /** Serializes an exec task as a shell line, a list of words, or a mapping. */
 function execForm(exec: ExecTaskSpec): unknown {
-  const { command, args = [], env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin } = exec;
-  const others = {
+  const { command, args = [] } = exec;
+  const others = processFields(exec);
+  if (Object.keys(others).length > 0) return { command, ...(args.length === 0 ? {} : { args }), ...others };
+  const [flag, line, ...more] = args;
+  const isShellLine = command === 'sh' && flag === '-c' && line !== undefined && more.length === 0;
+  // Text with a `#!` line would be read back as a script.
+  return isShellLine && shellTask(line).script === undefined ? line : [command, ...args];
+}
+
+function processFields({ env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin }: ExecTaskSpec): Fields {
+  return {
     ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
     ...contentOf('stdin', stdin),
     ...limitFields(limits),
   };
-  if (Object.keys(others).length > 0) return { command, ...(args.length === 0 ? {} : { args }), ...others };
-  const [flag, line, ...more] = args;
-  return command === 'sh' && flag === '-c' && line !== undefined && more.length === 0 ? line : [command, ...args];
 }
 
 function limitFields({ umask, ulimits = [], memoryMaxBytes, cpuMaxPercent, pidsMax, policy }: ExecLimits = {}): Fields {

@@ -29,13 +29,14 @@ import type { ScheduleOfFile } from './schedules.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
 import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './steps.js';
 import type { ListedJob } from './steps.js';
-import { parseExec, parseHttp } from './tasks.js';
+import { parseExec, parseHttp, parseScript, PROCESS_KEYS } from './tasks.js';
 
 /** A first argument that matches this pattern is treated as a job file, not as a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
 
 const JOB_KEYS: readonly string[] = [
   'exec',
+  'script',
   'http',
   'handler',
   'payload',
@@ -87,15 +88,14 @@ const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 /**
  * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
  * `schedules`, `notifications`, `jobs` and an `idempotencyKey` for the whole file. The output of `schedule show` is
- * accepted too. @throws CliError `fileMalformed`
+ * accepted too. Files that are submitted together share `notices`. @throws CliError `fileMalformed`
  */
-export function parseJobFile(text: string, name: string): JobFile {
+export function parseJobFile(text: string, name: string, notices = new Notices()): JobFile {
   const queues: QueueOfFile[] = [];
   const schedules: ScheduleOfFile[] = [];
   const notifications: NotificationOfFile[] = [];
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
-  const notices = new Notices();
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
   refuseTooMany(jobsInJson(text), name);
   for (const document of readYaml(text, name, ['binary'])) {
@@ -173,8 +173,12 @@ function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePl
 }
 
 function parseJob(job: unknown, place: FilePlace): JobSpec {
-  if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, http or handler');
+  if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, script, http or handler');
   refuseMisplaced(job, place);
+  if ('script' in job) {
+    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    return { ...parseOptions(job, place), ...parseTask(job, place) };
+  }
   refuseUnknown(job, JOB_KEYS, place);
   return inOwnEnvironment({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
 }
@@ -194,10 +198,10 @@ function parseOptions(job: Fields, place: FilePlace): JobOptions {
 function parseTask(job: Fields, place: FilePlace): JobSpec {
   const { exec, http, handler, payload, secretPayload } = job;
   if (job['jobs'] !== undefined) {
-    needsOne(job, ['exec', 'http', 'handler', 'jobs'], place);
+    needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs'], place);
     return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };
   }
-  needsOne(job, ['exec', 'http', 'handler'], place);
+  needsOne(job, ['exec', 'script', 'http', 'handler'], place);
   if (handler !== undefined) {
     const name = scalar(handler, place.at('handler'));
     const mark = secretPayload === undefined ? {} : { secretPayload: flag(secretPayload, place.at('secretPayload')) };
@@ -205,6 +209,7 @@ function parseTask(job: Fields, place: FilePlace): JobSpec {
     return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')), ...mark } };
   }
   if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
+  if (job['script'] !== undefined) return { exec: parseScript(job, place) };
   return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
 }
 

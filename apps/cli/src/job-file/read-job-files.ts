@@ -2,14 +2,16 @@ import { nameOfFile, readText } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { refuseFolder } from './folder.js';
 import { parseJobFile, type JobFile } from './job-file.js';
+import { Notices } from './notices.js';
 
 /** Reads and parses job files, and prints their notices on stderr. The file name `-` means standard input. */
 export async function readJobFiles(session: CliSession, names: readonly string[]): Promise<JobFile[]> {
   const files: JobFile[] = [];
+  const notices = new Notices();
   for (const name of names) {
     if (name !== '-') refuseFolder(name);
-    files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
+    files.push(parseJobFile(await readText(session.io, name), nameOfFile(name), notices));
   }
-  for (const notice of files.flatMap((file) => file.notices)) session.note(notice);
+  for (const notice of notices.lines()) session.note(notice);
   return files;
 }

@@ -13,7 +13,7 @@ import type { JobReader } from './schedules.js';
 
 const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
-const TASK_KEYS: readonly string[] = ['exec', 'http', 'handler', 'jobs'];
+const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'jobs'];
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
@@ -60,7 +60,7 @@ export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, pars
 
 function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
   if (!isFields(fields))
-    throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, http or handler');
+    throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, script, http or handler');
   const { name: given = `step${index + 1}`, needs, when, forEach, always: givenAlways, ...job } = fields;
   const name = scalar(given, unnamed.at('name'));
   const place = unnamed.called(`step ${name}`);

@@ -2,6 +2,7 @@ import type { ExecLimits, ExecTaskSpec, HttpTaskSpec } from '@synod/client';
 import { Literal } from '@synod/config';
 import { parseStatuses } from '../job-options/http-options.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../job-options/limit-options.js';
+import { ignoresFailedLines, shellTask } from '../job-options/shell-text.js';
 import {
   bytesOf,
   duration,
@@ -9,6 +10,7 @@ import {
   isFields,
   isNumber,
   malformed,
+  needsOne,
   parsed,
   refuseUnknown,
   scalar,
@@ -20,8 +22,8 @@ import type { FilePlace } from './file-place.js';
 import { bytesOrJson } from './json-text.js';
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
-const EXEC_KEYS: readonly string[] = [
-  'command',
+/** The settings of a process. They are written inside the mapping of `exec`, or beside `script`. */
+export const PROCESS_KEYS: readonly string[] = [
   'args',
   'env',
   'cwd',
@@ -32,6 +34,7 @@ const EXEC_KEYS: readonly string[] = [
   'secretEnv',
   'secretStdin',
 ];
+const EXEC_KEYS: readonly string[] = ['command', 'script', ...PROCESS_KEYS];
 const HTTP_KEYS: readonly string[] = [
   'url',
   'method',
@@ -47,7 +50,30 @@ const HTTP_KEYS: readonly string[] = [
 
 /** Parses `exec`, which is a shell line, a list of words or a mapping. @throws CliError `fileMalformed` */
 export function parseExec(exec: unknown, place: FilePlace): ExecTaskSpec {
-  if (typeof exec === 'string' || exec instanceof Literal) return { command: 'sh', args: ['-c', scalar(exec, place)] };
+  const task = execTask(exec, place);
+  if (ignoresFailedLines(task)) place.at('exec', '').notice(IGNORED_FAILURES);
+  return task;
+}
+
+const IGNORED_FAILURES =
+  'has an exec of several lines, which goes on after a line fails: write script: in place of exec: to stop there, or begin with set -e';
+
+/** Parses a job's `script`, and the settings of its process beside it. @throws CliError `fileMalformed` */
+export function parseScript(job: Fields, place: FilePlace): ExecTaskSpec {
+  return { command: '', script: scriptText(job['script'], place.at('script')), ...processFields(job, place) };
+}
+
+function scriptText(script: unknown, place: FilePlace): string {
+  if (Array.isArray(script)) throw malformed(place, 'is a list: write script: | and the lines below it');
+  if (isFields(script))
+    throw malformed(place, 'is a mapping: give it the text, and write env, cwd and so on beside it');
+  const text = script === null ? '' : scalar(script, place);
+  if (text.trim() === '') throw malformed(place, 'is empty: write script: | and the lines below it');
+  return text;
+}
+
+function execTask(exec: unknown, place: FilePlace): ExecTaskSpec {
+  if (typeof exec === 'string' || exec instanceof Literal) return shellTask(scalar(exec, place));
   if (Array.isArray(exec)) return wordsOf(exec, place);
   if (!isFields(exec))
     throw malformed(place, 'has an exec that is neither a shell line, a list of words nor a mapping');
@@ -66,12 +92,16 @@ function textsOf(list: readonly unknown[], place: FilePlace): string[] {
 
 function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
   refuseUnknown(exec, EXEC_KEYS, at);
-  const { command, args = [], env, cwd, stdin, user } = exec;
-  if (command === undefined) throw malformed(at, 'needs the key command');
+  needsOne(exec, ['command', 'script'], at);
+  if (exec['script'] !== undefined) return parseScript(exec, at);
+  return { command: scalar(exec['command'], at.at('command')), ...processFields(exec, at) };
+}
+
+function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command'> {
+  const { args = [], env, cwd, stdin, user } = exec;
   if (!Array.isArray(args)) throw malformed(at, 'has args that are not a list');
   const limits = parseLimits(exec, at);
   return {
-    command: scalar(command, at.at('command')),
     args: textsOf(args, at.at('args')),
     ...(env === undefined ? {} : { env: textMap(env, at.at('env')) }),
     ...(cwd === undefined ? {} : { cwd: scalar(cwd, at.at('cwd')) }),

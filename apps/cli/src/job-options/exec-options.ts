@@ -11,9 +11,9 @@ import { refuseSecretPayload, secretFiles } from './secret-options.js';
  */
 const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
 
-/** Builds the spec of a job that runs `words` as a command. */
+/** Builds the spec of a job that runs `words` as a command, or as the arguments of `--script`. */
 export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8Array | undefined): JobSpec {
-  if ((words[0] ?? '') === '')
+  if ((words[0] ?? '') === '' && flags.script === undefined)
     throw new UsageError(
       { code: 'missingValue' },
       "the command is missing; put it behind --, as in: synod run -- sh -c 'echo hello'",
@@ -22,23 +22,18 @@ export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8
   return { ...jobOptions(flags), exec: { command: '', ...execFields(words, flags, stdin), ...secretFiles(flags) } };
 }
 
-/** Converts the arguments and flags to the fields of an exec task. If `words` is empty, the result has no `command`. */
+/** Converts the arguments and flags to the fields of an exec task. The result has a `command` only if they name what to run. */
 export function execFields(
   words: readonly string[],
   flags: JobFlags,
   stdin: Uint8Array | undefined,
 ): Partial<ExecTaskSpec> {
-  const [command = '', ...args] = words;
   const limits = limitsOf(flags);
   if (flags.secretStdin && stdin === undefined) {
     throw new UsageError({ code: 'invalidCombination', option: '--secret-stdin' }, '--secret-stdin needs --stdin');
   }
-  if (args.length === 0 && SHELL_LINE.test(command)) {
-    const advice = `for a line of the shell put this behind --: sh -c ${shellWord(command)}`;
-    throw new UsageError({ code: 'invalidValue' }, `${JSON.stringify(command)} is the name of no program; ${advice}`);
-  }
   return {
-    ...(command === '' ? {} : { command, args }),
+    ...(flags.script === undefined ? commandFields(words) : { command: '', script: flags.script, args: words }),
     ...(flags.env === undefined ? {} : { env: flags.env }),
     ...(flags.secretEnv === undefined
       ? {}
@@ -51,7 +46,16 @@ export function execFields(
   };
 }
 
+function commandFields([command = '', ...args]: readonly string[]): Partial<ExecTaskSpec> {
+  if (args.length === 0 && SHELL_LINE.test(command)) {
+    const advice = `for a line of the shell put this behind --: sh -c ${shellWord(command)}`;
+    throw new UsageError({ code: 'invalidValue' }, `${JSON.stringify(command)} is the name of no program; ${advice}`);
+  }
+  return command === '' ? {} : { command, args };
+}
+
 const EXEC_FLAGS = {
+  script: '--script',
   env: '--env',
   cwd: '--cwd',
   user: '--user',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Backoff, JobOptions, JobSpec, RetryPolicy } from '@synod/client';
-import { option, UsageError } from '@synod/config';
+import { decodeText, option, UsageError } from '@synod/config';
 import {
   KEY_LIFETIME_MAX_MS,
   KEY_LIFETIME_MIN_MS,
@@ -22,6 +22,7 @@ import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
 import type { SecretFlags } from './secret-options.js';
+import { shellTask } from './shell-text.js';
 
 /** The flags that tune a placement policy, as parsed by commander. */
 export interface PlacementOptionFlags {
@@ -36,6 +37,8 @@ export interface PlacementOptionFlags {
  */
 export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
   readonly env?: Record<string, string>;
+  /** The text of the file that `--script` names. */
+  readonly script?: string;
   readonly cwd?: string;
   readonly user?: string;
   readonly idempotencyKey?: string;
@@ -67,6 +70,11 @@ export function addJobFlags(command: Command): Command {
       flag.argParser<unknown>((text, previous) => parse(text, previous as Record<string, string> | undefined));
     command.addOption(flag);
   };
+  add(
+    '--script <file>',
+    'send this local script and run it in place of a command; words after -- are its arguments',
+    scriptText,
+  );
   add('--queue <name>', 'queue to run the job in (default "default")');
   add('--label <key=value>', 'label of the job; may be repeated', keyValue('--label'));
   add('--worker-label <key=value>', 'run only on workers with this label; may be repeated', keyValue('--worker-label'));
@@ -201,11 +209,18 @@ function addTimingFlags(command: Command): void {
  */
 function onFailure(text: string): JobSpec {
   if (/^https?:\/\//i.test(text)) return { http: { url: text } };
-  if (text.trim() !== '') return { exec: { command: 'sh', args: ['-c', text] } };
+  if (text.trim() !== '') return { exec: shellTask(text) };
   throw new UsageError(
     { code: 'invalidValue', option: '--on-failure' },
     '--on-failure must be a line for the shell, such as "./tell.sh", or a URL',
   );
+}
+
+function scriptText(path: string): string {
+  const text = decodeText(readFlagFile('--script', path), path);
+  if (text.trim() === '')
+    throw new UsageError({ code: 'invalidValue', option: '--script' }, `--script: ${path} is empty`);
+  return text;
 }
 
 function exitCodes(text: string): readonly number[] {

@@ -14,7 +14,9 @@ export function taskText(spec: JobSpec): string {
   if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
   if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
-  return importedCommand(spec) ?? [spec.exec.command, ...(spec.exec.args ?? [])].map(shellWord).join(' ');
+  const { command, script, args = [] } = spec.exec;
+  if (script !== undefined) return `script ${[script.trim(), ...args].map(shellWord).join(' ')}`;
+  return importedCommand(spec) ?? [command, ...args].map(shellWord).join(' ');
 }
 
 /**

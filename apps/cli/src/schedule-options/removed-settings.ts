@@ -15,7 +15,7 @@ const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 
  * The schedule fields that say when the schedule is due and what it runs. The CLI warns about settings that an update
  * of a schedule removed. It never warns about these fields, because every update replaces them.
  */
-const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
+const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'script', 'args', 'url', 'method', 'handler']);
 /**
  * Maps a schedule field to the flags that set it. `--unset FLAG` uses this to find the field to remove. A field is
  * listed only if it has several flags, or if its flag has a different name.

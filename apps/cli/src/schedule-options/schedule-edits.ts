@@ -101,7 +101,9 @@ function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlag
   }
   const isSame = before[kind] !== undefined;
   const given = { ...tasks[kind], ...(kind === 'handler' ? handlerSecrets(flags) : secretFiles(flags)) };
-  const task = isSame ? merged(before[kind], given) : given;
+  // A new command or script replaces the old script.
+  const { script: _script, ...withoutScript } = (before[kind] ?? {}) as Fields;
+  const task = isSame ? merged(named.length > 0 ? withoutScript : before[kind], given) : given;
   return { [kind]: kind === 'http' && !isSame ? { method: methodFor(tasks.http), ...(task as Fields) } : task };
 }
 

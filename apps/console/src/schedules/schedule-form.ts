@@ -54,6 +54,17 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
 function taskOfForm({ kind, task }: ScheduleForm, job: ScheduleSpec['job']): object {
   if (kind === 'http') return { http: { ...job?.http, url: task } };
   if (kind === 'handler') return { handler: { ...job?.handler, handler: task } };
+  if (job?.exec?.script) return { exec: { ...job.exec, script: task } };
+  if (isScript(task, shellLineOf(job))) return { exec: { ...job?.exec, command: '', args: [], script: task } };
   const command = shellLineOf(job) === undefined ? 'sh' : job?.exec?.command;
   return { exec: { ...job?.exec, command, args: ['-c', task] } };
+}
+
+/**
+ * Whether to save the text as a script, which honours `#!` and stops at the first failing line. A shell command that
+ * had several lines before the edit stays a shell command, because it may rely on going on after a failure.
+ */
+function isScript(text: string, shellLineBefore = ''): boolean {
+  const hasLines = (it: string) => it.trim().includes('\n');
+  return /^\s*#!/.test(text) || (hasLines(text) && !hasLines(shellLineBefore));
 }

@@ -57,7 +57,8 @@ function jobFields({
   ...others
 }: JobSpec): Fields {
   return {
-    ...fieldsOf({ exec: exec && execFields(exec), http: http && httpFields(http) }),
+    ...(exec?.script ? { script: exec.script, ...execFields(exec) } : fieldsOf({ exec: exec && execFields(exec) })),
+    ...fieldsOf({ http: http && httpFields(http) }),
     ...fieldsOf(handler && { ...handler, payload: decoded(handler.payload) }),
     ...fieldsOf({ ...others, array: fieldsOf(array), placementOptions: fieldsOf(placementOptions) }),
     ...(workflow && { jobs: workflow.steps.map(stepFields) }),

@@ -6,7 +6,8 @@ export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
   if (!spec?.exec) return spec?.handler?.handler ?? '';
-  const { command, args } = spec.exec;
+  const { command, script, args } = spec.exec;
+  if (script) return script;
   return shellLineOf(spec) ?? [command, ...args].map(quoted).join(' ');
 }
 

@@ -18,6 +18,7 @@ import { endingWithoutGuard, heldAttempt, leaseOf, type HeldAttempt } from './he
 import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
+import { scriptOrder } from '../scripts/script-order.js';
 import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
@@ -362,6 +363,7 @@ export class WorkerAgent {
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (task.kind === 'http') return !guard.supports('http');
+    if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
   }
 
@@ -386,8 +388,8 @@ export class WorkerAgent {
     for (const it of this.#waiting) {
       if (free <= 0) return;
       if (it.spec === undefined || !this.#mayStart(it, nowMs)) continue;
-      free -= 1;
       this.#order(it, it.spec);
+      if (it.phase === 'ordered') free -= 1;
     }
   }
 
@@ -409,11 +411,17 @@ export class WorkerAgent {
   }
 
   #order(held: HeldAttempt, spec: AssignedSpec): void {
+    const { task } = spec;
+    const given = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
+    const order = task.kind === 'exec' && task.script !== undefined ? scriptOrder(given, task.script) : given;
+    if ('exitCode' in order) {
+      const times = { startedAtMs: null, finishedAtMs: this.modules.clock.wallMs() };
+      return this.#ended(held, { ...endingWithoutGuard('failed', order.message, times), exitCode: order.exitCode });
+    }
     held.phase = 'ordered';
     this.#waiting.delete(held);
     held.spec = undefined;
     void this.modules.spool.put(held.key, { ...spooled(held), report: undefined });
-    const order = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
     this.modules.guard.send({ type: 'start', order, heardAtMs: this.#lease.heardAtMs });
     this.#held.changed();
   }

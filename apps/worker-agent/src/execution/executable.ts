@@ -1,6 +1,11 @@
 import { accessSync, closeSync, constants, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
 
+/** The exit status that a shell gives for a command that it may not or cannot run. */
+export const NOT_EXECUTABLE = 126;
+/** The exit status that a shell gives for a command that doesn't exist. */
+export const NOT_FOUND = 127;
+
 /** Where `execvp` looks when there is no PATH. */
 const DEFAULT_PATH = '/bin:/usr/bin';
 

@@ -15,7 +15,7 @@ import { cgroupLimits } from '../resources/cgroups.js';
 import { commandLine, type CommandLine, type Setting } from './command-line.js';
 import { confined, type Invocation } from './confinement.js';
 import { isShortage } from '../guard/errors.js';
-import { findExecutable, isAllowed, missingInterpreter } from './executable.js';
+import { findExecutable, isAllowed, missingInterpreter, NOT_EXECUTABLE, NOT_FOUND } from './executable.js';
 import { ResultFiles } from './result-files.js';
 import type { LeftResult } from './result-files.js';
 import { readSecrets } from '../secrets/secrets.js';
@@ -46,9 +46,6 @@ export interface LaunchRefused {
   readonly message: string;
   readonly errorType?: 'notStarted';
 }
-
-const NOT_EXECUTABLE = 126;
-const NOT_FOUND = 127;
 
 export interface LaunchModules {
   readonly fifos: FifoPool;

@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/base';
 import { attemptRefFromWire, attemptRefToWire, jobSpecFromWire } from '@synod/contracts';
-import type { AttemptRef } from '@synod/jobs';
+import type { AttemptRef, WorkerFeature } from '@synod/jobs';
 import { toRpcError, type Heartbeats, type LogPusher, type SessionOwner } from '@synod/rpc';
 import type { WireAssignment, WireAttemptRef, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
 import { messageOf } from '../platform/platform.js';
@@ -32,6 +32,8 @@ export interface SessionOwnerModules {
    * start of each session with a coordinator. If this function is omitted, the answer is false.
    */
   readonly runsParts?: () => boolean;
+  /** Returns the optional features that this agent supports. Called at the start of each session with a coordinator. */
+  readonly features?: () => readonly WorkerFeature[];
   /** The host's resources. If absent, the worker offers none. */
   readonly host?: HostResources;
   /** Called when a session is open and heartbeats have started. */
@@ -60,6 +62,7 @@ export class AgentSessionOwner implements SessionOwner {
       runsHttp: this.modules.runsHttp?.() ?? false,
       handlers: [],
       runsParts: this.modules.runsParts?.() ?? false,
+      features: [...(this.modules.features?.() ?? [])],
       resources: this.modules.host?.resources,
     };
     return { ...facts, ...abilities, labels: { ...labels }, held: this.modules.agent.held().map(attemptRefToWire) };

@@ -1,11 +1,4 @@
-import {
-  NEEDS_PARTS_LABEL,
-  NEEDS_SCRIPTS_LABEL,
-  NEEDS_SECRETS_LABEL,
-  readJobSpec,
-  SUBMIT_MAX_JOBS,
-  writeJobSpec,
-} from '@synod/wire';
+import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
@@ -41,15 +34,8 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
     Number(given.http !== undefined) +
     Number(given.workflow !== undefined);
   if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http`, `handler` and `workflow`');
-  const needed = markerOf(given);
+  const needed = needsPartsLabel(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
   return needed === undefined ? given : { ...given, workerLabels: { ...given.workerLabels, [needed]: '' } };
-}
-
-/** Returns the label that makes a coordinator reject the job if it is too old for the newest feature that the job uses. */
-function markerOf(spec: GivenJobSpec): string | undefined {
-  if (spec.exec?.script) return NEEDS_SCRIPTS_LABEL;
-  if (needsPartsLabel(spec)) return NEEDS_PARTS_LABEL;
-  return usesSecrets(spec) ? NEEDS_SECRETS_LABEL : undefined;
 }
 
 function needsPartsLabel({ workflow, array, broadcast, resources, constraints }: GivenJobSpec): boolean {

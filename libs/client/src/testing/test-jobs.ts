@@ -1,7 +1,6 @@
 import type { LogReading } from '@synod/rpc';
 import {
   NEEDS_PARTS_LABEL,
-  NEEDS_SCRIPTS_LABEL,
   NEEDS_SECRETS_LABEL,
   readGetJobLogsResponse,
   services,
@@ -62,7 +61,6 @@ export class TestJobs {
       const { spec } = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given }));
       delete spec?.workerLabels[NEEDS_SECRETS_LABEL];
       delete spec?.workerLabels[NEEDS_PARTS_LABEL];
-      delete spec?.workerLabels[NEEDS_SCRIPTS_LABEL];
       if (spec?.workflow || spec?.array || spec?.broadcast)
         throw clientError('unimplemented', 'a TestClient runs no workflows, arrays or broadcasts: use synod dev');
       return this.add(spec as WireJobSpec);
