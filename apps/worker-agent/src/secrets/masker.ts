@@ -1,46 +1,64 @@
 import { SECRET_MASK } from '@synod/jobs';
+import { PatternSet, START } from './pattern-set.js';
+import { secretForms } from './secret-forms.js';
 
 const MASK = Buffer.from(SECRET_MASK);
 const NOTHING: Buffer = Buffer.alloc(0);
-/**
- * The length below which a secret is not masked. A shorter text occurs in ordinary output by chance, and readers could
- * guess the secret from where the masks appear.
- */
-const MIN_BYTES = 4;
+const NO_PATTERNS = new PatternSet([]);
+
+/** The search for each list of secrets. An attempt's output streams and its result share one list, and so one search. */
+const searches = new WeakMap<readonly Buffer[], PatternSet>();
 
 /**
  * Replaces secret values in a byte stream with a placeholder, even if a secret is split across chunks. Bytes at the end
  * of a chunk are delayed only if they could be the start of a secret. Overlapping secrets become one placeholder. The
- * search (Knuth-Morris-Pratt) takes linear time, so a job can't slow it down with crafted output.
+ * search takes linear time, so a job can't slow it down with crafted output.
  */
 export class Masker {
-  readonly #searches: readonly Search[];
+  readonly #patterns: PatternSet;
+  #state = START;
   #held = NOTHING;
   /** One flag for each byte of `#held`, the bytes not yet passed on: 1 if the byte is part of a secret. */
   #covered = NOTHING;
   #inMask = false;
 
-  /** `values` are the secrets to mask. Leading and trailing whitespace is not treated as part of a secret. */
+  /** `values` are the secrets to mask. {@link secretForms} lists the forms in which they are recognised. */
   constructor(values: readonly Buffer[]) {
-    this.#searches = values
-      .map(trimmed)
-      .filter(({ length }) => length >= MIN_BYTES)
-      .map((value) => new Search(value));
+    this.#patterns = values.length === 0 ? NO_PATTERNS : (searches.get(values) ?? new PatternSet(secretForms(values)));
+    searches.set(values, this.#patterns);
   }
 
   /** Adds a chunk and returns the masked bytes that are safe to pass on. */
   push(chunk: Buffer): Buffer {
-    if (this.#searches.length === 0) return chunk;
+    if (this.#patterns.isEmpty) return chunk;
     const from = this.#held.length;
     this.#held = Buffer.concat([this.#held, chunk]);
     this.#covered = Buffer.concat([this.#covered, Buffer.alloc(chunk.length)]);
-    for (const search of this.#searches) search.cover(this.#held, from, this.#covered);
-    return this.#release(this.#held.length - Math.max(...this.#searches.map(({ matched }) => matched)));
+    this.#cover(from);
+    return this.#release(this.#held.length - this.#patterns.pendingLength(this.#state));
   }
 
   /** Returns the bytes still held back. Call it at the end of the stream. */
   end(): Buffer {
     return this.#release(this.#held.length);
+  }
+
+  /** Searches the held bytes from offset `from` on, and flags every byte of each secret that ends there. */
+  #cover(from: number): void {
+    const held = this.#held;
+    // The latest run of flagged bytes. Skipping it keeps the time linear when occurrences overlap.
+    let runStart = 0;
+    let runEnd = 0;
+    for (let at = from; at < held.length; at += 1) {
+      this.#state = this.#patterns.next(this.#state, held[at] ?? 0);
+      const length = this.#patterns.matchLength(this.#state);
+      if (length === 0) continue;
+      const start = at + 1 - length;
+      const extendsRun = start >= runStart && start <= runEnd;
+      this.#covered.fill(1, extendsRun ? runEnd : start, at + 1);
+      if (!extendsRun) runStart = start;
+      runEnd = at + 1;
+    }
   }
 
   #release(length: number): Buffer {
@@ -65,44 +83,4 @@ export class Masker {
 export function masked(bytes: Buffer, values: readonly Buffer[]): Buffer {
   const masker = new Masker(values);
   return Buffer.concat([masker.push(bytes), masker.end()]);
-}
-
-function trimmed(value: Buffer): Buffer {
-  const isVisible = (byte: number) => byte > 0x20;
-  return value.subarray(Math.max(0, value.findIndex(isVisible)), value.findLastIndex(isVisible) + 1);
-}
-
-class Search {
-  /** How many leading bytes of the secret match the end of the output seen so far. */
-  matched = 0;
-  /** The KMP failure table: for each match length, the length to fall back to after a mismatch. */
-  readonly #fallback: Uint32Array;
-
-  constructor(readonly value: Buffer) {
-    this.#fallback = new Uint32Array(value.length + 1);
-    for (let at = 1; at < value.length; at += 1)
-      this.#fallback[at + 1] = this.#step(this.#fallback[at] ?? 0, value[at]);
-  }
-
-  /**
-   * Searches `bytes` for the secret, starting at offset `from`. For each byte of an occurrence, sets the flag at the
-   * same offset in `covered`.
-   */
-  cover(bytes: Buffer, from: number, covered: Buffer): void {
-    const { length } = this.value;
-    let coveredUntil = 0;
-    for (let at = from; at < bytes.length; at += 1) {
-      this.matched = this.#step(this.matched, bytes[at]);
-      if (this.matched < length) continue;
-      covered.fill(1, Math.max(coveredUntil, at + 1 - length), at + 1);
-      coveredUntil = at + 1;
-      this.matched = this.#fallback[length] ?? 0;
-    }
-  }
-
-  #step(matched: number, byte: number | undefined): number {
-    let kept = matched;
-    while (kept > 0 && this.value[kept] !== byte) kept = this.#fallback[kept] ?? 0;
-    return this.value[kept] === byte ? kept + 1 : 0;
-  }
 }

@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { SECRET_MASK } from '@synod/jobs';
+import { masked, Masker } from './masker.js';
+import { secretForms } from './secret-forms.js';
+
+/** Every piece of these values that must not be shown contains `zq`. */
+const VALUES = [
+  "zqTr0ub4dor'horse-zq",
+  "'zq''twice-zq'",
+  'zq$1 "and" `zq`\\back!,zq',
+  "#zq=~home;<a>&b/zq it's (zq)",
+  "zq-pässwörd'€😀-zq",
+  "zq\ttab\u001b'zq",
+  '-----BEGIN zq KEY-----\nMIIzqEvQ+BADA/Nzq\n  zq  two\tblanks\nzq=\n-----END zq KEY-----\n',
+  "zq-line-1\r\nzq'line-2\r\n",
+];
+
+const PRINTERS: readonly (readonly [shell: string, script: string])[] = [
+  ['bash', 'set -x; true --password "$KEY" "--key=$KEY"'],
+  ['bash', 'set -fx; true $KEY'],
+  ['bash', 'set -x; COPY=$KEY'],
+  ['bash', 'printf "%q\\n" "$KEY" "key=$KEY"'],
+  ['bash', 'echo "${KEY@Q}"'],
+  ['bash', 'declare -p KEY'],
+  ['bash', 'set -f; echo $KEY'],
+  ['sh', 'set -x; true "$KEY"'],
+  ['sh', 'export -p'],
+];
+
+function maskedText(text: string, value: string): string {
+  return masked(Buffer.from(text), [Buffer.from(value)]).toString();
+}
+
+function maskedByteByByte(output: Buffer, value: string): string {
+  const masker = new Masker([Buffer.from(value)]);
+  return Buffer.concat([...Array.from(output, (byte) => masker.push(Buffer.of(byte))), masker.end()]).toString();
+}
+
+describe('a secret is masked', () => {
+  test.each(PRINTERS)('when %s runs %s, however the output is cut', (shell, script) => {
+    for (const LC_ALL of ['C', 'C.UTF-8']) {
+      for (const KEY of VALUES) {
+        const env = { PATH: process.env.PATH, LC_ALL, KEY };
+        // With a socket as its standard input, bash would read the user's startup files.
+        const { stdout, stderr } = spawnSync(shell, ['-c', script], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+        const output = Buffer.concat([stdout, stderr]);
+        const shown = maskedByteByByte(output, KEY);
+        expect(shown).toContain(SECRET_MASK);
+        expect(shown).not.toContain('zq');
+        expect(masked(output, [Buffer.from(KEY)]).toString()).toBe(shown);
+      }
+    }
+  });
+
+  test.each(VALUES)('in JSON: %j', (value) => {
+    expect(maskedText(JSON.stringify({ key: value.trim() }), value)).toBe(`{"key":"${SECRET_MASK}"}`);
+  });
+
+  test('in JSON that escapes more than it must', () => {
+    const output = String.raw`"p\u00e4ss/<1>" "p\u00e4ss\/<1>" "päss/\u003c1\u003e"`;
+    expect(maskedText(output, 'päss/<1>')).toBe(`"${SECRET_MASK}" "${SECRET_MASK}" "${SECRET_MASK}"`);
+  });
+
+  test('line by line when it is indented, prefixed or printed in part', () => {
+    const value = 'first line\n  second line\r\nthird line';
+    expect(maskedText('key: |\n    first line\n      second line\n12:00 third line\n', value)).toBe(
+      `key: |\n    ${SECRET_MASK}\n      ${SECRET_MASK}\n12:00 ${SECRET_MASK}\n`,
+    );
+  });
+
+  test('with its short lines only where it appears whole', () => {
+    const value = '{\n"password": "hunter2",\n"on":\ntrue\n}';
+    expect(maskedText('{"on": true}', value)).toBe('{"on": true}');
+    expect(maskedText(value, value)).toBe(SECRET_MASK);
+  });
+
+  test('as it is, if it is binary or so large that not all of its forms are kept', () => {
+    const binary = Buffer.of(0xff, 0xfe, 0x0a, 0xfd, 0xfc);
+    const large = Buffer.from(Array.from({ length: 12_000 }, (_, line) => `it's "line" ${line} \\ $ é`).join('\n'));
+    const forms = secretForms([large, binary]);
+    expect(forms.reduce((sum, { length }) => sum + length, 0)).toBeLessThan(large.length + 2 ** 20 + 10);
+    expect(forms.slice(0, 2).map(({ length }) => length)).toEqual([large.length, binary.length]);
+    expect(masked(binary, [binary]).toString()).toBe(SECRET_MASK);
+  });
+});

@@ -1,0 +1,63 @@
+import { isUtf8 } from 'node:buffer';
+import { quotedForms } from './quoted-forms.js';
+
+/**
+ * The length below which a secret is not masked. A shorter text occurs in ordinary output by chance, and readers could
+ * guess the secret from where the masks appear.
+ */
+const MIN_VALUE_BYTES = 4;
+
+/** The length below which one line of a secret is not masked on its own. Such lines are mostly `}`, `true` or `done`. */
+const MIN_LINE_BYTES = 6;
+
+/**
+ * The most bytes of derived forms for one attempt, which bounds the time and memory for building the search. A private
+ * key needs about 15 KiB. Beyond the limit, quoted forms are left out first. The values themselves are always masked.
+ */
+const MAX_DERIVED_BYTES = 1024 * 1024;
+
+/**
+ * Returns the byte sequences to mask for these secrets: each value, each of its lines, and what shells and JSON make of
+ * them. Whitespace around a value or a line is not part of it, so an indented value is found too.
+ */
+export function secretForms(secrets: readonly Buffer[]): Buffer[] {
+  const values = secrets.map(trimmed).filter(({ length }) => length >= MIN_VALUE_BYTES);
+  const texts = values.filter((value) => isUtf8(value)).map((value) => value.toString());
+  const forms = [...values];
+  const seen = new Set(texts);
+  let freeBytes = MAX_DERIVED_BYTES;
+  for (const form of derivedForms(texts)) {
+    if (seen.has(form)) continue;
+    seen.add(form);
+    const bytes = Buffer.from(form);
+    if (bytes.length > freeBytes) break;
+    freeBytes -= bytes.length;
+    if (bytes.length >= MIN_VALUE_BYTES) forms.push(bytes);
+  }
+  return forms;
+}
+
+/** Yields the forms in which the texts may appear, the most likely ones first. */
+function* derivedForms(texts: readonly string[]): Generator<string> {
+  const plain = [...texts, ...texts.flatMap(linesOf)];
+  const pieces = new Set([...plain, ...plain.map(collapsed)]);
+  yield* pieces;
+  for (const piece of pieces) yield* quotedForms(piece);
+}
+
+function linesOf(text: string): string[] {
+  return text
+    .split(/[\r\n]+/)
+    .map((line) => line.trim())
+    .filter((line) => Buffer.byteLength(line) >= MIN_LINE_BYTES);
+}
+
+/** Returns the text as `echo $VALUE` prints it. */
+function collapsed(text: string): string {
+  return text.replaceAll(/[ \t\n]+/g, ' ');
+}
+
+function trimmed(value: Buffer): Buffer {
+  const isVisible = (byte: number) => byte > 0x20;
+  return value.subarray(Math.max(0, value.findIndex(isVisible)), value.findLastIndex(isVisible) + 1);
+}
