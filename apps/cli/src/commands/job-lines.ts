@@ -19,7 +19,7 @@ export function addLines(job: UsageCommand, session: CliSession): void {
         'each line and the size of each stream.',
     )
     .argument('<id>', 'id of the job')
-    .option('--search <text>', 'only lines that contain this text (case-insensitive)')
+    .option('--search <text>', 'only lines that contain this text (ignoring case and colour codes)')
     .option(
       '--limit <lines>',
       `number of lines to print from the position onward (default ${DEFAULT_LINES})`,

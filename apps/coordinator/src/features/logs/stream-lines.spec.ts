@@ -51,6 +51,16 @@ describe('the lines of a stream', () => {
     );
   });
 
+  it.each([
+    ['a colour', '\x1b[31mERROR\x1b[0m: disk full'],
+    ['colours inside a word', '\x1b[1;38;5;196mER\x1b[m\x1b[KROR\x1b(B\x1b[m: disk full'],
+    ['a link', '\x1b]8;;file:///log\x1b\\ERROR\x1b]8;;\x07: disk full'],
+  ])('are searched without %s, and returned unchanged', async (_, line) => {
+    const source = sourceOf(Buffer.from(`\x1b]0;cut off\n${line}\n\x1b[32mok\x07\n`));
+    expect((await paged(source, 0, false, 'error: disk')).map(({ text }) => text)).toEqual([line]);
+    expect(await paged(source, 0, false, '32m')).toEqual([]);
+  });
+
   it('are searched beyond the scan limit of one response', async () => {
     const source = sourceOf(Buffer.from(`An ERROR\r\n${`${'x'.repeat(999)}\n`.repeat(20_000)}error two`));
     for (const backwards of [false, true]) {

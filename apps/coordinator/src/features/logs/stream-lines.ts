@@ -110,14 +110,14 @@ export class StreamLines {
 /** Returns the lines that contain `search` and start at or after `from` and before `to`. */
 function linesIn(piece: Piece, from: number, to: number, search: string): Line[] {
   const { data, position: base, times } = piece;
-  if (search !== '' && !data.toString().toLowerCase().includes(search)) return [];
+  if (search !== '' && !contains(data.toString(), search)) return [];
   const lines: Line[] = [];
   let time = 0;
   for (let at = 0, end: number; at < data.length && base + at < to; at = end) {
     end = endOfLine(piece, at);
     if (base + at < from) continue;
     const text = data.toString('utf8', at, end).replace(/\r?\n$/, '');
-    if (!text.toLowerCase().includes(search)) continue;
+    if (search !== '' && !contains(text, search)) continue;
     while ((times[time + 1]?.position ?? Infinity) <= base + at) time += 1;
     lines.push({
       position: base + at,
@@ -128,6 +128,18 @@ function linesIn(piece: Piece, from: number, to: number, search: string): Line[]
     });
   }
   return lines;
+}
+
+/**
+ * Matches terminal escape sequences: colours and cursor movements, titles and links, and character sets. No match
+ * includes a line break, so several lines can be searched at once.
+ */
+// eslint-disable-next-line no-control-regex -- escape sequences start with a control character
+const ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|\([A-Z0-9])/g;
+
+/** Whether the text, as a terminal shows it, contains the lower-case `search`. */
+function contains(text: string, search: string): boolean {
+  return text.replace(ESCAPES, '').toLowerCase().includes(search);
 }
 
 function endOfLine({ data, position }: Piece, at: number): number {
