@@ -160,7 +160,13 @@ describe('an exported file', () => {
         .fields.map(({ name }) => name)
         .sort();
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, workflow: 0 };
-    const all = { JobSpec: job, ExecTask: EXEC, ExecLimits: LIMITS, HttpTask: HTTP, RetryPolicy: RETRY };
+    const all = {
+      JobSpec: job,
+      ExecTask: { ...EXEC, script: 0 },
+      ExecLimits: LIMITS,
+      HttpTask: HTTP,
+      RetryPolicy: RETRY,
+    };
     const others = {
       PlacementOptions: PLACEMENT,
       QueueSettings: SETTINGS,
@@ -181,6 +187,7 @@ describe('an exported file', () => {
     ['bytes that are no text', { handler: { handler: 'resize', payload: Buffer.from([0xff, 0, 0x80]) } }],
     ['a line for the shell', { exec: { command: 'sh', args: ['-c', 'a\n  b # c\n'] } }],
     ['a shell with more', { exec: { command: 'sh', args: ['-c', 'echo $1', 'sh', '027'] } }],
+    ['a script with all that it may have', { ...OPTIONS, exec: { ...EXEC, command: '', script: 'a\n  b\n' } }],
   ])('says %s', (_what, job) => {
     expect(readBack(job)).toEqual(job);
     expect([shownBack(job, toJson), shownBack(job, toYaml)]).toEqual([job, job]);
