@@ -6,7 +6,7 @@ schedules:
     cron: '@yearly'
     overlap: skip
     job:
-      exec: |
+      script: |
         echo + >> "$OUT/$SYNOD_SCHEDULE_ID"
         while [ ! -e "$OUT/stop" ]; do sleep 0.1; done
         echo - >> "$OUT/$SYNOD_SCHEDULE_ID"
@@ -21,7 +21,7 @@ schedules:
     cron: '@yearly'
     overlap: cancelOther
     job:
-      exec: |
+      script: |
         trap 'echo good-bye >> "$OUT/$SYNOD_SCHEDULE_ID"; exit 1' TERM
         echo + >> "$OUT/$SYNOD_SCHEDULE_ID"
         while [ ! -e "$OUT/stop" ]; do sleep 0.1; done

@@ -15,7 +15,7 @@ schedules:
       templated:
         needs: [print-date]
         # Prints the run's nominal date, and the date a week later.
-        exec: |
+        script: |
           seconds=$((SYNOD_NOMINAL_TIME_MS / 1000))
           date -u -d @$seconds +%F
           date -u -d @$((seconds + 7 * 86400)) +%F

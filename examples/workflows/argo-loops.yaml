@@ -4,7 +4,7 @@ jobs:
     forEach: [{ os: debian, tag: 12 }, { os: alpine, tag: 3 }]
     exec: echo "$SYNOD_ITEM"
   find:
-    exec: |
+    script: |
       echo '{"numbers": [2, 3, 4]}' > "$SYNOD_RESULT"
   square:
     forEach: find.numbers

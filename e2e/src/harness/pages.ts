@@ -16,6 +16,7 @@ export const FOLLOWED = {
     'docs/using/schedules.md',
     'docs/using/notifications.md',
     'docs/using/queues.md',
+    'docs/using/scripts.md',
     'docs/using/placement.md',
     'apps/cli/README.md',
     // Keep README.md last in this list, because its commands kill the cluster's leader.

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { runCli } from '../bootstrap.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
 import { FakeSchedules } from '../testing/fake-schedules.spec-support.js';
@@ -96,6 +97,15 @@ describe('edit', () => {
     const job = (changed as { readonly job?: object }).job ?? {};
     expect(same(before, specOf(), { job: 0, catchUp: 0, catchUpWindowMs: 0, ...changed })).toEqual([]);
     expect(same(before?.job, specOf()?.job, job)).toEqual([]);
+  });
+
+  it('replaces a command with --script, keeps the script through other edits, and replaces it again', async () => {
+    await run('edit', 'x', '--script', __filename, '--', 'eu');
+    await run('edit', 'x', '--env', 'A=3');
+    const script = readFileSync(__filename, 'utf8');
+    expect(specOf()?.job?.exec).toMatchObject({ command: '', script, args: ['eu'], env: { A: '3', B: '2' } });
+    await run('edit', 'x', '--', 'true');
+    expect(specOf()?.job?.exec).toMatchObject({ command: 'true', script: '', args: [], env: { A: '3', B: '2' } });
   });
 
   it('unsets several settings at once', async () => {

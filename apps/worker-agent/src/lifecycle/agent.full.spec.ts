@@ -50,6 +50,20 @@ describe('an agent and its coordinator', () => {
     expect(session.goodbye).toBe(true);
   });
 
+  test('scripts are offered and run, within --allow-commands', async () => {
+    const only = await startCoordinator();
+    const { agent, session } = await startUsable([only], ['--capacity=1', '--allow-commands=/bin/bash']);
+    expect(session.hello?.features).toEqual(['scripts']);
+    const script = '#!/bin/bash\n[[ -n $SYNOD_JOB_ID ]] && cat';
+    session.assign('plain', 1, '', { exec: { script: 'true' } });
+    session.assign('preloaded', 2, '', { exec: { script, env: { LD_PRELOAD: 'none.so' } } });
+    session.assign('allowed', 3, '', { exec: { script, stdin: Buffer.from('input') } });
+    expect((await only.ended('plain')).end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', exitCode: 126 });
+    expect((await only.ended('preloaded')).end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', exitCode: 126 });
+    expect((await only.ended('allowed')).end?.stdoutTail.toString()).toBe('input');
+    await stop(agent);
+  });
+
   test('an assignment that is repeated, or older than one that came, is ignored', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only]);

@@ -1,4 +1,5 @@
 import type { JobSpec, RetryPolicy, ScheduleSpec } from '@synod/jobs';
+import { featureLabels } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
@@ -323,6 +324,20 @@ describe('explanation of a job that does not run', () => {
     expect(message({ task: { kind: 'handler', handler: 'resize', payload: '' } })).toEqual([
       'no online worker has the handler resize',
     ]);
+  });
+
+  it('says that the workers are too old for a script, which starts once one is upgraded', () => {
+    const scene = new Scene();
+    const task = { kind: 'exec', command: '', args: [], env: {}, cwd: '', stdin: '', user: '', script: 'a' } as const;
+    const labels = featureLabels(['scripts']);
+    const jobId = scene.submitOne({ task, workerLabels: labels });
+    scene.settle();
+    expect(scene.explain(jobId)?.hindrances.map((it) => it.message)).toEqual([
+      'the online workers are too old to support scripts',
+    ]);
+    scene.open('w2', { labels });
+    scene.settle();
+    expect(scene.machine.job(jobId)?.attempts.map((it) => it.workerId)).toEqual(['w2']);
   });
 
   it('says how many are before it, by priority and age within its queue, and who holds a limit', () => {

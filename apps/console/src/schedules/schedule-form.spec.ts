@@ -1,0 +1,25 @@
+import type { ScheduleSpec } from '../api/types.js';
+import { formOf, specOf } from './schedule-form.js';
+
+const scheduleOf = (exec: object) => ({ job: { exec } }) as ScheduleSpec;
+
+/** Returns the task that the editor saves after `text` is typed over the task `exec`. */
+function saved(text: string, exec?: object): unknown {
+  const before = exec && scheduleOf(exec);
+  return (specOf({ ...formOf(before), task: text }, before) as ScheduleSpec).job?.exec;
+}
+
+describe('the editor of a schedule', () => {
+  it('saves one line as a shell command, and several lines or #! as a script', () => {
+    expect(saved('a')).toEqual({ command: 'sh', args: ['-c', 'a'] });
+    expect(saved('a\nb')).toMatchObject({ command: '', script: 'a\nb' });
+    expect(saved('#!/bin/bash\na', { command: 'sh', args: ['-c', 'a\nb'] })).toMatchObject({ command: '', args: [] });
+  });
+
+  it('keeps a script a script, and a shell command of several lines a shell command', () => {
+    const script = { command: '', script: 'a\nb', args: ['eu'] };
+    expect(formOf(scheduleOf(script)).task).toBe('a\nb');
+    expect(saved('c', script)).toEqual({ ...script, script: 'c' });
+    expect(saved('a\nc', { command: 'sh', args: ['-c', 'a\nb'] })).toEqual({ command: 'sh', args: ['-c', 'a\nc'] });
+  });
+});
