@@ -41,9 +41,10 @@ const readFields = messageReader<ExecTask>('ExecTask', {
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
   const task = readFields(wire, prefix, violations);
-  if (task.script === undefined) {
-    violations.text(prefix, 'command', task.command, { ...ANY_TEXT, required: true });
-  } else if (task.command !== '') {
+  const { command } = wire as { readonly command?: unknown };
+  if (task.script === undefined && (command ?? '') === '') {
+    violations.add(prefix, 'command', 'is missing: give a command or a script');
+  } else if (task.script !== undefined && task.command !== '') {
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
   }
   checkEnvironment(task, prefix, violations);

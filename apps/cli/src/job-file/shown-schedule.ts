@@ -41,12 +41,16 @@ function asShown<Message>(message: string, value: unknown, place: FilePlace): Me
     fields.map(({ name }) => name),
     place,
   );
-  const given = fields.filter(
-    ({ name }) => value[name] !== undefined && value[name] !== '' && !(name === 'items' && isEmptyList(value[name])),
-  );
+  const given = fields.filter(({ name }) => isGiven(name, value[name]));
   return Object.fromEntries(
     given.map((field) => [field.name, fieldOf(field, value[field.name], place.at(field.name))]),
   ) as Message;
+}
+
+function isGiven(name: string, value: unknown): boolean {
+  // A task always has a command, which is empty if the task is a script.
+  if (value === '') return name === 'command';
+  return value !== undefined && !(name === 'items' && isEmptyList(value));
 }
 
 function isEmptyList(value: unknown): boolean {
