@@ -76,10 +76,16 @@ export function createFeatures(
 
   const taskStore = taskStoreFeature(kernel, options.taskStore);
   const workflows = workflowsFeature(kernel, { findJob: taskStore.exports.findJob });
-  const { findJob } = workflows.exports;
+  const { findJob, readChildren } = workflows.exports;
   const events = eventsFeature(kernel, { findJob });
   const workers = workersFeature(kernel, { propose });
-  const logs = logsFeature(kernel, { findJob, workers: workers.exports, transport, archive: options.logArchive });
+  const logs = logsFeature(kernel, {
+    findJob,
+    readChildren,
+    workers: workers.exports,
+    transport,
+    archive: options.logArchive,
+  });
   const placement = placementFeature(kernel, { workers: workers.exports });
   const jobs = jobsFeature(kernel, {
     propose,
@@ -95,6 +101,8 @@ export function createFeatures(
   const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
   const notifications = notificationsFeature(kernel, {
     propose,
+    findJob,
+    readChildren,
     smtp: notify?.smtp,
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
     makesPlainBackups: backupPlan?.passphrase === '',

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { rpcError } from '@synod/rpc';
+import { failedPrecondition, rpcError } from '@synod/rpc';
 import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
 import type { UnavailableNotice } from './calls.js';
 import { SynodClient } from './client.js';
@@ -351,6 +351,37 @@ describe('logs', () => {
       { attempt: 0, stdoutPosition: '0' },
       { attempt: 1, stdoutPosition: '4' },
     ]);
+  });
+
+  it('of child jobs go on at the last cursor when their coordinator is killed', async () => {
+    const asked: string[] = [];
+    const halfway = new Signal<FakeCoordinator>();
+    const started = await coordinators(2, {
+      getJob: (jobId) => wireJob(jobId, 'JOB_STATE_SUCCEEDED'),
+      logs({ cursor }, stream: Writer<object>, from) {
+        const part = asked.push(cursor) === 1 ? 'extract' : 'load';
+        stream.write({ attempt: 1, stream: 'LOG_STREAM_STDOUT', data: OUTPUT, part, cursor: `after-${part}` });
+        if (asked.length === 1) halfway.resolve(from);
+        else stream.end();
+      },
+    });
+    const parts: (string | undefined)[] = [];
+    for await (const { part } of clientOf(started.map((fake) => fake.address)).logs('j1', { follow: true }))
+      if (parts.push(part) === 1) await (await halfway.happened).kill();
+    expect(parts).toEqual(['extract', 'load']);
+    expect(asked).toEqual(['', 'after-extract']);
+  });
+
+  it('are read from a coordinator that is too old to serve the output of child jobs', async () => {
+    const [fake] = await coordinators(1, {
+      getJob: (jobId) => wireJob(jobId, 'JOB_STATE_SUCCEEDED', { attempts: [{ attempt: 1 }] }),
+      logs({ children }, stream) {
+        if (children) throw failedPrecondition('FEATURE_LEVEL_TOO_LOW', 'This coordinator is too old.');
+        stream.write({ attempt: 1, stream: 'LOG_STREAM_STDOUT', data: OUTPUT });
+        stream.end();
+      },
+    });
+    expect(await read(clientOf([fake?.address ?? '']))).toMatchObject([{ data: OUTPUT }]);
   });
 
   it('follow into the next attempt after an interruption', async () => {

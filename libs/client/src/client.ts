@@ -365,13 +365,17 @@ export class SynodClient {
 
   /**
    * Streams a job's output: the stdout and stderr of a command, or the log of a handler function. No byte is delivered
-   * twice, even after a switch to another coordinator.
+   * twice, even after a switch to another coordinator. For a workflow or an array, streams the output of its child jobs,
+   * and each chunk names its child in `part`.
    */
   logs(jobId: string, options: LogOptions = {}): AsyncIterableIterator<LogChunk> {
     return readLogs(this.calls, jobId, options);
   }
 
-  /** Returns a range of lines from a job's output, and the output's size. */
+  /**
+   * Returns a range of lines from a job's output, and the output's size. For a workflow or an array, returns the lines of
+   * its child jobs, and each line names its child in `part`.
+   */
   lines(jobId: string, query: LinesQuery = {}, options: CallOptions = {}): Promise<JobLines> {
     return getLines(this.calls, jobId, query, options);
   }
@@ -381,7 +385,7 @@ export class SynodClient {
    * `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout.
    */
   progress(jobId: string, { signal, quietBytes }: ProgressOptions = {}): AsyncIterableIterator<JobProgress> {
-    return readProgress(this.logs(jobId, { follow: true, ...(signal && { signal }) }), quietBytes);
+    return readProgress(this.logs(jobId, { follow: true, children: false, ...(signal && { signal }) }), quietBytes);
   }
 
   /**

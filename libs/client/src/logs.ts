@@ -1,4 +1,4 @@
-import type { WireGetJobLogsResponse } from '@synod/wire';
+import { readGetJobLogsResponse, type WireGetJobLogsResponse } from '@synod/wire';
 import type { Calls } from './calls.js';
 import { abortedError } from './errors.js';
 import { toClientError } from './faults.js';
@@ -25,6 +25,7 @@ export async function* readLogs(
   options: LogOptions,
 ): AsyncGenerator<LogChunk, void, undefined> {
   const { follow = false, lossless = false, signal } = options;
+  let { children = true, cursor = '' } = options;
   const outage = calls.outage(follow ? Infinity : calls.deadlineMs);
   const reached = new ReachedOutput(options.attempt ?? options.fromAttempt ?? 0, options.positions);
   let incompleteSinceMs: number | undefined;
@@ -37,13 +38,15 @@ export async function* readLogs(
     if (signal?.aborted) throw abortedError(signal);
     const coordinator = calls.channels.current();
     try {
-      const request = { jobId, follow, lossless, whole: true, ...reached.request() };
+      const request = { jobId, follow, lossless, whole: true, children, cursor, ...reached.request() };
       const stream = calls.channels.jobLogs(coordinator, request);
       for await (const response of readStream<WireGetJobLogsResponse>(stream, signal)) {
         calls.answered();
         outage.reset();
-        const chunk = reached.take(response);
+        // The coordinator tracks the positions of child jobs itself, in the cursor.
+        const chunk = response.part === undefined ? reached.take(response) : readGetJobLogsResponse(response);
         if (chunk === undefined) continue;
+        cursor = chunk.cursor ?? cursor;
         incompleteSinceMs = undefined;
         yield chunk;
       }
@@ -57,6 +60,11 @@ export async function* readLogs(
       await outage.pause(signal);
     } catch (error) {
       const fault = toClientError(error);
+      // A coordinator of version 0.2 refuses to be asked for child jobs, but still serves the job's own output.
+      if (fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' && children && cursor === '') {
+        children = false;
+        continue;
+      }
       // "Not found" may only mean that this coordinator is behind and hasn't seen the new job yet. `getJob` always
       // reads up-to-date state, so it throws only if the job really doesn't exist.
       if (fault.code === 'notFound') await getJob(calls, jobId, { signal });

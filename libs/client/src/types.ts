@@ -84,6 +84,10 @@ export interface LogOptions {
   readonly lossless?: boolean;
   /** The number of bytes to skip in each stream of the first attempt that is read. Use it to resume an earlier read. */
   readonly positions?: { readonly stdout?: number; readonly stderr?: number };
+  /** Resumes reading the output of a workflow or an array after the chunk that had this cursor. */
+  readonly cursor?: string;
+  /** If false, a workflow or an array yields nothing instead of the output of its child jobs. */
+  readonly children?: boolean;
   readonly signal?: AbortSignal;
 }
 

@@ -3,7 +3,7 @@ import type { WireGetJobLinesRequest } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import { FILTER_VALUE_RULE } from './job-filter.js';
 import { enumValue } from './reader.js';
-import { JOB_ID_RULE } from './rules.js';
+import { JOB_ID_RULE, OUTPUT_CURSOR_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
 export type StreamName = keyof typeof ENUM_NAMES.LogStream;
@@ -16,6 +16,10 @@ export interface LinesQuery {
   readonly stream: StreamName | undefined;
   /** The position in each stream to read from. Infinity means the end of the stream. */
   readonly place: Readonly<Record<StreamName, number>>;
+  /** True if the request gave a position, even 0. */
+  readonly hasPosition: boolean;
+  /** Where to read in the output of a workflow or an array. Empty for its start, or its end when reading backwards. */
+  readonly cursor: string;
   readonly backwards: boolean;
   readonly count: number;
   /** The text to search for, in lower case. An empty string matches all lines. */
@@ -43,6 +47,8 @@ export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {
       stdout: position('stdout_position', request.stdoutPosition),
       stderr: position('stderr_position', request.stderrPosition),
     },
+    hasPosition: (request.stdoutPosition ?? request.stderrPosition) !== undefined,
+    cursor: violations.text('', 'cursor', request.cursor, OUTPUT_CURSOR_RULE),
     backwards: tail > 0,
     count: tail || limit || DEFAULT_LINES,
     search: violations.text('', 'search', request.search, FILTER_VALUE_RULE).toLowerCase(),

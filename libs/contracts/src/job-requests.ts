@@ -34,7 +34,7 @@ import {
 } from '@synod/wire';
 import { SUBMIT_MAX_BYTES } from './limits.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
-import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
+import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, OUTPUT_CURSOR_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
 // The functions in this file validate JobService requests and convert them to commands and queries. For an invalid
@@ -382,6 +382,8 @@ export interface JobLogsQuery {
   readonly lossless: boolean;
   /** If true, the caller needs only the last part of stdout and stderr, so earlier output may be left out. */
   readonly endsOnly?: boolean;
+  /** Where to resume in the output of a workflow or an array. */
+  readonly cursor?: string;
 }
 
 export function jobLogsFromWire(request: WireGetJobLogsRequest): JobLogsQuery {
@@ -393,7 +395,13 @@ export function jobLogsFromWire(request: WireGetJobLogsRequest): JobLogsQuery {
   const stderrPosition = violations.unsigned('', 'stderr_position', request.stderrPosition);
   const whole = violations.flag('', 'whole', request.whole);
   const lossless = violations.flag('', 'lossless', request.lossless);
+  const cursor = violations.text('', 'cursor', request.cursor, OUTPUT_CURSOR_RULE);
   violations.throwIfAny();
-  const positions = { stdoutPosition, stderrPosition, ...(request.endsOnly ? { endsOnly: true } : {}) };
+  const positions = {
+    stdoutPosition,
+    stderrPosition,
+    ...(request.endsOnly ? { endsOnly: true } : {}),
+    ...(cursor === '' ? {} : { cursor }),
+  };
   return { jobId, attempt: attempt === 0 ? undefined : attempt, follow, ...positions, whole, lossless };
 }

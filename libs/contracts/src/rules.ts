@@ -60,6 +60,8 @@ export const ADDRESS_RULE: TextRule = {
   form: 'host:port',
 };
 export const REASON_RULE: TextRule = { maxCharacters: MESSAGE_MAX_CHARACTERS };
+/** A cursor in the output of a workflow or an array. It grows with the gaps between the children that were read. */
+export const OUTPUT_CURSOR_RULE: TextRule = { maxCharacters: 256 * 1024 };
 export const USER_RULE: TextRule = {
   maxCharacters: USER_MAX_CHARACTERS,
   pattern: /^[^\s:/]+$/,

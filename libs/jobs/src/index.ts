@@ -192,6 +192,7 @@ export { comparisonsOf, parseResultPath } from './features/workflows/conditions.
 export { MAX_CONDITION_CHARACTERS, parseCondition } from './features/workflows/parse-condition.js';
 export type { PartInput } from './features/workflows/child-input.js';
 export { arrayTaskSpec, stepSpec } from './features/workflows/child-specs.js';
+export { describeFailedJob } from './features/notifications/alerts.js';
 export { hasEnded, ChildStates } from './features/workflows/child-states.js';
 export type { PartState } from './features/workflows/child-states.js';
 export { haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';

@@ -1,4 +1,5 @@
 export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
+export { withChildName } from './child-output.js';
 export { inheritedEnvironment } from './environment.js';
 export type { Environment } from './environment.js';
 export { loadWire, services, statusMessages } from './load.js';

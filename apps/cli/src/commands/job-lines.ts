@@ -1,6 +1,6 @@
-import type { JobLines, LinesQuery } from '@synod/client';
+import type { JobLines, LinesQuery, LogLine } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { LINES_MAX } from '@synod/wire';
+import { LINES_MAX, withChildName } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
 
@@ -16,7 +16,8 @@ export function addLines(job: UsageCommand, session: CliSession): void {
     .summary("search a job's output, or print a range of lines")
     .description(
       'Prints lines from a long output without downloading all of it. --output json adds the byte position of ' +
-        'each line and the size of each stream.',
+        'each line and the size of each stream. For a workflow or an array, prints the lines of its child jobs, ' +
+        'each after the name of its child.',
     )
     .argument('<id>', 'id of the job')
     .option('--search <text>', 'only lines that contain this text (ignoring case and colour codes)')
@@ -33,22 +34,29 @@ export function addLines(job: UsageCommand, session: CliSession): void {
       'byte position in stdout (default: the start, or the end with --tail)',
       checked('--stdout-position', bytes),
     )
-    .option('--stderr-position <bytes>', 'byte position in stderr (same default)', checked('--stderr-position', bytes));
+    .option('--stderr-position <bytes>', 'byte position in stderr (same default)', checked('--stderr-position', bytes))
+    .option('--cursor <cursor>', 'position in the output of a workflow or an array (same default)');
   withExamples(command, [
     ['synod job lines ID --search error --tail 5', 'print the last five lines that contain "error"'],
   ]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
-    await session.show(found, ({ lines }) =>
-      lines.map(({ text, partial }) => (partial && flags.search === undefined ? text : `${text}\n`)).join(''),
-    );
-    const { more, stdout, stderr } = found;
-    if (stdout.truncated || stderr.truncated) session.note('older output is no longer kept');
-    if (more && flags.tail === undefined && !session.structured)
-      session.note(
-        `of ${stdout.sizeBytes + stderr.sizeBytes} bytes; go on with --stdout-position ${stdout.to} --stderr-position ${stderr.to}`,
-      );
+    await session.show(found, ({ lines }) => lines.map((line) => lineText(line, flags)).join(''));
+    const { more, stdout, stderr, toCursor } = found;
+    if (stdout.truncated || stderr.truncated)
+      session.note(toCursor === undefined ? 'older output is no longer kept' : 'some output of child jobs is missing');
+    if (more && flags.tail === undefined && !session.structured) session.note(continuationText(found));
   });
+}
+
+function lineText({ text, partial, part }: LogLine, { search }: LinesQuery): string {
+  if (part !== undefined) return withChildName(part, Buffer.from(`${text}\n`)).toString();
+  return partial && search === undefined ? text : `${text}\n`;
+}
+
+function continuationText({ stdout, stderr, toCursor }: JobLines): string {
+  if (toCursor !== undefined) return `go on with --cursor ${toCursor}`;
+  return `of ${stdout.sizeBytes + stderr.sizeBytes} bytes; go on with --stdout-position ${stdout.to} --stderr-position ${stderr.to}`;
 }
 
 /**
@@ -61,9 +69,16 @@ async function gather({ client }: CliSession, jobId: string, query: LinesQuery):
   let found = await client.lines(jobId, query);
   while (found.more && found.lines.length < wanted) {
     const edge = backwards ? 'from' : 'to';
-    const place = { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] };
+    const cursor = backwards ? found.fromCursor : found.toCursor;
+    const place =
+      cursor === undefined
+        ? { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] }
+        : { cursor };
     // A page of output may end in the middle of a line. Drop that partial line, because the next page returns it again.
-    const settled = backwards ? found.lines : found.lines.filter((line) => line.position < found[line.stream].to);
+    const settled =
+      backwards || cursor !== undefined
+        ? found.lines
+        : found.lines.filter((line) => line.position < found[line.stream].to);
     const next = await client.lines(jobId, {
       ...query,
       ...place,
@@ -76,6 +91,7 @@ async function gather({ client }: CliSession, jobId: string, query: LinesQuery):
     });
     found = {
       ...next,
+      ...(cursor !== undefined && (backwards ? { toCursor: found.toCursor } : { fromCursor: found.fromCursor })),
       lines: backwards ? [...next.lines, ...settled] : [...settled, ...next.lines],
       stdout: span('stdout'),
       stderr: span('stderr'),

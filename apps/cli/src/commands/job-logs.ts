@@ -1,5 +1,6 @@
 import type { LogChunk, LogStreamName } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
+import { withChildName } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
 import { lastLines } from '../output/last-lines.js';
@@ -19,6 +20,7 @@ export interface LogsFlags {
   readonly timestamps?: boolean;
   readonly stdoutPosition?: number;
   readonly stderrPosition?: number;
+  readonly cursor?: string;
 }
 
 export function addLogs(job: UsageCommand, session: CliSession): void {
@@ -30,7 +32,9 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
         'With --output json, prints one object per line: ' +
         '{"attempt","stream","position","data","truncated","times"}, with data in base64. To resume, pass position ' +
         'plus the length of data to --stdout-position or --stderr-position. Workers keep only the end of a long ' +
-        'output; a line on stderr reports what was dropped.',
+        'output; a line on stderr reports what was dropped. For a workflow or an array, prints the output of its ' +
+        'child jobs, each line after the name of its child. Its objects also have "part", which is that name, and ' +
+        '"cursor", which --cursor takes to resume.',
     )
     .argument('<id>', 'id of the job')
     .option('--follow', 'stream new output, across attempts, until the job finishes')
@@ -40,7 +44,8 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .option('--stderr', 'only stderr')
     .option('--timestamps', 'prefix each line with the time at which the worker received it')
     .option('--stdout-position <bytes>', 'skip this many bytes of stdout', checked('--stdout-position', bytes))
-    .option('--stderr-position <bytes>', 'skip this many bytes of stderr', checked('--stderr-position', bytes));
+    .option('--stderr-position <bytes>', 'skip this many bytes of stderr', checked('--stderr-position', bytes))
+    .option('--cursor <cursor>', 'resume the output of a workflow or an array after this cursor');
   withExamples(command, [
     ['synod job logs ID --follow --timestamps', 'follow the output, with timestamps'],
     ['synod job logs ID --tail 20 --follow', 'print the last 20 lines, then follow'],
@@ -63,20 +68,13 @@ export async function printLogs(
     follow: flags.follow === true,
     positions: { stdout: flags.stdoutPosition ?? 0, stderr: flags.stderrPosition ?? 0 },
     ...(flags.attempt === undefined ? {} : { attempt: flags.attempt }),
+    ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),
   };
   const { client } = session;
   const output =
     flags.tail === undefined ? client.logs(jobId, options) : lastLines(client, jobId, options, flags.tail, wanted);
-  let isEmpty = true;
-  for await (const chunk of output) {
-    isEmpty = false;
-    if (wanted(chunk.stream)) await printChunk(session, chunk, stamper, about);
-  }
-  const parts = isEmpty ? (await client.get(jobId)).parts : undefined;
-  if (parts !== undefined)
-    session.note(
-      `each step or array task has its own output, such as: synod job logs ${jobId}.${parts.steps[0]?.name ?? 0}`,
-    );
+  for await (const chunk of output)
+    if (wanted(chunk.stream) || isMissingChild(chunk)) await printChunk(session, chunk, stamper, about);
 }
 
 async function printChunk(
@@ -86,12 +84,25 @@ async function printChunk(
   about: object,
 ): Promise<void> {
   if (session.structured) {
-    const { attempt: number, stream, position, data, truncated, times } = chunk;
-    return session.print(session.item({ ...about, attempt: number, stream, position, data, truncated, times }));
+    const { attempt: number, stream, position, data, truncated, times, part, cursor } = chunk;
+    const child = part === undefined ? {} : { part, cursor };
+    return session.print(
+      session.item({ ...about, attempt: number, stream, position, data, truncated, times, ...child }),
+    );
   }
   if (chunk.truncated) session.note(goneText(chunk));
   const data = stamper === undefined ? chunk.data : stamper.stamp(chunk);
-  await writeOut(chunk.stream === 'stdout' ? session.io.stdout : session.io.stderr, data);
+  await writeOut(chunk.stream === 'stdout' ? session.io.stdout : session.io.stderr, bytesToPrint({ ...chunk, data }));
+}
+
+/** Returns a chunk's bytes. Lines from a workflow step or an array task get the name of that child job. */
+export function bytesToPrint({ part, data }: LogChunk): Uint8Array {
+  return part === undefined ? data : withChildName(part, data);
+}
+
+/** True if the chunk only reports that the rest of a child job's output can't be read. That concerns both streams. */
+function isMissingChild({ part, truncated, data }: LogChunk): boolean {
+  return part !== undefined && truncated && data.length === 0;
 }
 
 /**
@@ -99,8 +110,11 @@ async function printChunk(
  * are missing. That number is unknown if the chunk's position is 0. Such a chunk is the short excerpt from the end of
  * the output that is saved in the job's record.
  */
-export function goneText({ position, stream }: LogChunk): string {
+export function goneText(chunk: LogChunk): string {
+  const { position, stream, part } = chunk;
+  const child = part === undefined ? '' : `[${part}] `;
+  if (isMissingChild(chunk)) return `${child}some output is missing`;
   return position === 0
-    ? `only the last part of ${stream} is left`
-    : `output before byte ${position} of ${stream} is no longer kept`;
+    ? `${child}only the last part of ${stream} is left`
+    : `${child}output before byte ${position} of ${stream} is no longer kept`;
 }

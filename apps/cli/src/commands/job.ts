@@ -3,8 +3,9 @@ import { formatDuration, option, type UsageCommand } from '@synod/config';
 import { TIMEOUT_MAX_MS } from '@synod/wire';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
-import { jobText } from '../output/job-text.js';
+import { failedChildText, jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
+import { failedChildOf } from '../waiting/failed-child.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
@@ -35,10 +36,12 @@ function addShow(job: UsageCommand, session: CliSession): void {
     watching(session, flags, async () => {
       const found = await session.client.get(jobId);
       const changes = await changesText(session, 'job', found.jobId);
+      const child = session.structured ? undefined : await failedChildOf(session.client, found);
+      const failure = child === undefined ? '' : failedChildText(child.name, child.job, session.paint);
       const progress = await latestProgress(session.client, found);
       await session.show(
         { ...found, ...(progress && { progress }) },
-        (shown) => jobText(shown, session.paint, shown.progress) + changes,
+        (shown) => jobText(shown, session.paint, shown.progress) + failure + changes,
       );
     }),
   );
@@ -97,7 +100,7 @@ function addWait(job: UsageCommand, session: CliSession): void {
   command.action(async (jobId: string, flags: { readonly timeout?: number }) => {
     const found = await waited(session, jobId, flags.timeout);
     await session.show(found, () => `${found.state}\n`);
-    session.exitStatus = reportOutcomeAndTail(session, found);
+    session.exitStatus = await reportOutcomeAndTail(session, found);
   });
 }
 

@@ -15,7 +15,7 @@ import type { CliSession } from '../session/session.js';
 import { IdleTimeout } from '../waiting/idle-timeout.js';
 import { reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
-import { goneText } from './job-logs.js';
+import { bytesToPrint, goneText } from './job-logs.js';
 
 /**
  * After the job has finished, the CLI stops waiting for the remaining output if none arrives for this long. The value
@@ -82,8 +82,6 @@ class JobRun {
     try {
       const { jobId } = await client.submit(spec, { signal: this.leaving.signal, ...key });
       this.jobId = jobId;
-      if (spec.array !== undefined || spec.broadcast)
-        this.session.note(`each array task has its own output: synod job logs ${jobId}.0`);
       if (this.interrupts > 0) this.cancel();
       return await this.follow();
     } catch (error) {
@@ -145,11 +143,12 @@ class JobRun {
       for await (const chunk of client.logs(this.jobId, { follow: true, lossless: true, signal })) {
         if (this.lossStatus !== undefined) return;
         this.hasOutput = true;
-        if (chunk.attempt !== attempt) this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
+        if (chunk.attempt !== attempt && chunk.part === undefined)
+          this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
         attempt = chunk.attempt;
         if (chunk.truncated) this.reportMissing(goneText(chunk));
         await idleTimeout.during(
-          writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, chunk.data),
+          writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, bytesToPrint(chunk)),
         );
       }
     } catch (error) {

@@ -43,18 +43,24 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
   });
 }
 
-/** Returns the schedule's latest jobs, newest first. Jobs without attempts are skipped, because they have no output. */
+/** Returns the schedule's latest jobs, newest first. Jobs that have not started are skipped, because they have no output. */
 async function newestRuns(session: CliSession, schedule: string, atMost: number): Promise<Job[]> {
   const runs: Job[] = [];
   for await (const job of session.client.list({ schedule, view: 'summary', pageSize: atMost })) {
-    if (job.attempts.length > 0) runs.push(job);
+    if (hasStarted(job)) runs.push(job);
     if (runs.length >= atMost) break;
   }
   return runs;
 }
 
-function runText({ jobId, nominalMs, state, attempts }: Job): string {
+function hasStarted({ attempts, parts, state }: Job): boolean {
+  if (parts === undefined) return attempts.length > 0;
+  return state !== 'waiting' && state !== 'expired';
+}
+
+function runText({ jobId, nominalMs, state, attempts, parts }: Job): string {
   const exitCode = attempts.at(-1)?.exitCode;
   const exit = exitCode === undefined ? '' : `, exit ${exitCode}`;
-  return `job ${jobId}, for ${localTime(nominalMs)}: ${state}${exit}`;
+  const failure = parts?.failure ? `, ${parts.failure}` : '';
+  return `job ${jobId}, for ${localTime(nominalMs)}: ${state}${exit}${failure}`;
 }

@@ -123,13 +123,16 @@ export async function placed<Result>(asked: Promise<Result>, placeOf: (field: st
 async function waitForAll(session: CliSession, jobIds: readonly string[]): Promise<number> {
   const statuses = new Map<string, number>();
   let failures = 0;
+  let quoted = 0;
   const rest = [...jobIds];
   const bar = session.progress(jobIds.length, 'jobs have ended');
   bar.update(0);
   const waitOneByOne = async () => {
     for (let jobId = rest.shift(); jobId !== undefined; jobId = rest.shift()) {
       const job = await session.client.wait(jobId);
-      const status = failures < MOST_QUOTED ? reportOutcomeAndTail(session, job) : reportOutcome(session, job);
+      const isQuoted = job.state === 'failed' && quoted < MOST_QUOTED;
+      if (isQuoted) quoted += 1;
+      const status = isQuoted ? await reportOutcomeAndTail(session, job) : reportOutcome(session, job);
       statuses.set(jobId, status);
       if (status !== 0) failures += 1;
       bar.update(statuses.size, failures === 0 ? '' : `${failures} unsuccessful`);

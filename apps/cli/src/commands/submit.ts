@@ -124,5 +124,5 @@ async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags)
   const { jobId } = await session.client.submit(spec, keyOptions(flags));
   await session.show({ jobId }, () => `${jobId}\n`);
   if (flags.wait !== true) return;
-  session.exitStatus = reportOutcomeAndTail(session, await jobEnd(session, jobId, session.client.wait(jobId)));
+  session.exitStatus = await reportOutcomeAndTail(session, await jobEnd(session, jobId, session.client.wait(jobId)));
 }

@@ -4,7 +4,7 @@ import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
-import { failureTail } from './failure-tail.js';
+import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { dataLines } from './job-data-text.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
@@ -79,7 +79,11 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark): string
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
   lines.push(...dataLines(job, progress));
   const text = lines.map(fieldText).join('');
-  return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + failureTailText(job);
+  return (
+    text +
+    job.attempts.map((attempt) => attemptText(attempt, paint)).join('') +
+    tailText(failureTail(job.attempts.at(-1)))
+  );
 }
 
 const NAME_WIDTH = 12;
@@ -89,9 +93,13 @@ function fieldText([name, value]: readonly [string, string]): string {
   return `${`${name}: `.padEnd(NAME_WIDTH)}${value.replaceAll('\n', `\n${' '.repeat(NAME_WIDTH)}`)}\n`;
 }
 
-/** Formats the tail of the last attempt's output, if that attempt failed. */
-function failureTailText({ attempts }: Job): string {
-  const words = failureTail(attempts.at(-1));
+/** Formats the last attempt of the child job that explains the failure of a workflow or an array. */
+export function failedChildText(name: string, { attempts }: Job, paint: Paint): string {
+  const attempt = attempts.at(-1);
+  return attempt === undefined ? '' : `${name}, ${attemptText(attempt, paint)}${tailText(outputTail(attempt))}`;
+}
+
+function tailText(words: OutputTail | undefined): string {
   return words === undefined
     ? ''
     : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${printable(line)}\n`).join('')}`;

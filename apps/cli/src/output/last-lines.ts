@@ -17,7 +17,8 @@ export async function* lastLines(
   let reached = options;
   for await (const chunk of client.logs(jobId, { ...options, follow: false })) {
     const positions = { ...reached.positions, [chunk.stream]: chunk.position + chunk.data.length };
-    reached = { ...options, fromAttempt: chunk.attempt, positions };
+    const { cursor, attempt: fromAttempt } = chunk;
+    reached = cursor === undefined ? { ...options, fromAttempt, positions } : { ...options, cursor };
     if (wanted(chunk.stream)) kept.add(chunk);
   }
   yield* kept.take();
@@ -46,7 +47,8 @@ export class LastLines {
   }
 
   *take(): Generator<LogChunk, void, undefined> {
-    const isLastOpen = this.chunks.findLast(({ data }) => data.length > 0)?.data.at(-1) !== NEWLINE;
+    const last = this.chunks.findLast(({ data }) => data.length > 0);
+    const isLastOpen = last?.part === undefined && last?.data.at(-1) !== NEWLINE;
     let tooMany = Math.max(0, this.ends + (isLastOpen ? 1 : 0) - this.count);
     for (const chunk of this.chunks) {
       const from = offsetAfterLines(chunk.data, tooMany);
@@ -58,8 +60,9 @@ export class LastLines {
   }
 }
 
-function endsIn({ data }: LogChunk): number {
-  let count = 0;
+/** Counts the line ends in a chunk. A chunk of a child job is always printed with a line end. */
+function endsIn({ data, part }: LogChunk): number {
+  let count = part !== undefined && data.length > 0 && data.at(-1) !== NEWLINE ? 1 : 0;
   for (let at = data.indexOf(NEWLINE); at !== -1; at = data.indexOf(NEWLINE, at + 1)) count += 1;
   return count;
 }

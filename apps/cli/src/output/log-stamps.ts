@@ -12,7 +12,8 @@ export class LogStamper {
   private attempt = 0;
 
   stamp(chunk: LogChunk): Buffer {
-    if (chunk.attempt !== this.attempt) {
+    // Each chunk of a child job is printed on lines of its own.
+    if (chunk.attempt !== this.attempt || chunk.part !== undefined) {
       this.attempt = chunk.attempt;
       this.inLine.stdout = this.inLine.stderr = false;
     }

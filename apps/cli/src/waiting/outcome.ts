@@ -2,8 +2,9 @@ import { constants } from 'node:os';
 import type { Job } from '@synod/client';
 import { EXIT } from '../errors/failure.js';
 import { stepWarnings } from '../output/child-jobs-text.js';
-import { failureTail } from '../output/failure-tail.js';
+import { failureTail, outputTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
+import { failedChildOf } from './failed-child.js';
 
 /**
  * How a finished job is reported: an exit status, and a line for stderr if the status alone doesn't explain the result.
@@ -23,9 +24,10 @@ function outcomeOf(job: Job): JobOutcome {
   if (job.state === 'succeeded') return { status: EXIT.ok, line: undefined };
   if (job.skipped) return { status: EXIT.ok, line: `job ${job.jobId} was skipped: ${job.cancelReason}` };
   if (job.state === 'failed' && job.parts !== undefined) {
+    const filter = job.parts.failed > 0 ? ' --state failed' : '';
     return {
       status: EXIT.failure,
-      line: `job ${job.jobId} has failed: ${job.parts.failure}; see: synod jobs --parent ${job.jobId} --state failed`,
+      line: `job ${job.jobId} has failed: ${job.parts.failure}; see: synod jobs --parent ${job.jobId}${filter}`,
     };
   }
   if (job.state === 'failed' && job.parent !== undefined && !job.cancelRequested && job.cancelReason !== '') {
@@ -64,14 +66,25 @@ export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, misse
 
 /**
  * Like {@link reportOutcome}, for a user who hasn't seen the job's output: also prints the tail of a failed job's
- * output.
+ * output. For a workflow or an array, that is the output of the child job that explains the failure.
  */
-export function reportOutcomeAndTail(session: Pick<CliSession, 'note' | 'quote' | 'structured'>, job: Job): number {
+export async function reportOutcomeAndTail(
+  session: Pick<CliSession, 'client' | 'note' | 'quote' | 'structured'>,
+  job: Job,
+): Promise<number> {
+  const child = session.structured ? undefined : await failedChildOf(session.client, job);
   const status = reportOutcome(session, job);
   const words = session.structured || job.state !== 'failed' ? undefined : failureTail(job.attempts.at(-1));
   if (words !== undefined) {
     session.note(`job ${job.jobId} has failed; the end of its ${words.stream}:`);
     session.quote(words.lines);
+  }
+  const attempt = child?.job.attempts.at(-1);
+  const tail = attempt && outputTail(attempt);
+  if (child !== undefined && tail !== undefined) {
+    const how = child.job.state === 'failed' ? 'has failed' : 'was stopped';
+    session.note(`job ${child.name} ${how}; the end of its ${tail.stream}:`);
+    session.quote(tail.lines);
   }
   return status;
 }

@@ -48,6 +48,7 @@ function Details({ job }: { job: Job }) {
           {(state === 'waiting' || state === 'ready' || parts?.pendingReason) && <WhyItWaits jobId={jobId} />}
           {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
           {parts && <ChildJobList parent={jobId} />}
+          {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
           {shown && (
             <Output
               key={`${jobId} ${shown.attempt}`}

@@ -85,6 +85,7 @@ function Row({
   return (
     <div class={`line ${line.stream}`}>
       {line.timeMs && <span class="stamp">{clockOf(line.timeMs)}</span>}
+      {line.part && <span class="part">{line.part}</span>}
       <samp>
         {splitAt(readable(line.text), marked).map((part, index) => (index % 2 === 0 ? part : <mark>{part}</mark>))}
       </samp>

@@ -9,8 +9,11 @@ export const PAGE_LINES = 200;
 export const MAX_LINES = 800;
 
 export type Stream = 'stdout' | 'stderr';
-/** A position in a job's output: one byte offset into stdout and one into stderr. */
-export type OutputPosition = Readonly<Record<Stream, number>>;
+/**
+ * A position in a job's output: one byte offset into stdout and one into stderr. In the output of a workflow or an
+ * array, the cursor takes their place.
+ */
+export type OutputPosition = Readonly<Record<Stream, number>> & { readonly cursor?: string | undefined };
 
 interface Stretch {
   readonly lines: readonly Line[];
@@ -44,11 +47,11 @@ export function edgeOf({ stretches }: OutputWindow, direction: Direction): Outpu
  * start.
  */
 export function queryFrom(place: OutputPosition | undefined, direction: Direction): Query {
-  return {
-    stdoutPosition: place?.stdout,
-    stderrPosition: place?.stderr,
-    [direction === 'earlier' ? 'tail' : 'limit']: PAGE_LINES,
-  };
+  const from =
+    place?.cursor === undefined
+      ? { stdoutPosition: place?.stdout, stderrPosition: place?.stderr }
+      : { cursor: place.cursor };
+  return { ...from, [direction === 'earlier' ? 'tail' : 'limit']: PAGE_LINES };
 }
 
 /**
@@ -60,8 +63,9 @@ export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean)
     stdout: Number(answer.stdout?.[field] ?? 0),
     stderr: Number(answer.stderr?.[field] ?? 0),
   });
+  const edge = (field: 'from' | 'to', cursor: string | undefined) => ({ ...place(field), ...(cursor && { cursor }) });
   return {
-    stretches: [{ lines: answer.lines, from: place('from'), to: place('to') }],
+    stretches: [{ lines: answer.lines, from: edge('from', answer.fromCursor), to: edge('to', answer.toCursor) }],
     size: place('sizeBytes'),
     hasEarlier: direction === 'earlier' ? answer.more : !isAtEdge,
     hasLater: direction === 'later' ? answer.more : !isAtEdge,
@@ -107,6 +111,6 @@ function joined(first: readonly Stretch[], second: readonly Stretch[]): Stretch[
   ];
 }
 
-export function keyOf({ stream, position }: Line): string {
-  return `${stream}:${position}`;
+export function keyOf({ part = '', stream, position }: Line): string {
+  return `${part}:${stream}:${position}`;
 }

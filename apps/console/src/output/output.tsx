@@ -4,6 +4,7 @@ import { path, withQuery } from '../api/paths.js';
 import type { Line } from '../api/types.js';
 import { Choice, Field, Form } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
+import { navigate } from '../shell/router.js';
 import { size } from '../text/format.js';
 import { LineList } from './line-list.js';
 import { edgeOf, type OutputPosition } from './output-window.js';
@@ -13,8 +14,8 @@ const STREAMS = { '': 'Both', stdout: 'stdout', stderr: 'stderr' };
 const STEPS = 1_000;
 const NOWHERE: OutputPosition = { stdout: 0, stderr: 0 };
 
-/** The output viewer for one attempt. It opens at the last lines. */
-export function Output({ jobId, attempt, title }: { jobId: string; attempt: number; title: string }) {
+/** The output viewer for one attempt, or without `attempt` for the children of a job. It opens at the last lines. */
+export function Output({ jobId, attempt, title }: { jobId: string; attempt?: number; title: string }) {
   const [view, setView] = useState<View>({ stream: '', search: '', at: 'end' });
   const [typed, setTyped] = useState('');
   const [sight, setSight] = useState<{ top?: Line | undefined; isAtBottom: boolean }>({ isAtBottom: true });
@@ -27,17 +28,19 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
     if (text === '' && view.search !== '') setView({ ...view, search: '', at: 'end' });
   };
   // Shows the output around a line. The line's position is an offset in either stdout or stderr, so switch the view to
-  // that stream.
-  const showAround = ({ stream = 'stdout', position }: Line) =>
-    setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
+  // that stream. The context of a child job's line is on that child's page.
+  const showAround = ({ part, stream = 'stdout', position }: Line) => {
+    if (part === undefined) setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
+    else navigate(path`/jobs/${jobId}.${part}`);
+  };
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
   const searchedTo = shown && edgeOf(shown.window, view.at === 'end' ? 'earlier' : 'later');
   const download = current.value + withQuery(path`/v1/jobs/${jobId}/logs`, { attempt, stream: view.stream });
+  const progress = (isSearching ? `Searching at ${size(bytes(searchedTo ?? NOWHERE))} of ` : '') + size(bytes(sizes));
   const actions = (
     <>
       <span class="muted">
-        {isSearching && `Searching at ${size(bytes(searchedTo ?? NOWHERE))} of `}
-        {size(bytes(sizes))}
+        {attempt === undefined ? (isSearching ? 'Searching all child jobs' : 'All child jobs') : progress}
         {isFollowing && ', following'}
       </span>
       <a class="button small" href={download} download={`${jobId}.log`} target="_blank" rel="noreferrer">
@@ -74,37 +77,50 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
           />
         )}
       </Loaded>
-      <PositionSlider share={share} sizes={sizes} go={(at) => setView({ ...view, at })} />
+      <PositionSlider
+        share={share}
+        sizes={attempt === undefined ? undefined : sizes}
+        go={(at) => setView({ ...view, at })}
+      />
     </Card>
   );
 }
 
-function PositionSlider({ share, sizes, go }: { share: number; sizes: OutputPosition; go: (at: View['at']) => void }) {
+interface SliderProps {
+  readonly share: number;
+  /** Undefined if the size of the output is unknown. Then only the start and the end can be chosen. */
+  readonly sizes: OutputPosition | undefined;
+  readonly go: (at: View['at']) => void;
+}
+
+function PositionSlider({ share, sizes, go }: SliderProps) {
   // The slider value that the user chose. It is shown instead of the real scroll position while the slider has the
   // focus. Otherwise the slider would snap back when the output is short, because several slider values then lead to
   // the same line.
   const [chosen, setChosen] = useState<number | undefined>(undefined);
   const value = chosen ?? Math.round(share * STEPS);
   const jump = (step: number) => {
-    const part = (bytes: number) => Math.floor((bytes * step) / STEPS);
-    go(step === 0 ? 'start' : step === STEPS ? 'end' : { stdout: part(sizes.stdout), stderr: part(sizes.stderr) });
+    const part = (bytes = 0) => Math.floor((bytes * step) / STEPS);
+    go(step === 0 ? 'start' : step === STEPS ? 'end' : { stdout: part(sizes?.stdout), stderr: part(sizes?.stderr) });
   };
   return (
     <div class="row">
       <button class="small" onClick={() => go('start')}>
         Start
       </button>
-      <input
-        class="grow"
-        type="range"
-        aria-label="Place in the output"
-        aria-valuetext={`${(100 * value) / STEPS} %`}
-        max={STEPS}
-        value={value}
-        onInput={(event) => setChosen(event.currentTarget.valueAsNumber)}
-        onChange={(event) => jump(event.currentTarget.valueAsNumber)}
-        onBlur={() => setChosen(undefined)}
-      />
+      {sizes && (
+        <input
+          class="grow"
+          type="range"
+          aria-label="Place in the output"
+          aria-valuetext={`${(100 * value) / STEPS} %`}
+          max={STEPS}
+          value={value}
+          onInput={(event) => setChosen(event.currentTarget.valueAsNumber)}
+          onChange={(event) => jump(event.currentTarget.valueAsNumber)}
+          onBlur={() => setChosen(undefined)}
+        />
+      )}
       <button class="small" onClick={() => go('end')}>
         End
       </button>

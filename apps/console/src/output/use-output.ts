@@ -24,8 +24,11 @@ interface State {
   readonly isBusy: boolean;
 }
 
-/** Loads an attempt's output page by page, and polls for new lines while the user is scrolled to the bottom. */
-export function useOutput(jobId: string, attempt: number, view: View, isAtBottom: boolean) {
+/**
+ * Loads an attempt's output page by page, and polls for new lines while the user is scrolled to the bottom. Without an
+ * attempt, loads the output of the job's children.
+ */
+export function useOutput(jobId: string, attempt: number | undefined, view: View, isAtBottom: boolean) {
   const [state, setState] = useState<State>({ isBusy: true });
   const stop = useRef(new AbortController());
   const window = state.shown?.view === view ? state.shown.window : undefined;
@@ -53,6 +56,8 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
   };
   const follow = (before: OutputWindow) =>
     run(async (ask) => {
+      // Any running child job can add lines, not only the last one, so reload the last page.
+      if (attempt === undefined) return windowOf(await ask(undefined, 'earlier'), 'earlier', true);
       const answer = await ask(edgeOf(before, 'later'), 'later');
       // More than a page of output arrived since the last poll. Jump to the last page instead of falling further
       // behind.

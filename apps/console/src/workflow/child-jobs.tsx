@@ -85,10 +85,7 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
   );
 }
 
-/**
- * Shows the output of a failed workflow step or array task. The parent job has no output of its own, so this is what
- * explains its failure.
- */
+/** Shows the output of a failed workflow step or array task, which explains the failure of its parent. */
 export function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const live = useLive<JobList>(withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 }), [
     'jobs',

@@ -506,10 +506,15 @@ export interface LinesQuery {
    */
   readonly tail?: number | undefined;
   /**
-   * If set, only lines that contain this text are returned, ignoring case. One call searches about 16 MiB of
-   * output.
+   * If set, only lines that contain this text are returned, ignoring case and colour codes. One call searches
+   * about 16 MiB of output.
    */
   readonly search?: string | undefined;
+  /**
+   * Where to read in the output of a workflow or an array: the `fromCursor` or `toCursor` of an earlier response.
+   * It takes the place of `attempt` and the positions, which refer to the output of a single job.
+   */
+  readonly cursor?: string | undefined;
 }
 
 /** Options for the placement policies, which choose a job's worker. Each option is used by only one policy. */
@@ -1299,6 +1304,13 @@ export interface JobLines {
    * backwards.
    */
   readonly more: boolean;
+  /**
+   * Set only for a workflow or an array, whose lines are those of its child jobs, one child after another. To
+   * read earlier lines, pass `fromCursor` as the cursor in the next request, and set `tail`.
+   */
+  readonly fromCursor?: string | undefined;
+  /** Set together with `fromCursor`. To read later lines, pass it as the cursor in the next request. */
+  readonly toCursor?: string | undefined;
 }
 
 /** Statistics about finished jobs over a period. */
@@ -1377,6 +1389,14 @@ export interface LogChunk {
    * Empty if the times are unknown.
    */
   readonly times: readonly LogTime[];
+  /**
+   * The child job that wrote `data`, such as `load`, `17` or `convert.0`. Set only in the output of a workflow or
+   * an array. `attempt` and `position` then refer to that child. `data` ends with a complete line, unless the
+   * child's output ends there or the line is longer than 16 KiB.
+   */
+  readonly part?: string | undefined;
+  /** Set together with `part`. Pass it in a request to resume after this response, on any coordinator. */
+  readonly cursor?: string | undefined;
 }
 
 /** One line of a job's output. */
@@ -1390,6 +1410,11 @@ export interface LogLine {
   readonly timeMs: number | undefined;
   /** True if the line has no line ending, or none yet. */
   readonly partial: boolean;
+  /**
+   * The child job that wrote the line, such as `load`, `17` or `convert.0`. Set only in the output of a workflow
+   * or an array.
+   */
+  readonly part?: string | undefined;
 }
 
 /** The range of bytes in stdout or stderr that a GetJobLines call has read. */

@@ -263,6 +263,8 @@ export interface ReadGetJobLinesResponse {
   readonly stderr: ReadLogSpan | undefined;
   readonly ended: boolean;
   readonly more: boolean;
+  readonly fromCursor: string | undefined;
+  readonly toCursor: string | undefined;
 }
 
 export function readGetJobLinesResponse(wire: WireGetJobLinesResponse): ReadGetJobLinesResponse {
@@ -273,6 +275,8 @@ export function readGetJobLinesResponse(wire: WireGetJobLinesResponse): ReadGetJ
     stderr: wire.stderr ? readLogSpan(wire.stderr) : undefined,
     ended: wire.ended,
     more: wire.more,
+    fromCursor: wire.fromCursor,
+    toCursor: wire.toCursor,
   };
 }
 
@@ -282,6 +286,7 @@ export interface ReadLogLine {
   readonly text: string;
   readonly timeMs: number | undefined;
   readonly partial: boolean;
+  readonly part: string | undefined;
 }
 
 export function readLogLine(wire: WireLogLine): ReadLogLine {
@@ -291,6 +296,7 @@ export function readLogLine(wire: WireLogLine): ReadLogLine {
     text: wire.text,
     timeMs: wire.timeMs === undefined ? undefined : Number(wire.timeMs),
     partial: wire.partial,
+    part: wire.part,
   };
 }
 
@@ -1071,6 +1077,8 @@ export interface ReadGetJobLogsResponse {
   readonly data: Uint8Array;
   readonly truncated: boolean;
   readonly times: readonly (ReadLogTime)[];
+  readonly part: string | undefined;
+  readonly cursor: string | undefined;
 }
 
 export function readGetJobLogsResponse(wire: WireGetJobLogsResponse): ReadGetJobLogsResponse {
@@ -1081,6 +1089,8 @@ export function readGetJobLogsResponse(wire: WireGetJobLogsResponse): ReadGetJob
     data: wire.data,
     truncated: wire.truncated,
     times: wire.times.map(readLogTime),
+    part: wire.part,
+    cursor: wire.cursor,
   };
 }
 
@@ -1863,6 +1873,7 @@ export interface GivenGetJobLinesRequest {
   readonly limit?: number | undefined;
   readonly tail?: number | undefined;
   readonly search?: string | undefined;
+  readonly cursor?: string | undefined;
 }
 
 export function writeGetJobLinesRequest(given: GivenGetJobLinesRequest): WireGetJobLinesRequestInput {
@@ -1875,6 +1886,7 @@ export function writeGetJobLinesRequest(given: GivenGetJobLinesRequest): WireGet
     limit: given.limit,
     tail: given.tail,
     search: given.search,
+    cursor: given.cursor,
   };
 }
 

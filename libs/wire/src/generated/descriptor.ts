@@ -4371,10 +4371,30 @@ const schema: unknown = {
                 "endsOnly": {
                   "type": "bool",
                   "id": 8
+                },
+                "children": {
+                  "type": "bool",
+                  "id": 9
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 10
                 }
               }
             },
             "GetJobLogsResponse": {
+              "oneofs": {
+                "_part": {
+                  "oneof": [
+                    "part"
+                  ]
+                },
+                "_cursor": {
+                  "oneof": [
+                    "cursor"
+                  ]
+                }
+              },
               "fields": {
                 "attempt": {
                   "type": "uint32",
@@ -4400,6 +4420,20 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "LogTime",
                   "id": 6
+                },
+                "part": {
+                  "type": "string",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4466,10 +4500,26 @@ const schema: unknown = {
                 "search": {
                   "type": "string",
                   "id": 8
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 9
                 }
               }
             },
             "GetJobLinesResponse": {
+              "oneofs": {
+                "_fromCursor": {
+                  "oneof": [
+                    "fromCursor"
+                  ]
+                },
+                "_toCursor": {
+                  "oneof": [
+                    "toCursor"
+                  ]
+                }
+              },
               "fields": {
                 "attempt": {
                   "type": "uint32",
@@ -4495,6 +4545,20 @@ const schema: unknown = {
                 "more": {
                   "type": "bool",
                   "id": 6
+                },
+                "fromCursor": {
+                  "type": "string",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "toCursor": {
+                  "type": "string",
+                  "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4503,6 +4567,11 @@ const schema: unknown = {
                 "_timeMs": {
                   "oneof": [
                     "timeMs"
+                  ]
+                },
+                "_part": {
+                  "oneof": [
+                    "part"
                   ]
                 }
               },
@@ -4529,6 +4598,13 @@ const schema: unknown = {
                 "partial": {
                   "type": "bool",
                   "id": 5
+                },
+                "part": {
+                  "type": "string",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

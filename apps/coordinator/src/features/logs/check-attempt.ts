@@ -21,11 +21,15 @@ export async function checkAttempt(
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   if (attempt === undefined || job.attempts.some((known) => known.attempt === attempt)) return job;
   const last = lastAttempt(job)?.attempt ?? 0;
-  if (follow && (attempt < last || !isFinal(job))) return job;
-  const known = last === 0 ? 'has not run yet' : `has ${job.attempts.map((it) => it.attempt).join(', ')}`;
-  const description = `is not an attempt of job ${jobId}, which ${known}`;
+  if (follow && job.parts === undefined && (attempt < last || !isFinal(job))) return job;
+  const description = `is not an attempt of job ${jobId}, which ${attemptsText(job)}`;
   throw new ContractError(
     { code: 'invalidRequest', violations: [{ field: 'attempt', description }] },
     `attempt: ${description}.`,
   );
+}
+
+function attemptsText({ jobId, parts, attempts }: JobRecord): string {
+  if (parts !== undefined) return `has child jobs instead of attempts: name one of them as ${jobId}.NAME`;
+  return attempts.length === 0 ? 'has not run yet' : `has ${attempts.map(({ attempt }) => attempt).join(', ')}`;
 }

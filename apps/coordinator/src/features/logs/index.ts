@@ -6,6 +6,7 @@ import { untilAborted } from '../../kernel/transport/transport.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import type { Workers } from '../workers/index.js';
+import type { ReadChildren } from '../workflows/index.js';
 import { JobLogs } from './job-logs.js';
 import type { LogArchive } from './log-archive.js';
 import { LogCollector } from './log-collector.js';
@@ -14,6 +15,7 @@ import { LogTails } from './log-tails.js';
 
 export interface LogsOptions {
   readonly findJob: FindJob;
+  readonly readChildren: ReadChildren;
   readonly workers: Pick<Workers, 'sessions'>;
   readonly transport: Pick<Transport, 'jobLogs'>;
   /** The long-term store for job output, or undefined if none is configured. The logs feature closes it on shutdown. */
@@ -21,8 +23,8 @@ export interface LogsOptions {
 }
 
 /** Carries the output of jobs from workers to readers, and keeps copies that outlive the workers. */
-export function logsFeature(kernel: Kernel, { findJob, workers, transport, archive }: LogsOptions) {
-  const { view, reads, members, timers, logger } = kernel;
+export function logsFeature(kernel: Kernel, { findJob, readChildren, workers, transport, archive }: LogsOptions) {
+  const { view, reads, members, clock, timers, logger } = kernel;
   const tails = new LogTails(timers);
   const session = (workerId: string) => workers.sessions.session(workerId);
   const jobLogs = new JobLogs({
@@ -48,7 +50,7 @@ export function logsFeature(kernel: Kernel, { findJob, workers, transport, archi
   const collector = archive && new LogCollector({ archive, tails, session, timers, logger });
   if (collector !== undefined) kernel.onApplied((applied) => collector.applied(applied));
   return {
-    rpcs: logRpcs({ jobLogs, tails, reads, findJob, timers }),
+    rpcs: logRpcs({ jobLogs, tails, reads, findJob, readChildren, clock, timers }),
     start: () => archive?.start(),
     drain: () => collector?.stop(),
     stop: () => archive?.stop(),

@@ -7,12 +7,12 @@ import { StreamLines } from './stream-lines.js';
 import type { Line } from './stream-lines.js';
 import { openStreams } from './stream-sources.js';
 
-const MAX_RESPONSE_BYTES = 2 ** 20;
+export const MAX_RESPONSE_BYTES = 2 ** 20;
 /**
  * The most pages of job output to hold in memory for one request. Pages that are read backwards from the end must be
  * held, so that they can be sent oldest first.
  */
-const MAX_BUFFERED_PAGES = 64;
+export const MAX_BUFFERED_PAGES = 64;
 
 interface StreamLine extends Line {
   readonly stream: StreamName;

@@ -60,11 +60,11 @@ export class LogFollower {
       let outcome = isComplete ? this.nextStep(await this.job()) : 'retry';
       // Wait for the job's next attempt. That can take a long time, so poll only the job record, not the worker.
       while (outcome === 'wait' && !signal.aborted) {
-        await this.pause(signal);
+        await pause(this.modules.timers, signal);
         outcome = this.nextStep(await this.job());
       }
       if (outcome === 'done') return;
-      if (outcome === 'retry') await this.pause(signal);
+      if (outcome === 'retry') await pause(this.modules.timers, signal);
     }
   }
 
@@ -156,18 +156,19 @@ export class LogFollower {
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId: this.jobId });
     return job;
   }
+}
 
-  private pause(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const end = (): void => {
-        cancel();
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      const cancel: CancelTimer = this.modules.timers.after(POLL_INTERVAL_MS, end);
-      signal.addEventListener('abort', end, { once: true });
-    });
-  }
+/** Waits for one polling interval, or until `signal` aborts. */
+export function pause(timers: Timers, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      cancel();
+      signal.removeEventListener('abort', end);
+      resolve();
+    };
+    const cancel: CancelTimer = timers.after(POLL_INTERVAL_MS, end);
+    signal.addEventListener('abort', end, { once: true });
+  });
 }
 
 const CURSOR_ID = /^(\d{1,10})-(\d{1,16})-(\d{1,16})$/;

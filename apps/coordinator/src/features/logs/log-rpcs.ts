@@ -18,6 +18,8 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import { checkAttempt } from './check-attempt.js';
+import { readChildLines } from './children/child-lines.js';
+import { ChildLogs } from './children/child-logs.js';
 import { readJobLines } from './job-lines.js';
 import type { LogTails } from './log-tails.js';
 import { logsRoute } from './logs-route.js';
@@ -37,13 +39,14 @@ export function logRpcs(modules: LogRpcModules) {
         tag: 'jobs',
         summary: 'Get a range of output lines and the size of the output',
         inPath: ['jobId'],
-        inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
+        inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search', 'cursor'],
         problems: [404],
       },
       handler: unary(async (request, call) => {
         const query = jobLinesFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
+        if (job.parts !== undefined) return readChildLines(modules, job, query, call.signal);
         return readJobLines(modules.jobLogs, job, query, call.signal);
       }),
     },
@@ -56,7 +59,13 @@ export function logRpcs(modules: LogRpcModules) {
         const relayed = isRelayed(call);
         if (!relayed) {
           await modules.reads.pass(leaderWaitMs(call.remainingMs));
-          await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
+          const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
+          // A client that doesn't ask for children would mistake their positions for those of one stream.
+          if (job.parts !== undefined && request.children) {
+            for await (const { chunk } of new ChildLogs(job, query, modules).read(call.signal))
+              await writeWithBackpressure(stream, chunk);
+            return;
+          }
         }
         for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))
           await writeWithBackpressure(stream, chunk);

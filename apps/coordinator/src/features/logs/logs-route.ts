@@ -1,6 +1,8 @@
-import type { Timers } from '@synod/base';
+import type { Clock, Timers } from '@synod/base';
 import { jobLinesFromWire, jobLogsFromWire } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
+import { withChildName } from '@synod/wire';
 import type { WireGetJobLinesRequest, WireGetJobLogsRequest } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
 import { jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
@@ -11,7 +13,10 @@ import type { SseEvent } from '../../api/http/sse.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RouteTools } from '../../api/rpc.js';
+import type { ReadChildren } from '../workflows/index.js';
 import { checkAttempt } from './check-attempt.js';
+import { childLinesAsText } from './children/child-lines.js';
+import { ChildLogs } from './children/child-logs.js';
 import { linesAsText } from './job-lines.js';
 import type { JobLogs } from './job-logs.js';
 import { LogFollower, cursorFromId, cursorToId } from './log-follower.js';
@@ -20,7 +25,14 @@ import { logHasGap } from './recorded-output.js';
 
 export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
   readonly jobLogs: JobLogs;
+  readonly readChildren: ReadChildren;
+  readonly clock: Clock;
   readonly timers: Timers;
+}
+
+/** A chunk of output, and the id of the server-sent event that carries it. */
+interface OutputEvent extends Omit<ChunkWithCursor, 'cursor'> {
+  readonly id: string;
 }
 
 const LINE_PARAMETERS = ['tail', 'limit', 'search'];
@@ -37,7 +49,8 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
     summary: 'Get the output of a job',
     description:
       'Returns plain bytes. With Accept: text/event-stream, returns `output` events whose data is a GetJobLogsResponse in JSON, and a final event ' +
-      '`end`. The id of an event is the position after it, as attempt-stdout-stderr. Send it as Last-Event-ID to resume on any coordinator without gaps or duplicates.',
+      '`end`. The id of an event is the position after it, as attempt-stdout-stderr. Send it as Last-Event-ID to resume on any coordinator without gaps or duplicates. ' +
+      'A workflow or an array returns the output of its child jobs. In plain bytes, each line then begins with the name of its child, and the id of an event is its cursor.',
     pathParameters: { jobId: { schema: { type: 'string' } } },
     query: {
       attempt: parameter('attempt'),
@@ -49,6 +62,7 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
       },
       stdoutPosition: parameter('stdoutPosition'),
       stderrPosition: parameter('stderrPosition'),
+      cursor: parameter('cursor'),
       ...Object.fromEntries(
         LINE_PARAMETERS.map((name) => [name, { schema: schemas.property('GetJobLinesRequest', name) }]),
       ),
@@ -75,17 +89,11 @@ async function readLogs(
   const { stream, ...fields } = query;
   const request = wireFromJson('GetJobLogsRequest', { ...fields, ...path }) as unknown as WireGetJobLogsRequest;
   const asked = jobLogsFromWire(request);
-  const from = cursorOf(input) ?? {
-    attempt: asked.attempt ?? 0,
-    stdout: asked.stdoutPosition,
-    stderr: asked.stderrPosition,
-  };
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   // Check that the job and attempt exist before streaming starts, while an error can still be sent as an HTTP status.
-  await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
-  const follower = new LogFollower(asked.jobId, from, asked, modules);
+  const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const chunks = filterStream(
-    asked.follow ? follower.follow(signal) : follower.readNow(signal),
+    job.parts === undefined ? ownOutput(modules, asked, input) : childOutput(modules, job, asked, input),
     stream as LogStreamName | undefined,
   );
   if (accept.includes(SSE_TYPE)) {
@@ -102,6 +110,33 @@ async function readLogs(
   };
 }
 
+function ownOutput(modules: LogsRouteModules, asked: JobLogsQuery, input: RouteInput): AsyncIterable<OutputEvent> {
+  const from = cursorOf(input) ?? {
+    attempt: asked.attempt ?? 0,
+    stdout: asked.stdoutPosition,
+    stderr: asked.stderrPosition,
+  };
+  const { signal } = input.call;
+  const follower = new LogFollower(asked.jobId, from, asked, modules);
+  return (async function* () {
+    for await (const { cursor, ...item } of asked.follow ? follower.follow(signal) : follower.readNow(signal))
+      yield { ...item, id: cursorToId(cursor) };
+  })();
+}
+
+function childOutput(
+  modules: LogsRouteModules,
+  parent: JobRecord,
+  asked: JobLogsQuery,
+  { headers, call }: RouteInput,
+): AsyncIterable<OutputEvent> {
+  const cursor = headers['Last-Event-ID'] || (asked.cursor ?? '');
+  const logs = new ChildLogs(parent, { ...asked, cursor }, modules);
+  return (async function* () {
+    for await (const item of logs.read(call.signal)) yield { ...item, id: item.chunk.cursor };
+  })();
+}
+
 async function readLines(modules: LogsRouteModules, { path, query, call }: RouteInput): Promise<RouteAnswer> {
   const { follow, lossless: _, ...fields } = query;
   if (follow === true)
@@ -116,7 +151,10 @@ async function readLines(modules: LogsRouteModules, { path, query, call }: Route
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const count = 'tail' in query || 'limit' in query ? request.tail + request.limit : Infinity;
-  const lines = linesAsText(modules.jobLogs, job, { ...asked, count }, call.signal);
+  const lines =
+    job.parts === undefined
+      ? linesAsText(modules.jobLogs, job, { ...asked, count }, call.signal)
+      : childLinesAsText(modules, job, { ...asked, count }, call.signal);
   return { status: 200, chunks: await awaitFirstChunk(lines, false), contentType: 'text/plain; charset=utf-8' };
 }
 
@@ -130,19 +168,19 @@ function cursorOf({ headers }: RouteInput): LogCursor | undefined {
 }
 
 async function* filterStream(
-  chunks: AsyncIterable<ChunkWithCursor>,
+  chunks: AsyncIterable<OutputEvent>,
   stream: LogStreamName | undefined,
-): AsyncGenerator<ChunkWithCursor> {
+): AsyncGenerator<OutputEvent> {
   for await (const item of chunks) if (stream === undefined || item.stream === stream) yield item;
 }
 
-async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGenerator<SseEvent> {
-  let last: LogCursor | undefined;
-  for await (const { chunk, cursor } of chunks) {
-    last = cursor;
-    yield { id: cursorToId(cursor), event: 'output', data: jsonFromWire('GetJobLogsResponse', chunk) };
+async function* outputEvents(chunks: AsyncIterable<OutputEvent>): AsyncGenerator<SseEvent> {
+  let last: string | undefined;
+  for await (const { chunk, id } of chunks) {
+    last = id;
+    yield { id, event: 'output', data: jsonFromWire('GetJobLogsResponse', chunk) };
   }
-  yield { ...(last === undefined ? {} : { id: cursorToId(last) }), event: 'end', data: {} };
+  yield { ...(last === undefined ? {} : { id: last }), event: 'end', data: {} };
 }
 
 /**
@@ -151,13 +189,13 @@ async function* outputEvents(chunks: AsyncIterable<ChunkWithCursor>): AsyncGener
  * client notices.
  */
 async function* bytesOf(
-  chunks: AsyncIterable<ChunkWithCursor>,
+  chunks: AsyncIterable<OutputEvent>,
   { jobId, lossless }: JobLogsQuery,
 ): AsyncGenerator<Uint8Array> {
   let hasGap = false;
   for await (const { chunk } of chunks) {
     hasGap ||= chunk.truncated === true;
-    yield chunk.data;
+    yield chunk.part === undefined ? chunk.data : withChildName(chunk.part, chunk.data);
   }
   if (hasGap && lossless) throw logHasGap(jobId);
 }

@@ -149,6 +149,7 @@ function endOfLine({ data, position }: Piece, at: number): number {
   return Math.min(cut, data.indexOf(NEWLINE, at) + 1 || data.length);
 }
 
-function isInsideCharacter(byte = 0): boolean {
+/** True if the byte continues a UTF-8 character. */
+export function isInsideCharacter(byte = 0): boolean {
   return (byte & 0xc0) === 0x80;
 }

@@ -1,7 +1,10 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
+import type { ReadChildren } from '../workflows/index.js';
 import { AlertMonitor } from './alert-monitor.js';
+import { failedChildOf } from './failed-child.js';
 import { NotificationDispatcher } from './notification-dispatcher.js';
 import { addNotificationMetrics } from './notification-metrics.js';
 import { notificationRpcs } from './notification-rpcs.js';
@@ -10,6 +13,8 @@ import { sender } from './send.js';
 
 export interface NotificationsOptions {
   readonly propose: ProposeFor;
+  readonly findJob: FindJob;
+  readonly readChildren: ReadChildren;
   /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
   /** Returns the URL of the web console, for links in notifications. Returns undefined if no console is served. */
@@ -23,7 +28,7 @@ export interface NotificationsOptions {
 /** Raises alerts, and sends them by mail, webhook or Slack. */
 export function notificationsFeature(
   kernel: Kernel,
-  { propose, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
+  { propose, findJob, readChildren, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
 ) {
   const { view, reads, clock, stampClock, timers, logger } = kernel;
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
@@ -34,6 +39,7 @@ export function notificationsFeature(
     consoleUrl,
     view,
     send,
+    failedChild: (incident) => failedChildOf({ view, findJob, readChildren }, incident),
     propose: kernel.propose,
     clock: stampClock,
     timers,

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
+import type { FailedChild } from './failed-child.js';
 
 /** The message that a receiver gets. A webhook gets exactly this object as JSON. */
 export interface Message {
@@ -20,7 +21,14 @@ export interface Message {
   readonly memberId?: string | undefined;
   readonly nominalMs?: number | undefined;
   readonly workers?: IncidentRecord['facts']['workers'];
-  readonly job?: (Omit<FailedJob, 'stdoutTail' | 'stderrTail'> & { readonly lastLines: readonly string[] }) | undefined;
+  readonly job?: MessageJob | undefined;
+}
+
+/** A failed job. For a workflow or an array, the exit status, signal, worker, host and lines are those of `part`. */
+interface MessageJob extends Omit<FailedJob, 'stdoutTail' | 'stderrTail'> {
+  /** The name of the child job that explains the failure. */
+  readonly part?: string;
+  readonly lastLines: readonly string[];
 }
 
 export interface MessageSource {
@@ -30,6 +38,7 @@ export interface MessageSource {
 }
 
 const LINES_OF_EACH_STREAM = 10;
+const NOT_STARTED = 'no worker started it in time';
 
 export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): string {
   return `${clusterId}-i${order}`;
@@ -38,10 +47,11 @@ export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): str
 export function messageOf(
   { order, phase, incident }: OutboxMessage,
   { clusterId, consoleUrl }: MessageSource,
+  child?: FailedChild,
 ): Message {
   const { subject, facts, notification, sinceMs, count } = incident;
   const base = consoleUrl();
-  const job = phase === 'over' ? undefined : facts.job;
+  const job = phase === 'over' || facts.job === undefined ? undefined : messageJob(facts.job, child);
   return {
     id: `${clusterId}-m${order}`,
     incidentKey: incidentKeyOf(clusterId, incident),
@@ -61,7 +71,7 @@ export function messageOf(
     memberId: subject.kind === 'member' ? subject.id : undefined,
     nominalMs: facts.nominalMs,
     workers: facts.workers,
-    job: job && withLines(job),
+    job,
   };
 }
 
@@ -109,9 +119,26 @@ function titleOfEnd(incident: IncidentRecord): string {
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
 }
 
-function jobDetails({ jobId, state, exitCode, signal, message, workerId, host }: FailedJob): readonly string[] {
-  const why = state === 'expired' ? 'no worker started it in time' : plain(message);
-  const facts = { Job: jobId, 'Exit status': exitCode ?? '', Signal: signal, Why: why, Host: host, Worker: workerId };
+function jobDetails({
+  jobId,
+  part = '',
+  state,
+  exitCode,
+  signal,
+  message,
+  workerId,
+  host,
+}: MessageJob): readonly string[] {
+  const why = state === 'expired' ? NOT_STARTED : plain(message);
+  const facts = {
+    Job: jobId,
+    [/^\d+$/.test(part) ? 'Array task' : 'Step']: part,
+    'Exit status': exitCode ?? '',
+    Signal: signal,
+    Why: why,
+    Host: host,
+    Worker: workerId,
+  };
   return Object.entries(facts).flatMap(([name, value]) => (value === '' ? [] : `${name}: ${value}`));
 }
 
@@ -145,7 +172,17 @@ function pathOf({ kind, id }: Subject): string {
   }[kind];
 }
 
-function withLines({ stdoutTail, stderrTail, ...job }: FailedJob): Message['job'] {
+function messageJob(job: FailedJob, child: FailedChild | undefined): MessageJob {
+  if (child === undefined) return withLines(job);
+  const { jobId, state, queue } = job;
+  const cause = child.job.state === 'expired' ? NOT_STARTED : child.job.message;
+  // A parent's own message, such as "2 of 10 failed", may lack the cause. A stopped child has none to add.
+  const addsCause = child.job.state !== 'cancelled' && !job.message.includes(cause);
+  const message = addsCause ? `${job.message}; ${child.part}: ${cause}` : job.message;
+  return { ...withLines({ ...child.job, jobId, state, queue, message }), part: child.part };
+}
+
+function withLines({ stdoutTail, stderrTail, ...job }: FailedJob): MessageJob {
   const texts = [stdoutTail, stderrTail].map((tail) => plain(Buffer.from(tail, 'base64').toString()).trimEnd());
   return {
     ...job,

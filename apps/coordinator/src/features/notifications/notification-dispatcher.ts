@@ -1,8 +1,9 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import { shownReceiver } from '@synod/contracts';
-import type { Command, JobsView, OutboxMessage } from '@synod/jobs';
+import type { Command, IncidentRecord, JobsView, OutboxMessage } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import type { FailedChild } from './failed-child.js';
 import { messageOf } from './message.js';
 import type { MessageSource } from './message.js';
 import type { Send } from './send.js';
@@ -10,6 +11,8 @@ import type { Send } from './send.js';
 export interface NotificationDispatcherModules extends MessageSource {
   readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
   readonly send: Send;
+  /** Finds the child job that explains an incident about a workflow or an array. */
+  readonly failedChild: (incident: IncidentRecord) => Promise<FailedChild | undefined>;
   /** Proposes a command to the current leader. It still works after this coordinator has lost leadership. */
   readonly propose: (command: Command) => Promise<unknown>;
   readonly clock: Clock;
@@ -80,7 +83,7 @@ export class NotificationDispatcher implements LeaderTask {
     this.inFlight.set(order, to);
     try {
       const outcome = await send(
-        messageOf(message, this.modules),
+        messageOf(message, this.modules, await this.failedChild(message)),
         to,
         view.notifications.get(notification)?.spec.signingKey,
       );
@@ -91,6 +94,17 @@ export class NotificationDispatcher implements LeaderTask {
       logger.info({ error, notification }, 'the outcome of a notification was not recorded: it may be sent again');
     } finally {
       this.inFlight.delete(order);
+    }
+  }
+
+  /** Never rejects, because a message without the child job's details is better than no message. */
+  private async failedChild({ phase, incident }: OutboxMessage): Promise<FailedChild | undefined> {
+    try {
+      return phase === 'over' ? undefined : await this.modules.failedChild(incident);
+    } catch (error) {
+      const { notification } = incident;
+      this.modules.logger.warn({ error, notification }, 'a notification is sent without its failed child job');
+      return undefined;
     }
   }
 }

@@ -12,11 +12,11 @@ export interface TelemetryOptions {
 
 /** Reports metrics and traces for finished jobs. Only the leader reports them, so that each job is counted once. */
 export function telemetryFeature(kernel: Kernel, { stats, otlpEndpoint }: TelemetryOptions) {
-  const { identity, stampClock, timers, logger } = kernel;
+  const { identity, view, stampClock, timers, logger } = kernel;
   const traces =
     otlpEndpoint === undefined
       ? undefined
-      : new TraceExport(otlpEndpoint, { clusterId: identity.clusterId, clock: stampClock, timers, logger });
+      : new TraceExport(otlpEndpoint, { clusterId: identity.clusterId, view, clock: stampClock, timers, logger });
   let measure: ReturnType<typeof endedJobMetrics> | undefined;
   stats.onJobsEnded((jobs) => {
     if (!kernel.leadership.serving) return;

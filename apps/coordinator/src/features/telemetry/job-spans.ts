@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { JobRecord } from '@synod/jobs';
+import { childName } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
 
 // Converts a finished job to trace spans in OTLP's JSON format.
 
@@ -7,23 +8,24 @@ const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
 const KINDS = { internal: 1, consumer: 5 };
 const STATUS_ERROR = 2;
 
+type FindRecord = (jobId: JobId) => JobRecord | undefined;
+
 /**
  * Returns a span for the job, from its submission or last manual retry to its end, and a child span for each attempt.
- * Returns no spans if the submitter's trace isn't sampled.
+ * A step or array task joins the trace of its parent, which `findJob` looks up. Returns no spans if the submitter's
+ * trace isn't sampled.
  */
-export function spansOf(job: JobRecord): readonly object[] {
+export function spansOf(job: JobRecord, findJob: FindRecord): readonly object[] {
   const { jobId, spec, state, firing, submittedAtMs, retriedAtMs: fromMs = submittedAtMs, finishedAtMs = fromMs } = job;
-  const [, traceId = idOf(jobId, 32), parentSpanId, flags = '01'] =
-    TRACEPARENT.exec(spec.labels['traceparent'] ?? '') ?? [];
-  if ((Number.parseInt(flags, 16) & 1) === 0) return [];
-  const spanId = idOf(`${jobId} from ${fromMs}`, 16);
+  const { traceId, spanId, parentSpanId, isSampled } = contextOf(job, findJob);
+  if (!isSampled) return [];
   const attempts = job.attempts.filter(({ assignedAtMs }) => assignedAtMs >= fromMs);
   return [
     {
       traceId,
       spanId,
       parentSpanId,
-      name: `job ${firing?.scheduleId ?? spec.queue}`,
+      name: nameOf(job),
       kind: KINDS.consumer,
       ...timesAndStatus(fromMs, finishedAtMs, state),
       attributes: attributes({
@@ -31,6 +33,8 @@ export function spansOf(job: JobRecord): readonly object[] {
         'synod.job.state': state,
         'synod.queue': spec.queue,
         'synod.schedule': firing?.scheduleId,
+        'synod.job.parent': job.part?.parent,
+        'synod.job.part': job.part && childName(job.part),
       }),
     },
     ...attempts.map(({ attempt, workerId, assignedAtMs, startedAtMs = assignedAtMs, end, ...record }) => ({
@@ -47,6 +51,32 @@ export function spansOf(job: JobRecord): readonly object[] {
       }),
     })),
   ];
+}
+
+interface SpanContext {
+  readonly traceId: string;
+  readonly spanId: string;
+  readonly parentSpanId: string | undefined;
+  readonly isSampled: boolean;
+}
+
+function contextOf(job: JobRecord, findJob: FindRecord): SpanContext {
+  const { jobId, spec, part, submittedAtMs, retriedAtMs: fromMs = submittedAtMs } = job;
+  const spanId = idOf(`${jobId} from ${fromMs}`, 16);
+  const { traceparent } = spec.labels;
+  const parent = part && findJob(part.parent);
+  // A step with a `traceparent` of its own belongs to that trace instead.
+  if (parent !== undefined && parent.spec.labels['traceparent'] === traceparent) {
+    const around = contextOf(parent, findJob);
+    return { ...around, spanId, parentSpanId: around.spanId };
+  }
+  const [, traceId = idOf(jobId, 32), parentSpanId, flags = '01'] = TRACEPARENT.exec(traceparent ?? '') ?? [];
+  return { traceId, spanId, parentSpanId, isSampled: (Number.parseInt(flags, 16) & 1) === 1 };
+}
+
+function nameOf({ part, firing, spec }: JobRecord): string {
+  if (part === undefined) return `job ${firing?.scheduleId ?? spec.queue}`;
+  return part.step === undefined ? 'array task' : `step ${part.step}`;
 }
 
 export function attributes(values: Readonly<Record<string, string | number | undefined>>): readonly object[] {

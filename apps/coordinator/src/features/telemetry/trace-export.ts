@@ -1,11 +1,12 @@
 import type { Clock, Logger, Timers } from '@synod/base';
-import type { JobRecord } from '@synod/jobs';
+import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { attributes, spansOf } from './job-spans.js';
 
 export interface TraceExportModules {
   readonly clusterId: string;
+  readonly view: Pick<JobsView, 'job'>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -41,8 +42,14 @@ export class TraceExport implements LeaderTask {
   }
 
   ended(jobs: readonly JobRecord[]): void {
+    // A parent is either still running, or has finished together with its last child.
+    const known = new Map<JobId, JobRecord | undefined>(jobs.map((job) => [job.jobId, job]));
+    const findJob = (jobId: JobId): JobRecord | undefined => {
+      if (!known.has(jobId)) known.set(jobId, this.modules.view.job(jobId));
+      return known.get(jobId);
+    };
     for (const job of jobs) {
-      if (this.waiting.length < MAX_WAITING_SPANS) this.waiting.push(...spansOf(job));
+      if (this.waiting.length < MAX_WAITING_SPANS) this.waiting.push(...spansOf(job, findJob));
       else this.dropped('the collector is too slow');
     }
     this.loop.wake(GATHER_MS);

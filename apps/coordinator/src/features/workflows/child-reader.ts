@@ -44,6 +44,9 @@ const RECORDS_AT_ONCE = 1_000;
 /** The most result pages to read from the job history when listing one range of an array's child jobs. */
 const MAX_PAGES = 8;
 
+/** Opens the children of a workflow or an array for reading. */
+export type ReadChildren = (parent: JobRecord, children: ChildrenRecord) => Pick<ChildReader, 'states' | 'at'>;
+
 /** Extends `findJob` to also resolve the names of child jobs, such as `ID.load`, `ID.17` and `ID.load.17`. */
 export function findingChildren(modules: ChildReaderModules): FindJob {
   const find: FindJob = async (jobId) => {

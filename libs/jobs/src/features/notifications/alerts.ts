@@ -1,5 +1,5 @@
 import { NOTIFICATIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobSpec } from '../jobs/job.js';
+import type { JobRecord, JobSpec } from '../jobs/job.js';
 import { successOwedAfterMs } from '../schedules/schedule.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -148,13 +148,18 @@ function covers({ queue, schedule, labels }: NotificationSpec, job: JobSpec, sch
 }
 
 function describe(state: JobsState, job: JobEntry): FailedJob {
+  return describeFailedJob(job, state.workers.get(job.attempts.at(-1)?.workerId ?? '')?.description.host ?? '');
+}
+
+/** Returns the details of a failed job that an alert includes. `host` is the host of the job's last attempt. */
+export function describeFailedJob(job: JobEntry | JobRecord, host: string): FailedJob {
   const { workerId = '', end: last } = job.attempts.at(-1) ?? {};
   return {
     jobId: job.jobId,
     state: job.state,
     queue: job.spec.queue,
     workerId,
-    host: state.workers.get(workerId)?.description.host ?? '',
+    host,
     exitCode: last?.exitCode,
     signal: last?.signal ?? '',
     message: (last?.message ?? (job.parts?.failure || job.cancelReason)).slice(0, MESSAGE_CHARACTERS),

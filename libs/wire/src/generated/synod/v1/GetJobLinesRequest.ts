@@ -12,6 +12,7 @@ export interface GetJobLinesRequest {
   'limit'?: (number) | undefined;
   'tail'?: (number) | undefined;
   'search'?: (string) | undefined;
+  'cursor'?: (string) | undefined;
   '_stdoutPosition'?: "stdoutPosition" | undefined;
   '_stderrPosition'?: "stderrPosition" | undefined;
 }
@@ -25,6 +26,7 @@ export interface GetJobLinesRequest__Output {
   'limit': (number);
   'tail': (number);
   'search': (string);
+  'cursor': (string);
   '_stdoutPosition'?: "stdoutPosition";
   '_stderrPosition'?: "stderrPosition";
 }

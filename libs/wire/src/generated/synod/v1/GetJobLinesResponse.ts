@@ -10,6 +10,10 @@ export interface GetJobLinesResponse {
   'stderr'?: (_synod_v1_LogSpan | null) | undefined;
   'ended'?: (boolean) | undefined;
   'more'?: (boolean) | undefined;
+  'fromCursor'?: (string) | undefined;
+  'toCursor'?: (string) | undefined;
+  '_fromCursor'?: "fromCursor" | undefined;
+  '_toCursor'?: "toCursor" | undefined;
 }
 
 export interface GetJobLinesResponse__Output {
@@ -19,4 +23,8 @@ export interface GetJobLinesResponse__Output {
   'stderr': (_synod_v1_LogSpan__Output | null);
   'ended': (boolean);
   'more': (boolean);
+  'fromCursor'?: (string);
+  'toCursor'?: (string);
+  '_fromCursor'?: "fromCursor";
+  '_toCursor'?: "toCursor";
 }

@@ -11,6 +11,8 @@ export interface GetJobLogsRequest {
   'whole'?: (boolean) | undefined;
   'lossless'?: (boolean) | undefined;
   'endsOnly'?: (boolean) | undefined;
+  'children'?: (boolean) | undefined;
+  'cursor'?: (string) | undefined;
 }
 
 export interface GetJobLogsRequest__Output {
@@ -22,4 +24,6 @@ export interface GetJobLogsRequest__Output {
   'whole': (boolean);
   'lossless': (boolean);
   'endsOnly': (boolean);
+  'children': (boolean);
+  'cursor': (string);
 }

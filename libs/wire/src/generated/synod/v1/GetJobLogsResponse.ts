@@ -11,6 +11,10 @@ export interface GetJobLogsResponse {
   'data'?: (Buffer | Uint8Array | string) | undefined;
   'truncated'?: (boolean) | undefined;
   'times'?: readonly (_synod_v1_LogTime)[] | undefined;
+  'part'?: (string) | undefined;
+  'cursor'?: (string) | undefined;
+  '_part'?: "part" | undefined;
+  '_cursor'?: "cursor" | undefined;
 }
 
 export interface GetJobLogsResponse__Output {
@@ -20,4 +24,8 @@ export interface GetJobLogsResponse__Output {
   'data': (Buffer);
   'truncated': (boolean);
   'times': (_synod_v1_LogTime__Output)[];
+  'part'?: (string);
+  'cursor'?: (string);
+  '_part'?: "part";
+  '_cursor'?: "cursor";
 }

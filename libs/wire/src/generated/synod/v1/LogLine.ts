@@ -9,7 +9,9 @@ export interface LogLine {
   'text'?: (string) | undefined;
   'timeMs'?: (number | string | Long) | undefined;
   'partial'?: (boolean) | undefined;
+  'part'?: (string) | undefined;
   '_timeMs'?: "timeMs" | undefined;
+  '_part'?: "part" | undefined;
 }
 
 export interface LogLine__Output {
@@ -18,5 +20,7 @@ export interface LogLine__Output {
   'text': (string);
   'timeMs'?: (string);
   'partial': (boolean);
+  'part'?: (string);
   '_timeMs'?: "timeMs";
+  '_part'?: "part";
 }

@@ -1,0 +1,89 @@
+import type { AttemptEnd, JobSpec } from '@synod/jobs';
+import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
+import { failedChildOf } from './failed-child.js';
+import { messageOf } from './message.js';
+import type { Message } from './message.js';
+
+const base64 = (text: string) => Buffer.from(text).toString('base64');
+const FAILURE: Partial<AttemptEnd> = {
+  outcome: 'failed',
+  exitCode: 3,
+  message: 'exited with status 3',
+  stderrTail: base64('disk is full\n'),
+};
+const FACTS = { exitCode: 3, host: 'db1', workerId: 'w1', lastLines: ['disk is full'] };
+
+function watched(spec: Partial<JobSpec>, level?: number): TestParent {
+  const state = new TestParent(spec, level);
+  const watch = { to: ['mailto:ops@example.org'], on: ['failed'], queue: '', schedule: '', labels: {} } as const;
+  state.apply({ type: 'setNotification', name: 'ops', notification: watch, keepsKey: false });
+  return state;
+}
+
+async function sent(state: TestParent): Promise<Message> {
+  const [message] = state.machine.notifications.outbox();
+  if (message === undefined) throw new Error('no message is due');
+  const { machine: view, findJob, readChildren } = state;
+  const child = await failedChildOf({ view, findJob, readChildren }, message.incident);
+  return messageOf(message, { clusterId: 'test', consoleUrl: () => undefined }, child);
+}
+
+describe('the message about a failed workflow or array', () => {
+  it.each([9, 10])('names the failed step, with its host, exit status and last lines (level %i)', async (level) => {
+    const state = watched(aWorkflow(aStep('extract'), aStep('load', ['extract']), aStep('report', ['load'])), level);
+    await state.run('extract');
+    await state.run('load', FAILURE);
+    const { job, details } = await sent(state);
+    expect(job).toMatchObject({ ...FACTS, jobId: state.jobId, state: 'failed', part: 'load' });
+    expect(details).toEqual(
+      expect.arrayContaining([
+        'Step: load',
+        'Exit status: 3',
+        'Why: step load failed: exited with status 3',
+        'Host: db1',
+      ]),
+    );
+  });
+
+  it('names the first failed task of an array', async () => {
+    const state = watched(anArray(3));
+    await state.run('2', { ...FAILURE, exitCode: 4 });
+    await state.run('1', FAILURE);
+    await state.run('0');
+    const { job, details } = await sent(state);
+    expect(job).toMatchObject({ ...FACTS, part: '1', message: '2 of 3 failed; 1: exited with status 3' });
+    expect(details).toContain('Array task: 1');
+  });
+
+  it('names the failed item of a forEach step', async () => {
+    const state = watched(aWorkflow(aStep('convert', [], { items: ['a', 'b'] })));
+    await state.run('convert.0');
+    await state.run('convert.1', FAILURE);
+    expect((await sent(state)).job).toMatchObject({ ...FACTS, part: 'convert.1' });
+  });
+
+  it('names the step that was running when the workflow timed out', async () => {
+    const state = watched({ ...aWorkflow(aStep('report', ['load']), aStep('load')), startToCloseTimeoutMs: 1_000 });
+    const load = await state.start('load');
+    state.nowMs += 1_000;
+    state.apply({ type: 'advanceTime' });
+    state.finish(load, 'w1', { outcome: 'cancelled', signal: 'SIGTERM', stdoutTail: base64('waiting for a lock\n') });
+    expect((await sent(state)).job).toMatchObject({
+      part: 'load',
+      message: 'it ran longer than 1000 ms',
+      signal: 'SIGTERM',
+      host: 'db1',
+      lastLines: ['waiting for a lock'],
+    });
+  });
+
+  it('does not describe a later run of the workflow', async () => {
+    const state = watched(aWorkflow(aStep('load')));
+    await state.run('load', FAILURE);
+    state.nowMs += 1;
+    state.apply({ type: 'retryJob', jobId: state.jobId, ifRevision: undefined });
+    await state.run('load', { ...FAILURE, exitCode: 4 });
+    const { job } = await sent(state);
+    expect(job).toMatchObject({ message: 'step load failed: exited with status 3', exitCode: undefined });
+  });
+});

@@ -1,0 +1,64 @@
+import { childName, describeFailedJob } from '@synod/jobs';
+import type { FailedJob, IncidentRecord, JobRecord, JobsView } from '@synod/jobs';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
+import type { ReadChildren } from '../workflows/index.js';
+
+export interface FailedChildModules {
+  readonly view: Pick<JobsView, 'worker'>;
+  readonly findJob: FindJob;
+  readonly readChildren: ReadChildren;
+}
+
+/** The child job that explains the failure of a workflow or an array. */
+export interface FailedChild {
+  /** The child job's name within its parent, such as `load`, `17` or `convert.0`. */
+  readonly part: string;
+  readonly job: FailedJob;
+}
+
+/** The most child jobs that are looked up for one message. */
+const MAX_LOOKUPS = 100;
+
+/**
+ * Finds the child job that explains an incident about a workflow or an array: the first one that failed, or else the
+ * first one that was stopped while it ran, as after a timeout. Returns undefined for any other incident. Also returns
+ * undefined if the job has been retried since, because its children then describe another run.
+ */
+export async function failedChildOf(
+  modules: FailedChildModules,
+  { facts, lastAtMs }: Pick<IncidentRecord, 'facts' | 'lastAtMs'>,
+): Promise<FailedChild | undefined> {
+  // Only a job without an attempt can be a parent.
+  if (facts.job?.workerId !== '') return undefined;
+  const parent = await modules.findJob(facts.job.jobId);
+  if (parent?.state !== 'failed' || (parent.finishedAtMs ?? 0) > lastAtMs) return undefined;
+  let lookups = 0;
+  for await (const { part, job } of unsuccessfulChildren(modules, parent)) {
+    const attempt = job.attempts.at(-1);
+    const hasRun = attempt !== undefined && attempt.assignedAtMs >= (parent.retriedAtMs ?? 0);
+    if (hasRun || job.state !== 'cancelled')
+      return { part, job: describeFailedJob(job, modules.view.worker(attempt?.workerId ?? '')?.host ?? '') };
+    lookups += 1;
+    if (lookups === MAX_LOOKUPS) break;
+  }
+  return undefined;
+}
+
+/** Yields the failed children, or the cancelled ones if none has failed. Such tasks of a step come before the step. */
+async function* unsuccessfulChildren(
+  modules: FailedChildModules,
+  parent: JobRecord,
+): AsyncGenerator<{ readonly part: string; readonly job: JobRecord }> {
+  if (parent.parts === undefined) return;
+  const reader = modules.readChildren(parent, parent.parts);
+  const wanted = reader.states.counts.failed > 0 ? 'failed' : 'cancelled';
+  for (const { from, length, state } of reader.states.runs()) {
+    if (state !== wanted) continue;
+    for (let index = from; index < from + length; index += 1) {
+      const job = await reader.at(index);
+      const part = job.part === undefined ? String(index) : childName(job.part);
+      for await (const task of unsuccessfulChildren(modules, job)) yield { ...task, part: `${part}.${task.part}` };
+      yield { part, job };
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import { CHILD_JOBS_LABEL, MAX_FEATURE_LEVEL, matchesFilter } from '@synod/jobs';
+import type { AppliedEntry, AttemptEnd, Command, JobId, JobRecord, JobSpec, Step } from '@synod/jobs';
+import { ChildReader, findingChildren } from '../features/workflows/child-reader.js';
+import type { ChildReaderModules, ReadChildren } from '../features/workflows/child-reader.js';
+import { aSpec, aWorker, TestState } from './basics.spec-support.js';
+
+export function aStep(name: string, needs: readonly string[] = [], more: Partial<Step> = {}): Step {
+  const job = aSpec() as Step['job'];
+  return { name, job, needs: Object.fromEntries(needs.map((needed) => [needed, 'succeeded'])), ...more };
+}
+
+export const aWorkflow = (...steps: readonly Step[]): Partial<JobSpec> => ({ task: { kind: 'workflow', steps } });
+export const anArray = (size: number): Partial<JobSpec> => ({ array: { size, maxRunning: 0, maxFailed: 0 } });
+
+/** A state machine that runs one workflow or array on the worker w1, with a history of finished jobs in memory. */
+export class TestParent extends TestState {
+  private readonly history = new Map<JobId, JobRecord>();
+  private readonly modules: ChildReaderModules = {
+    view: this.machine,
+    history: {
+      list: (filter) => {
+        const records = [...this.history.values()].filter((job) => matchesFilter(job, filter)).reverse();
+        return Promise.resolve({ records, nextBeforeJobId: undefined });
+      },
+    },
+    findJob: (jobId) => Promise.resolve(this.machine.job(jobId) ?? this.history.get(jobId)),
+  };
+  readonly findJob = findingChildren(this.modules);
+  readonly readChildren: ReadChildren = (parent, children) => new ChildReader(this.modules, parent, children);
+  readonly jobId: JobId;
+
+  constructor(spec: Partial<JobSpec>, level = MAX_FEATURE_LEVEL) {
+    super();
+    const worker = aWorker('w1', { labels: { [CHILD_JOBS_LABEL]: '' }, host: 'db1', capacity: 1_000 });
+    this.apply({ type: 'setFeatureLevel', level });
+    this.apply({ type: 'openAgentSession', worker, held: [] });
+    this.jobId = this.submit(1, spec)[0] ?? '';
+  }
+
+  override apply(...commands: readonly Command[]): AppliedEntry {
+    const applied = super.apply(...commands);
+    for (const job of applied.retired) this.history.set(job.jobId, job);
+    return applied;
+  }
+
+  /** Returns the child job with this name, or without a name the parent. */
+  async job(name?: string): Promise<JobRecord> {
+    const job = await this.findJob(name === undefined ? this.jobId : `${this.jobId}.${name}`);
+    if (job === undefined) throw new Error(`there is no job ${name}`);
+    return job;
+  }
+
+  async start(name: string): Promise<JobId> {
+    const { jobId } = await this.job(name);
+    this.assign(jobId, 'w1');
+    return jobId;
+  }
+
+  async run(name: string, end: Partial<AttemptEnd> = {}): Promise<void> {
+    this.finish(await this.start(name), 'w1', end);
+  }
+}
