@@ -73,11 +73,11 @@ it('a retry says that the schedule has changed, and --file brings the correction
   await submit(corrected);
   expect(await runToEnd(id, 'workflow', 'retry', id)).toMatchObject({
     state: 'failed',
-    stderr: expect.stringContaining('the schedule has changed'),
+    stderr: expect.stringContaining('the schedule has changed') as string,
   });
   expect(await runToEnd(id, 'workflow', 'retry', id, '--file', corrected)).toMatchObject({
     state: 'succeeded',
-    stderr: expect.stringMatching(/run again: load\n.*don't run again: extract/),
+    stderr: expect.stringMatching(/run again: load\n.*don't run again: extract/) as string,
   });
   expect(await logs(`${id}.extract`)).toBe('old');
   expect([await logs(`${id}.load`, '--attempt', '1'), await logs(`${id}.load`)]).toEqual(['typo', 'loaded']);
@@ -89,7 +89,7 @@ it('a correction is taken over HTTP, and one with another step is refused with i
   const renamed = file('renamed.yaml', 'jobs:\n  a: {exec: exit 0}\n  c: {exec: exit 0}');
   expect(await cluster.cli(['workflow', 'retry', id, '--file', renamed])).toMatchObject({
     status: 2,
-    stderr: expect.stringMatching(/renamed.yaml:3: step c.* is no step of this run/),
+    stderr: expect.stringMatching(/renamed.yaml:3: step c.* is no step of this run/) as string,
   });
   const steps = ['b', 'a'].map((name) => ({ name, job: { exec: { command: 'true' } } }));
   const response = await fetch(`${cluster.httpOf('c1')}/v1/jobs/${id}:retry`, {

@@ -20,7 +20,7 @@ it.each<[string, WireJobSpecInput]>([
   ['"s9", which is no step', flow({ when: 's9.rows > 0' })],
   ['is there twice', flow({}, { name: 's0' })],
   ['steps[0].name', flow({ name: 'a.b' })],
-  ['succeeded, failed or finished', flow({}, { needs: { s0: 'done' } })],
+  ['succeeded, ran, failed or finished', flow({}, { needs: { s0: 'done' } })],
   ['write "and"', flow({}, { when: 's0 == 1 && s0 == 2' })],
   ['"s8", which is no step', flow({}, { when: 's0 == 1 or not (s8 == 2)' })],
   ['shorten it to 2048', flow({}, { when: `s0 == ${'x'.repeat(2_048)}` })],

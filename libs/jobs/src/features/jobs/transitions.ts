@@ -45,7 +45,11 @@ function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
 
 function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec } = parent;
-  if (parts.deadlineMs > 0 && parts.deadlineMs <= entry.timeMs) {
+  const isDue = parts.deadlineMs > 0 && parts.deadlineMs <= entry.timeMs;
+  if (isDue && parts.stoppedAtMs > 0) {
+    // This deadline belongs to a clean-up step. `runCleanUp` cancels that step, and sets the next deadline.
+    parts.deadlineMs = 0;
+  } else if (isDue) {
     parts.failure = `it ran longer than ${spec.startToCloseTimeoutMs} ms`;
     parts.stop(entry.timeMs);
   }

@@ -83,10 +83,12 @@ describe('a step with always', () => {
     if (isAssigned) driver.assign(tidy, 'w1');
     driver.pass(CLEAN_UP_LIMIT_MS);
     cancel(id);
+    expect(driver.job(id).parts?.resumeAtMs).toBe(0);
     driver.pass(CLEAN_UP_LIMIT_MS - 1);
     expect(driver.job(tidy).cancelRequested).toBe(false);
     driver.pass(1);
     expect(driver.job(tidy).cancelRequested).toBe(isCancelled);
+    expect(driver.job(id).parts?.failure).toBe('');
   });
 
   it('runs again when the retried workflow is stopped again', () => {

@@ -23,7 +23,8 @@ export function runCleanUp(state: JobsState, entry: EntryContext, parent: Parent
     if (limitOf(job) <= entry.timeMs) cancelUnfinished(state, entry, job, overdueReason(job), false);
   }
   createSteps(state, entry, parent);
-  for (const job of limitedSteps(parent)) parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, limitOf(job));
+  const limits = limitedSteps(parent).map(limitOf);
+  parts.deadlineMs = limits.length === 0 ? 0 : Math.min(...limits);
 }
 
 /** Returns the unfinished steps that no timeout of their own would end, in the order of the workflow. */

@@ -114,7 +114,7 @@ export const childrenRecord = record({
    * When to try again to create child jobs, after a limit or a lack of workers prevented it. 0 if no retry is pending.
    */
   resumeAtMs: count,
-  /** When the workflow times out. 0 means never. */
+  /** When the workflow times out or, once it is stopped, when it next gives up on a clean-up step. 0 means never. */
   deadlineMs: count,
   /**
    * How many child jobs stayed failed when their parent job was last retried. These old failures don't count towards
