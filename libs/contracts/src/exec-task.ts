@@ -43,7 +43,7 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
   const task = readFields(wire, prefix, violations);
   const { command } = wire as { readonly command?: unknown };
   if (task.script === undefined && (command ?? '') === '') {
-    violations.add(prefix, 'command', 'is missing: give a command or a script');
+    violations.add(prefix, 'command', 'is missing: give a value, or give a script');
   } else if (task.script !== undefined && task.command !== '') {
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
   }
