@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { JobLines, LinesQuery, LogLine } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { LINES_MAX, withChildName } from '@synod/wire';
@@ -41,12 +42,19 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
-    await session.show(found, ({ lines }) => lines.map((line) => lineText(line, flags)).join(''));
+    await session.show(session.structured ? found : withoutColours(found), ({ lines }) =>
+      lines.map((line) => lineText(line, flags)).join(''),
+    );
     const { more, stdout, stderr, toCursor } = found;
     if (stdout.truncated || stderr.truncated)
       session.note(toCursor === undefined ? 'older output is no longer kept' : 'some output of child jobs is missing');
     if (more && flags.tail === undefined && !session.structured) session.note(continuationText(found));
   });
+}
+
+/** Removes colour codes, which would be printed as garbage because control characters never reach the terminal. */
+function withoutColours(found: JobLines): JobLines {
+  return { ...found, lines: found.lines.map((line) => ({ ...line, text: stripVTControlCharacters(line.text) })) };
 }
 
 function lineText({ text, partial, part }: LogLine, { search }: LinesQuery): string {

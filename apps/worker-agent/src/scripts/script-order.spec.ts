@@ -51,7 +51,7 @@ describe('a script', () => {
   });
 
   test('whose interpreter is missing fails with status 127', () => {
-    expect(run('#!/no/python\n')).toEqual({ exitCode: 127, message: expect.stringContaining('/no/python') });
+    expect(run('#!/no/python\n')).toEqual({ exitCode: 127, message: expect.stringContaining('/no/python') as string });
     expect(run('#!/usr/bin/env no-python\n')).toEqual({ exitCode: 127, stdout: '' });
   });
 });
@@ -75,13 +75,13 @@ describe('a script on a host that allows some commands only', () => {
     '#!/usr/bin/env -S ${OTHER} bash',
   ])('is refused after %s, even if env is allowed', (line) => {
     const ran = run(`${line}\necho ran`, { allowCommands: [...allowCommands, '/usr/bin/env'] });
-    expect(ran).toEqual({ exitCode: 126, message: expect.any(String) });
+    expect(ran).toEqual({ exitCode: 126, message: expect.any(String) as string });
   });
 
   test('is refused if its own PATH leads to another program of an allowed name', () => {
     const folder = temporaryFolder();
     symlinkSync('/bin/sh', join(folder, 'bash'));
     const ran = run('#!/usr/bin/env bash\necho ran', { allowCommands, env: { PATH: folder } });
-    expect(ran).toEqual({ exitCode: 126, message: expect.stringContaining(folder) });
+    expect(ran).toEqual({ exitCode: 126, message: expect.stringContaining(folder) as string });
   });
 });
