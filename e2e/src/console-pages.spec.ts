@@ -255,8 +255,10 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/jobs/${jobId}`);
     const graph = page.getByRole('group', { name: 'Steps' });
     await graph.getByRole('link', { name: /^convert waiting/ }).waitFor();
+    await see(page.getByRole('region', { name: 'Why it waits' }), 'queue held is paused', `${jobId}.extract`);
     await client.queues.resume('held');
     await see(page, '4 of 4 ended');
+    await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');
     await see(page.getByRole('region', { name: 'Output of child job convert.2' }), 'row 2');
     await page.evaluate(AXE);
     expect(await flaws()).toEqual([]);
@@ -277,6 +279,9 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     expect(retried.status()).toBe(200);
     await client.wait(jobId);
     expect((await client.get(`${jobId}.convert.0`)).attempts).toHaveLength(1);
+    await page.goto(`${base}/queues/flows`);
+    await press(page, 'Child jobs');
+    await see(page.getByRole('table'), 'echo row');
   });
 
   it('more tabs are live than a browser has connections to one host', async () => {

@@ -70,7 +70,7 @@ it('a bulk action takes child jobs by name, and skips those that it cannot chang
   const jobIds = [`${jobId}.0`, `${jobId}.2`];
   expect(await client.bulk.change({ jobIds, priority: 5 })).toMatchObject({
     jobIds: [`${jobId}.0`],
-    skipped: [{ jobId: `${jobId}.2`, reason: expect.stringContaining(`change ${jobId} instead`) }],
+    skipped: [{ jobId: `${jobId}.2`, reason: expect.stringContaining(`change ${jobId} instead`) as string }],
   });
   expect(await client.bulk.cancel({ jobIds })).toMatchObject({ jobIds, skipped: [] });
   expect((await client.get(jobId)).parts).toMatchObject({ cancelled: 2, ready: 1 });

@@ -19,11 +19,12 @@ function range() {
 
 export function useStats(queue = ''): Live<Stats> {
   const { spanMs, stepMs } = range();
+  const childJobs = parameter('childJobs');
   const load = (stop: AbortSignal) => {
     const since = Math.ceil((Date.now() - spanMs) / stepMs) * stepMs;
-    return read<Stats>(withQuery('/v1/stats', { since, step: exactly(stepMs), queue }), stop);
+    return read<Stats>(withQuery('/v1/stats', { since, step: exactly(stepMs), queue, childJobs }), stop);
   };
-  return useLive(`stats ${spanMs} ${queue}`, ['jobs'], { load, busyMs: 10_000 });
+  return useLive(`stats ${spanMs} ${queue} ${childJobs}`, ['jobs'], { load, busyMs: 10_000 });
 }
 
 export function Rates({ stats }: { stats: Live<Stats> }) {
@@ -38,6 +39,12 @@ export function Rates({ stats }: { stats: Live<Stats> }) {
   return (
     <Card title="Jobs that ended" actions={choice}>
       <Loaded from={stats}>{(it) => <Chart {...it} />}</Loaded>
+      <Choice
+        label="Workflows and arrays"
+        options={{ '': 'Whole workflows', true: 'Child jobs' }}
+        value={parameter('childJobs')}
+        set={(it) => navigate(here({ childJobs: it }))}
+      />
     </Card>
   );
 }

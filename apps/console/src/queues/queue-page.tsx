@@ -8,6 +8,7 @@ import { Rates, useStats } from '../overview/rates.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Badge } from '../components/marks.js';
 import { POLICIES } from '../placement/policies.js';
+import { parameter } from '../shell/router.js';
 import { exactly, roughly } from '../text/durations.js';
 import { number } from '../text/format.js';
 import { QueueActions } from './queue-actions.js';
@@ -29,7 +30,7 @@ export function QueuePage({ name }: { name: string }) {
         </Card>
         <Rates stats={stats} />
       </div>
-      <NewestJobs filter={{ queue: name }} />
+      <NewestJobs filter={{ queue: name, childJobs: parameter('childJobs') }} />
     </Page>
   );
 }

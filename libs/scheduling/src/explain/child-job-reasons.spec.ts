@@ -35,7 +35,7 @@ describe('a running workflow or array that can start nothing', () => {
     expect(reasonsOf(scene, workflow)).toEqual(['ID.a queuePaused', 'ID.b workersUnfit']);
     expect(scene.explain(workflow)).toMatchObject({
       state: 'running',
-      stalledBy: expect.stringContaining(`${workflow}.a: `),
+      stalledBy: expect.stringContaining(`${workflow}.a: `) as string,
     });
   });
 

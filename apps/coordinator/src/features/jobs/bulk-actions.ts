@@ -6,7 +6,7 @@ import { RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
-import { checkQueue } from '../../api/access/caller.js';
+import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
 import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
@@ -107,7 +107,10 @@ export function bulkRpcs(modules: BulkModules) {
           }),
         ),
       handler: unary((request, call) => {
-        const bulkRetry = new BulkRetry();
+        const bulkRetry = new BulkRetry(async (jobId) => {
+          const parent = await modules.findJob(jobId);
+          return parent !== undefined && maySeeSpec(call, parent.spec) ? parent : undefined;
+        });
         return act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],

@@ -14,7 +14,7 @@ async function retry(selected: readonly JobRecord[], ...parents: readonly JobRec
     return Promise.resolve({ type: 'jobChanged', jobId, revision: 2 });
   };
   const findJob = (jobId: string) => Promise.resolve(parents.find((job) => job.jobId === jobId));
-  const bulkRetry = new BulkRetry();
+  const bulkRetry = new BulkRetry(findJob);
   const reasons = await Promise.all(selected.map((job) => bulkRetry.retry({ propose, findJob }, job)));
   return { reasons, retried };
 }
@@ -25,6 +25,10 @@ describe('a bulk retry', () => {
     const { reasons, retried } = await retry(selected, aJob('flow', 'failed'), aJob('loop', 'failed', 'flow'));
     expect(reasons).toEqual([undefined, undefined, undefined]);
     expect(retried.sort()).toEqual(['flow', 'single']);
+  });
+
+  it('skips a child job whose parent the caller may not see', async () => {
+    expect(await retry([aJob('step', 'failed', 'hidden')])).toEqual({ reasons: [expect.any(String)], retried: [] });
   });
 
   it.each(['succeeded', 'running', 'cancelled'])('skips a failed child job of a parent that is %s', async (state) => {

@@ -15,6 +15,9 @@ export class BulkRetry {
   /** The outcome for each parent, so that a parent with several selected children is retried once. */
   private readonly parents = new Map<JobId, Outcome>();
 
+  /** `findParent` returns undefined for a job that the caller may not see. */
+  constructor(private readonly findParent: EndedJobModules['findJob']) {}
+
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
     const { jobId, part, state, revision } = job;
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {
@@ -28,8 +31,9 @@ export class BulkRetry {
 
   private retryParent(modules: EndedJobModules, jobId: JobId, evenIfCancelled: boolean): Outcome {
     const retryOnce = async (): Outcome => {
-      const parent = await modules.findJob(jobId);
-      if (parent === undefined) return `its parent ${jobId} is no longer known`;
+      const parent = await this.findParent(jobId);
+      if (parent === undefined)
+        return `its parent ${jobId} is no longer known, or has steps in queues that you may not use`;
       const { part, state, revision } = parent;
       if (part !== undefined) return this.retryParent(modules, part.parent, evenIfCancelled);
       if (state !== 'failed' && !(state === 'cancelled' && evenIfCancelled))
