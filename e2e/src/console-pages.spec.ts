@@ -260,6 +260,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await see(page, '4 of 4 ended');
     await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');
     await see(page.getByRole('region', { name: 'Output of child job convert.2' }), 'row 2');
+    await see(page.getByRole('region', { name: 'Output', exact: true }), /convert\.3\s*row 3/);
     await page.evaluate(AXE);
     expect(await flaws()).toEqual([]);
     await submitJobFile(() => client.queues.pause('held'));
