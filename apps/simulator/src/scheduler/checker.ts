@@ -85,7 +85,7 @@ export class SchedulerChecker {
   private readonly served: { readonly ballot: Ballot; readonly atMs: number }[] = [];
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
-  private readonly workflows: WorkflowChecker;
+  readonly workflows: WorkflowChecker;
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {

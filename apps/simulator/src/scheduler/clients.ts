@@ -98,6 +98,7 @@ export class SchedulerClients {
         call: (method, request) => this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, REFUSALS),
         wait: (delayMs) => this.wait(delayMs),
         stateOf: (jobId) => checker.jobs.get(jobId)?.state,
+        hasSucceededItem: (jobId) => checker.workflows.hasSucceededItem(jobId),
       }),
     );
   }

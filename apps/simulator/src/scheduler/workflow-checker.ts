@@ -56,6 +56,12 @@ export class WorkflowChecker {
     return this.parents.has(jobId) || this.pinned.has(jobId);
   }
 
+  /** Whether an item of one of the workflow's steps has succeeded. */
+  hasSucceededItem(jobId: string): boolean {
+    const loops = [...(this.parents.get(jobId)?.loops.values() ?? [])];
+    return loops.some(({ known }) => [...known.values()].includes('succeeded'));
+  }
+
   processStarted({ jobId, attempt, workerId, given }: JobProcess): void {
     const { expect } = this.modules;
     for (const [step, result] of this.owed.get(jobId) ?? []) {

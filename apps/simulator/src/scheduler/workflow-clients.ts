@@ -10,17 +10,18 @@ export interface WorkflowClientModules {
   readonly call: (method: 'submit' | 'cancel' | 'retryJob', request: unknown) => Promise<unknown>;
   readonly wait: (delayMs: number) => Promise<void>;
   readonly stateOf: (jobId: string) => string | undefined;
+  readonly hasSucceededItem: (jobId: string) => boolean;
   readonly acknowledged: Set<string>;
   readonly isStopped: () => boolean;
 }
 
 interface Run {
   readonly spec: JobSpec;
-  readonly cancelAfterMs: number | undefined;
+  readonly cancel: 'never' | 'soon' | 'withinLoop';
 }
 
 const SMALL_ONES = 10;
-const LONG_LOOPS = 3;
+const LONG_LOOPS = 2;
 
 /**
  * Submits one workflow with `steps` steps, plus several small workflows and arrays. Some of the small ones are
@@ -32,26 +33,23 @@ export async function runWorkflowClients(steps: number, modules: WorkflowClientM
     random.chance(0.4) ? randomWorkflow(random, 20) : randomArray(random),
   );
   const runs: readonly Run[] = [
-    { spec: randomWorkflow(random, steps), cancelAfterMs: undefined },
-    ...small.map((spec) => ({ spec, cancelAfterMs: random.chance(0.3) ? random.between(0, 500) : undefined })),
-    ...Array.from({ length: LONG_LOOPS }, () => ({
-      spec: longLoop(random),
-      cancelAfterMs: random.between(500, 3_000),
-    })),
+    { spec: randomWorkflow(random, steps), cancel: 'never' },
+    ...Array.from({ length: LONG_LOOPS }, (): Run => ({ spec: longLoop(random), cancel: 'withinLoop' })),
+    ...small.map((spec): Run => ({ spec, cancel: random.chance(0.3) ? 'soon' : 'never' })),
   ];
   await Promise.all(runs.map((run, number) => follow(run, number, modules)));
 }
 
-async function follow({ spec, cancelAfterMs }: Run, number: number, modules: WorkflowClientModules): Promise<void> {
-  const { call, wait, stateOf, isStopped } = modules;
+async function follow({ spec, cancel }: Run, number: number, modules: WorkflowClientModules): Promise<void> {
+  const { random, call, wait, stateOf, isStopped } = modules;
   await wait(number * 1_000);
   const answer = await call('submit', { specs: [jobSpecToWire(spec)], idempotencyKey: `parent-${number}` });
   const [jobId = ''] = (answer as { readonly jobIds: readonly string[] }).jobIds;
   modules.acknowledged.add(jobId);
-  if (cancelAfterMs !== undefined) {
-    await wait(cancelAfterMs);
-    await call('cancel', { jobId, reason: 'simulated' });
-  }
-  while (!isStopped() && !FINAL_JOB_STATES.has(stateOf(jobId) as JobState)) await wait(300);
+  const isOver = () => isStopped() || FINAL_JOB_STATES.has(stateOf(jobId) as JobState);
+  await wait(random.between(0, 500));
+  if (cancel === 'withinLoop') while (!isOver() && !modules.hasSucceededItem(jobId)) await wait(100);
+  if (cancel !== 'never') await call('cancel', { jobId, reason: 'simulated' });
+  while (!isOver()) await wait(300);
   if (!isStopped() && stateOf(jobId) !== 'succeeded') await call('retryJob', { jobId });
 }
