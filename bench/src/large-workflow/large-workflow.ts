@@ -39,7 +39,7 @@ async function measureBuild(rounds: number, contender: string, apps?: string): P
     ],
   });
   const calls = new WorkflowCalls(cluster.addressOf('c1'), cluster.httpOf('c1'));
-  const work = { ...calls.byName, 'a checkpoint': () => pause(CHECKPOINT_WAIT_MS) };
+  const work = { ...calls.byName, 'waiting for a checkpoint': () => pause(CHECKPOINT_WAIT_MS) };
   try {
     const turnsMs = new Map<string, number[]>();
     for (let round = 0; round < rounds; round++) {

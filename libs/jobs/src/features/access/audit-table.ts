@@ -51,14 +51,16 @@ export class AuditTable {
 
   constructor(private readonly rows: RowTable<AuditEntry>) {}
 
-  add(record: Omit<AuditRecord, 'sequence'>): void {
+  /** Adds a record to the audit log. If `alone` is true, it gets a checkpoint record of its own. */
+  add(record: Omit<AuditRecord, 'sequence'>, alone = false): void {
     const same = this.foldable.get(foldKey(record));
     if (same !== undefined && record.atMs < same.record.atMs + FOLD_MS) {
       same.record = { ...same.record, count: same.record.count + record.count };
       return this.rows.change(same);
     }
     const entry = new AuditEntry({ sequence: this.lastSequence + 1, ...record });
-    this.rows.add(entry);
+    if (alone) this.rows.addAlone(entry);
+    else this.rows.add(entry);
     const section = this.file(entry);
     const { entries } = section;
     while (entries.length > MAX_AUDIT_RECORDS || (entries.length > 1 && section.characters > MAX_CHARACTERS))

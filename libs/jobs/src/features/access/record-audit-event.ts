@@ -2,6 +2,7 @@ import type { Command, CommandEnvelope } from '../../state-machine/commands.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { withoutSecrets } from '../jobs/secrets.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { isStoredAlone } from '../workflows/large-workflows.js';
 import { auditEventOf } from './audit.js';
 import type { AuditRecord } from './audit.js';
 
@@ -20,7 +21,8 @@ export function recordAuditEvent(
   // Use the later of the state machine's time and the command's timestamp. The state machine's time stands still while
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
-  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
+  const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
+  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former }, alone);
   return reply;
 }
 

@@ -10,9 +10,7 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import { DecisionWriter, fire } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
-import { stepsOf } from '../workflows/step-graph.js';
-import { LONG_LIST_ITEMS } from '../../record-declarations/records.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import { isStoredAlone } from '../workflows/large-workflows.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -41,7 +39,7 @@ export function setSchedule(
     created.decidedThroughMs = entry.timeMs;
     created.paused = paused;
     schedules.add(created);
-    storeAloneIfLarge(state, created);
+    if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(created);
     return changed(state, entry, created, 'created');
   }
   if (jobSpec.equal(known.job, job) && scheduleRules.equal(known.rules, rules)) {
@@ -56,14 +54,8 @@ export function setSchedule(
   known.job = job;
   known.principal = principal;
   known.source = source;
-  storeAloneIfLarge(state, known);
+  if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(known);
   return changed(state, entry, known, 'updated');
-}
-
-/** A large workflow's encoding is cached only while no other workflow shares its checkpoint record. */
-function storeAloneIfLarge({ featureLevel, schedules }: JobsState, schedule: ScheduleEntry): void {
-  const isLarge = stepsOf(schedule.job).length >= LONG_LIST_ITEMS;
-  if (isLarge && featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) schedules.storeAlone(schedule);
 }
 
 /** Deletes a schedule. Its jobs continue, including those that are waiting for an earlier job to finish. */

@@ -1,6 +1,7 @@
 import { LONG_LIST_ITEMS } from '../../record-declarations/records.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
+import { AUDIT_ROWS } from '../access/audit-table.js';
 import type { JobId, JobSpec } from '../jobs/job.js';
 import { SCHEDULE_ROWS } from '../schedules/schedule-entry.js';
 import { ChildStates } from './child-states.js';
@@ -19,7 +20,14 @@ function readySteps(driver: WorkflowDriver, jobId: JobId): number {
 
 function setSchedule(driver: WorkflowDriver, scheduleId: string, job: Partial<JobSpec>): void {
   const rules = { timing: 'every 1h', overlap: 'skip', catchUp: 'latest', catchUpWindowMs: 0, jitterMs: 0 } as const;
-  driver.command({ type: 'setSchedule', scheduleId, paused: false, spec: { ...rules, job: aSpec(job) } });
+  const command = { type: 'setSchedule', scheduleId, paused: false, spec: { ...rules, job: aSpec(job) } } as const;
+  driver.apply(driver.envelope(command, { caller: { address: 'here', tokenId: '', trusted: true } }));
+}
+
+/** The number of rows in each checkpoint record of one kind. */
+function rowCounts(driver: WorkflowDriver, { letter }: { readonly letter: string }): unknown[] {
+  const records = [...driver.machine.records()].filter(({ key }) => key.startsWith(letter));
+  return records.map(({ value }) => (value as readonly unknown[])[0]);
 }
 
 describe.each<[string, (driver: WorkflowDriver) => JobId]>([
@@ -65,13 +73,24 @@ it('a workflow that is cancelled before all due steps have jobs creates no more'
 it.each([
   [WORKFLOW_CORRECTIONS_LEVEL, [1, 1, 1]],
   [PREVIOUS_LEVEL, [3]],
-])('at level %d, a small schedule and two large ones take checkpoint records of %j', (level, rowCounts) => {
+])('at level %d, a small schedule and two large ones take checkpoint records of %j rows', (level, expected) => {
   const driver = new WorkflowDriver({}, level);
   setSchedule(driver, 'small', {});
   setSchedule(driver, 'grown', {});
   setSchedule(driver, 'grown', aWorkflow(...manySteps(LONG_LIST_ITEMS)));
   setSchedule(driver, 'large', aWorkflow(...manySteps(LONG_LIST_ITEMS + 1)));
   driver.pass(1);
-  const records = [...driver.machine.records()].filter(({ key }) => key.startsWith(SCHEDULE_ROWS.letter));
-  expect(records.map(({ value }) => (value as readonly unknown[])[0])).toEqual(rowCounts);
+  expect(rowCounts(driver, SCHEDULE_ROWS)).toEqual(expected);
+});
+
+it.each([
+  [WORKFLOW_CORRECTIONS_LEVEL, [1, 1, 1]],
+  [PREVIOUS_LEVEL, [3]],
+])('at level %d, the audit of a replaced large schedule takes checkpoint records of %j rows', (level, expected) => {
+  const driver = new WorkflowDriver({}, level);
+  setSchedule(driver, 'large', aWorkflow(...manySteps(LONG_LIST_ITEMS)));
+  setSchedule(driver, 'large', {});
+  setSchedule(driver, 'small', {});
+  driver.pass(1);
+  expect(rowCounts(driver, AUDIT_ROWS)).toEqual(expected);
 });
