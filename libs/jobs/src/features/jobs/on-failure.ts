@@ -1,6 +1,5 @@
 import { unreachable } from '@synod/base';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { InnerSpec, JobId, JobSpec } from './job.js';
+import type { JobId, JobSpec, Task } from './job.js';
 
 /** The label that tells an `onFailure` job the id of the job that failed. */
 export const FAILED_JOB_LABEL = 'synod.failed-job';
@@ -9,27 +8,21 @@ export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';
 
 /**
  * Returns the spec of an `onFailure` job, with the failed job's id in its labels and in its task's environment or
- * headers. If the job is a workflow, each step gets the id in that way.
+ * headers.
  */
-export function onFailureSpec(spec: JobSpec, failedJobId: JobId, featureLevel: number): JobSpec {
+export function onFailureSpec(spec: JobSpec, failedJobId: JobId): JobSpec {
   const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failedJobId };
-  const { task } = spec;
-  if (task.kind !== 'workflow') return { ...spec, labels, task: withFailedJob(task, failedJobId) };
-  if (featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return { ...spec, labels };
-  const steps = task.steps.map((step) => ({
-    ...step,
-    job: { ...step.job, task: withFailedJob(step.job.task, failedJobId) },
-  }));
-  return { ...spec, labels, task: { ...task, steps } };
+  return { ...spec, labels, task: withFailedJob(spec.task, failedJobId) };
 }
 
-function withFailedJob(task: InnerSpec['task'], failedJobId: JobId): InnerSpec['task'] {
+function withFailedJob(task: Task, failedJobId: JobId): Task {
   switch (task.kind) {
     case 'exec':
       return { ...task, env: { ...task.env, [FAILED_JOB_ENV]: failedJobId } };
     case 'http':
       return { ...task, headers: { ...task.headers, [FAILED_JOB_HEADER]: failedJobId } };
     case 'handler':
+    case 'workflow':
       return task;
     default:
       return unreachable(task);

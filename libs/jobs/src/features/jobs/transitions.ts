@@ -349,7 +349,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
-  const spec = state.specs.share(onFailureSpec(onFailure, job.jobId, state.featureLevel));
+  const spec = state.specs.share(onFailureSpec(onFailure, job.jobId));
   const { principal, source } = job.submittedBy;
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }
