@@ -1,8 +1,9 @@
-import { ContractError, RequestRefusedError } from '@synod/contracts';
+import { RequestRefusedError } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
 import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { invalidField } from './request-errors.js';
 
 /**
  * Looks up the job whose output is requested, and checks that the requested attempt exists. First await `reads.pass()`,
@@ -15,18 +16,16 @@ import type { RpcContext } from '../../api/rpc-context.js';
  */
 export async function checkAttempt(
   { findJob }: Pick<RpcContext, 'findJob'>,
-  { jobId, attempt, follow }: Pick<JobLogsQuery, 'jobId' | 'attempt' | 'follow'>,
+  { jobId, attempt, follow, cursor }: Pick<JobLogsQuery, 'jobId' | 'attempt' | 'follow' | 'cursor'>,
 ): Promise<JobRecord> {
   const job = await findJob(jobId);
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  if (cursor && job.parts === undefined)
+    throw invalidField('cursor', `is only for a workflow or an array, and ${jobId} is neither: give byte positions`);
   if (attempt === undefined || job.attempts.some((known) => known.attempt === attempt)) return job;
   const last = lastAttempt(job)?.attempt ?? 0;
   if (follow && job.parts === undefined && (attempt < last || !isFinal(job))) return job;
-  const description = `is not an attempt of job ${jobId}, which ${attemptsText(job)}`;
-  throw new ContractError(
-    { code: 'invalidRequest', violations: [{ field: 'attempt', description }] },
-    `attempt: ${description}.`,
-  );
+  throw invalidField('attempt', `is not an attempt of job ${jobId}, which ${attemptsText(job)}`);
 }
 
 function attemptsText({ jobId, parts, attempts }: JobRecord): string {

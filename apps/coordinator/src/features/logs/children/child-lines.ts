@@ -9,7 +9,7 @@ import { isFinal, lastAttempt } from '../../../kernel/state/job-lookup.js';
 import type { ReadChildren } from '../../workflows/index.js';
 import { MAX_BUFFERED_PAGES, MAX_RESPONSE_BYTES, readJobLines } from '../job-lines.js';
 import type { JobLogs } from '../job-logs.js';
-import { invalidCursor, refusePositions } from './child-requests.js';
+import { invalidCursor, refusePositions } from '../request-errors.js';
 import { mayHaveOutput, walkChildren } from './walk-children.js';
 import type { Child, Walk } from './walk-children.js';
 

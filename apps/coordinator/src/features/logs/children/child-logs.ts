@@ -9,7 +9,7 @@ import { isFinal, lastAttempt } from '../../../kernel/state/job-lookup.js';
 import type { ReadChildren } from '../../workflows/index.js';
 import { LogFollower, pause } from '../log-follower.js';
 import type { LogCursor, LogFollowerModules, LogStreamName } from '../log-follower.js';
-import { invalidCursor, refusePositions } from './child-requests.js';
+import { invalidCursor, refusePositions } from '../request-errors.js';
 import { concatenated, Interleaver } from './concurrent-reads.js';
 import { ReadProgress } from './read-progress.js';
 import { mayHaveOutput, walkChildren } from './walk-children.js';

@@ -245,10 +245,11 @@ describe('the logs of a workflow or an array', () => {
     expect(await bench.lines()).toMatchObject({ texts: ['1: fine'], stdout: { truncated: true } });
   });
 
-  it('refuse an attempt, a position and a malformed cursor', async () => {
+  it('refuse an attempt, a position, a malformed cursor, and a cursor for a single job', async () => {
     const bench = new Bench(anArray(2));
     const refused = [
       checkAttempt(bench, { jobId: bench.jobId, attempt: 1, follow: true }),
+      checkAttempt(bench, { jobId: `${bench.jobId}.0`, attempt: undefined, follow: false, cursor: '0-1' }),
       bench.logs({ stdoutPosition: '5' }),
       bench.lines({ stderrPosition: '5' }),
       ...['nonsense', '3-2', '1~0-0-0', '0-1_'].flatMap((cursor) => [bench.logs({ cursor }), bench.lines({ cursor })]),

@@ -6,7 +6,7 @@ import type { JobRecord } from '@synod/jobs';
 export function refusePositions({ jobId }: JobRecord, positions: Readonly<Record<StreamName, number>>): void {
   for (const [stream, position] of Object.entries(positions)) {
     if (position === 0 || position === Infinity) continue;
-    throw invalid(
+    throw invalidField(
       `${stream}_position`,
       `refers to a single job, and ${jobId} has child jobs: give a cursor, or name a child job as ${jobId}.NAME`,
     );
@@ -14,10 +14,10 @@ export function refusePositions({ jobId }: JobRecord, positions: Readonly<Record
 }
 
 export function invalidCursor(): Error {
-  return invalid('cursor', 'is not a cursor that an earlier response of this kind returned');
+  return invalidField('cursor', 'is not a cursor that an earlier response of this kind returned');
 }
 
-function invalid(field: string, description: string): Error {
+export function invalidField(field: string, description: string): Error {
   return new ContractError(
     { code: 'invalidRequest', violations: [{ field, description }] },
     `${field}: ${description}.`,
