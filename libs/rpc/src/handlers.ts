@@ -100,7 +100,7 @@ export function bidi<Request, Response>(
 export function encodedBidi<Request, Response>(
   handle: BidiHandler<Uint8Array, Response>['handle'],
 ): BidiHandler<Request, Response> {
-  return { kind: 'bidi', handle: handle as unknown as BidiHandler<Request, Response>['handle'], takesBytes: true };
+  return { kind: 'bidi', handle, takesBytes: true };
 }
 
 /** The handler for a method that a server doesn't implement. */

@@ -84,7 +84,7 @@ describe('decoding a large message', () => {
     ['has a list of excessive length', field(WORKFLOW, manySteps)],
   ])('refuses a message that %s', (_what, bytes) => {
     const refusal = { facts: expect.objectContaining({ status: 'INVALID_ARGUMENT' }) as unknown };
-    expect(() => finish(decodeMessage('JobSpec', bytes))).toThrow(expect.objectContaining(refusal));
+    expect(() => finish(decodeMessage('JobSpec', bytes))).toThrow(expect.objectContaining(refusal) as Error);
   });
 });
 
