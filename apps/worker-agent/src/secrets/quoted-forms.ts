@@ -2,8 +2,9 @@
  * Returns the text as shells and JSON encoders quote it. The forms lack the enclosing quotes, because a secret is often
  * only a part of the quoted word, as in `--password=SECRET`.
  */
-export function quotedForms(text: string): string[] {
-  return [...singleQuoted(text), ...backslashed(text), ...ansiQuoted(text), ...jsonQuoted(text)];
+export function quotedForms(text: string): Buffer[] {
+  const forms = [...singleQuoted(text), ...backslashed(text), ...ansiQuoted(text), ...jsonQuoted(text)];
+  return [...forms.map((form) => Buffer.from(form)), ...tracedPatterns(text)];
 }
 
 function singleQuoted(text: string): string[] {
@@ -36,6 +37,21 @@ function backslashed(text: string): string[] {
     // `declare -p` and `export -p` in bash.
     text.replaceAll(/["$\\`]/g, String.raw`\$&`),
   ];
+}
+
+/** How `set -x` in bash prints a quoted variable on the right side of a comparison in `[[ … ]]`. */
+function tracedPatterns(text: string): Buffer[] {
+  return [
+    // After `==` and `!=`, a backslash precedes each character. Outside a UTF-8 locale, it precedes each byte.
+    Buffer.from(escapeAll(text)),
+    Buffer.from(escapeAll(Buffer.from(text).toString('latin1')), 'latin1'),
+    // After `=~`, a backslash precedes only the characters that are special in a regular expression.
+    Buffer.from(text.replaceAll(/[$()*+.?[\\^{|]/g, String.raw`\$&`)),
+  ];
+}
+
+function escapeAll(text: string): string {
+  return text.replaceAll(/./gsu, String.raw`\$&`);
 }
 
 const ANSI_ESCAPES: Readonly<Record<string, string>> = {

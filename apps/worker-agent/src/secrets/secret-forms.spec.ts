@@ -19,6 +19,9 @@ const PRINTERS: readonly (readonly [shell: string, script: string])[] = [
   ['bash', 'set -x; true --password "$KEY" "--key=$KEY"'],
   ['bash', 'set -fx; true $KEY'],
   ['bash', 'set -x; COPY=$KEY'],
+  ['bash', 'set -x; [[ given == "$KEY" ]]'],
+  ['bash', 'set -x; [[ given != "Bearer $KEY"* ]]'],
+  ['bash', 'set -x; [[ given =~ "$KEY" ]]'],
   ['bash', 'printf "%q\\n" "$KEY" "key=$KEY"'],
   ['bash', 'echo "${KEY@Q}"'],
   ['bash', 'declare -p KEY'],
@@ -46,7 +49,7 @@ describe('a secret is masked', () => {
         const output = Buffer.concat([stdout, stderr]);
         const shown = maskedByteByByte(output, KEY);
         expect(shown).toContain(SECRET_MASK);
-        expect(shown).not.toContain('zq');
+        expect(shown).not.toMatch(/z\\?q/);
         expect(masked(output, [Buffer.from(KEY)]).toString()).toBe(shown);
       }
     }

@@ -12,7 +12,7 @@ const MIN_LINE_BYTES = 6;
 
 /**
  * The most bytes of derived forms for one attempt, which bounds the time and memory for building the search. A private
- * key needs about 15 KiB. Beyond the limit, quoted forms are left out first. The values themselves are always masked.
+ * key needs about 25 KiB. Beyond the limit, quoted forms are left out first. The values themselves are always masked.
  */
 const MAX_DERIVED_BYTES = 1024 * 1024;
 
@@ -24,24 +24,24 @@ export function secretForms(secrets: readonly Buffer[]): Buffer[] {
   const values = secrets.map(trimmed).filter(({ length }) => length >= MIN_VALUE_BYTES);
   const texts = values.filter((value) => isUtf8(value)).map((value) => value.toString());
   const forms = [...values];
-  const seen = new Set(texts);
+  const seen = new Set(values.map((value) => value.toString('latin1')));
   let freeBytes = MAX_DERIVED_BYTES;
   for (const form of derivedForms(texts)) {
-    if (seen.has(form)) continue;
-    seen.add(form);
-    const bytes = Buffer.from(form);
-    if (bytes.length > freeBytes) break;
-    freeBytes -= bytes.length;
-    if (bytes.length >= MIN_VALUE_BYTES) forms.push(bytes);
+    const key = form.toString('latin1');
+    if (seen.has(key)) continue;
+    seen.add(key);
+    if (form.length > freeBytes) break;
+    freeBytes -= form.length;
+    if (form.length >= MIN_VALUE_BYTES) forms.push(form);
   }
   return forms;
 }
 
 /** Yields the forms in which the texts may appear, the most likely ones first. */
-function* derivedForms(texts: readonly string[]): Generator<string> {
+function* derivedForms(texts: readonly string[]): Generator<Buffer> {
   const plain = [...texts, ...texts.flatMap(linesOf)];
   const pieces = new Set([...plain, ...plain.map(collapsed)]);
-  yield* pieces;
+  for (const piece of pieces) yield Buffer.from(piece);
   for (const piece of pieces) yield* quotedForms(piece);
 }
 
