@@ -4,6 +4,7 @@ import { STEPS_MAX } from '@synod/wire';
 import { parseAmount } from '../job-options/array-and-resource-options.js';
 import { plainName } from '../text/field-names.js';
 import { parseArray } from './arrays.js';
+import { noticeComparedPaths } from './compared-paths.js';
 import { flag, isFields, malformed, parsed, scalar, textMap } from './fields.js';
 import type { Fields, Reader } from './fields.js';
 import type { FilePlace } from './file-place.js';
@@ -55,7 +56,13 @@ export function isWorkflow(jobs: readonly ListedJob[]): boolean {
 export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, parseJob: JobReader): WorkflowTaskSpec {
   if (jobs.length > STEPS_MAX)
     throw malformed(place, `has ${jobs.length} steps; at most ${STEPS_MAX} are allowed: use array or forEach`);
-  return { steps: jobs.map((job, index) => parseStep(job, index, parseJob)) };
+  const steps = jobs.map((job, index) => parseStep(job, index, parseJob));
+  const names = new Set(steps.map(({ name }) => name));
+  for (const step of steps) {
+    const whenPlace = stepPlaces.get(step)?.at('when');
+    if (step.when !== undefined && whenPlace !== undefined) noticeComparedPaths(step.when, names, whenPlace);
+  }
+  return { steps };
 }
 
 function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
