@@ -17,7 +17,9 @@ const TIME =
 const DATE = /^\d{4}-\d\d-\d\d$/;
 const DAY_MS = 24 * 3_600_000;
 
-const FORMS = 'such as 2026-12-24T18:00:00Z, 2026-12-24T19:00+01:00, or Unix time in seconds';
+const WITH_ZONE = 'a time with its zone, such as 2026-12-24T18:00:00Z, 2026-12-24T19:00+01:00, or Unix time in seconds';
+const DATE_OR_TIME =
+  'a date or a time, such as 2026-12-24, 2026-12-24T19:00, 2026-12-24T18:00:00Z, or Unix time in seconds';
 
 /**
  * Parses a date, a date and time, or a Unix time (10 digits are seconds, 13 are milliseconds). A text without a UTC
@@ -30,7 +32,7 @@ export function readTime(text: string, zoneOf?: () => string): number {
   if (SECONDS.test(text)) return Number(text) * 1_000;
   if (MILLISECONDS.test(text)) return Number(text);
   const match = TIME.exec(text.trim());
-  if (match === null) throw timeInvalid(text, `a time with its zone, ${FORMS}`);
+  if (match === null) throw timeInvalid(text, zoneOf === undefined ? WITH_ZONE : DATE_OR_TIME);
   const [, year, month, day, hour = '0', minute = '0', second = '0', fraction = '', offset] = match;
   const dayMs = Date.UTC(Number(year), Number(month) - 1, Number(day));
   if (new Date(dayMs).getUTCDate() !== Number(day) || Number(month) > 12 || Number(month) < 1)
@@ -42,7 +44,7 @@ export function readTime(text: string, zoneOf?: () => string): number {
   const milliseconds = Number(fraction.slice(0, 3).padEnd(3, '0'));
   const wallMs = dayMs + ((hours * 60 + minutes) * 60 + seconds) * 1_000 + milliseconds;
   if (offset !== undefined) return wallMs - offsetMsOf(offset);
-  if (zoneOf === undefined) throw timeInvalid(text, `a time with its zone, ${FORMS}`);
+  if (zoneOf === undefined) throw timeInvalid(text, WITH_ZONE);
   return isDate(text) ? startOfDayMs(dayMs, zoneOf()) : momentIn(text, wallMs, zoneOf());
 }
 
