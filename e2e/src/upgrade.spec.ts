@@ -35,7 +35,11 @@ const earlier = earlierApps(EARLIER.commit);
       const done = join(cluster.directory, 'done');
       const running = await startLongJobs(done);
       const ran = join(cluster.directory, 'ran');
-      const spec = { exec: { command: 'sh', args: ['-c', `echo $SYNOD_JOB_ID >> ${ran}`] } };
+      // An agent may restart slowly. Its attempts must not count as lost meanwhile, or they would rightly run again.
+      const spec = {
+        exec: { command: 'sh', args: ['-c', `echo $SYNOD_JOB_ID >> ${ran}`] },
+        lostAfterMs: HANG_LIMIT_MS,
+      };
       commands = new SteadyLoad({ addresses: cluster.addresses, clients: 1, intervalMs: 500, spec });
       commands.start();
       const load = await LoadUnderTest.start(cluster, { intervalMs: 100 });
