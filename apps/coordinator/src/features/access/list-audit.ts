@@ -8,6 +8,7 @@ import { callerOf, checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { timingOfRecord } from '../schedules/index.js';
+import { isChildName } from '../workflows/index.js';
 
 /**
  * The maximum total size of the schedule definitions in one page of audit records. (A record includes the definition
@@ -20,9 +21,11 @@ export async function listAudit(
   request: WireListAuditRequest,
   call: CallContext,
 ): Promise<WireListAuditResponseInput> {
-  const query = listAuditFromWire(request);
+  const asked = listAuditFromWire(request);
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  await checkReader(modules, query, call);
+  await checkReader(modules, asked, call);
+  const child = isChildName(asked.target) ? await modules.findJob(asked.target) : undefined;
+  const query = child === undefined ? asked : { ...asked, target: child.jobId };
   const isVisible = ({ formerSchedule }: AuditRecord) =>
     formerSchedule === undefined || maySeeSpec(call, formerSchedule.job);
   const found = modules.view.access.audit((record) => matches(record, query) && isVisible(record), query.limit + 1);

@@ -1,8 +1,10 @@
 import type { Command, CommandEnvelope } from '../../state-machine/commands.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { withoutSecrets } from '../jobs/secrets.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
+import { stepsOf } from '../workflows/step-graph.js';
 import { auditEventOf } from './audit.js';
 import type { AuditRecord } from './audit.js';
 
@@ -15,6 +17,7 @@ export function recordAuditEvent(
   const auditEvent = caller === undefined ? undefined : auditEventOf(body);
   if (caller === undefined || auditEvent === undefined) return apply();
   const former = formerOf(state, body);
+  const detail = [childOf(state, body), auditEvent.detail].filter((text) => text !== '').join(': ');
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
@@ -22,7 +25,7 @@ export function recordAuditEvent(
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
   const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
-  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former }, alone);
+  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, detail, count, ...former }, alone);
   return reply;
 }
 
@@ -32,6 +35,20 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
   return reply.type === 'refused' || reply.type === 'jobsStaged';
+}
+
+/**
+ * Names the child job that a command acts on through its workflow or array, such as `step load`. Without the name, the
+ * audit record would say that the whole parent was cancelled, retried or changed. Empty for other commands.
+ */
+function childOf(state: JobsState, command: Command): string {
+  if (command.type !== 'cancelJob' && command.type !== 'retryJob' && command.type !== 'changeJob') return '';
+  if (command.part === undefined || state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return '';
+  const retry = command.type === 'retryJob' ? command : undefined;
+  const parent = state.jobs.find(command.jobId) ?? retry?.ended;
+  const step = parent && stepsOf(parent.spec)[command.part];
+  if (step === undefined) return `task ${command.part}`;
+  return retry?.item === undefined ? `step ${step.name}` : `step ${step.name}, item ${retry.item}`;
 }
 
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {
