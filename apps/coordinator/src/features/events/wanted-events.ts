@@ -1,6 +1,8 @@
 import type { WatchEventsQuery } from '@synod/contracts';
-import type { JobEvent, JobRecord } from '@synod/jobs';
+import { childName } from '@synod/jobs';
+import type { ChildPlace, JobEvent, JobRecord } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
+import { isChildName } from '../workflows/index.js';
 import type { PlacedEvent } from './event-log.js';
 
 /**
@@ -12,13 +14,9 @@ export async function wantedEvents(
   query: WatchEventsQuery,
   findJob: FindJob,
 ): Promise<readonly PlacedEvent[]> {
-  const { types, jobIds, queue, schedule, parent } = query;
-  const named = events.filter(
-    ({ event }) =>
-      (types.size === 0 || types.has(event.type)) &&
-      (jobIds.size === 0 || jobIds.has(jobIdOf(event))) &&
-      (parent === undefined || parent === event.part?.parent || parent === jobIdOf(event)),
-  );
+  const { types, queue, schedule } = query;
+  const typed = events.filter(({ event }) => types.size === 0 || types.has(event.type));
+  const named = await eventsOfNamedJobs(typed, query, findJob);
   if (queue === undefined && schedule === undefined) return named;
   const jobs = new Map<string, JobRecord | undefined>();
   for (const jobId of new Set(named.map(({ event }) => jobIdOf(event))))
@@ -29,6 +27,40 @@ export async function wantedEvents(
     if (queue !== undefined && queue !== ('queue' in event ? event.queue : job?.spec.queue)) return false;
     return schedule === undefined || schedule === ('scheduleId' in event ? event.scheduleId : scheduleOf(job, jobs));
   });
+}
+
+/** Applies the filters `jobIds` and `parent`. Both accept a job's id, or a child job's name such as `ID.load`. */
+async function eventsOfNamedJobs(
+  events: readonly PlacedEvent[],
+  { jobIds, parent }: WatchEventsQuery,
+  findJob: FindJob,
+): Promise<readonly PlacedEvent[]> {
+  if (parent === undefined && ![...jobIds].some(isChildName))
+    return events.filter(({ event }) => jobIds.size === 0 || jobIds.has(jobIdOf(event)));
+  // The event of an item names only the job of its step. That job's record says which workflow it belongs to.
+  const places = new Map<string, ChildPlace | undefined>();
+  for (const { part } of events.map(({ event }) => event)) {
+    if (part === undefined || part.step !== undefined || places.has(part.parent)) continue;
+    places.set(part.parent, (await findJob(part.parent))?.part);
+  }
+  return events.filter(({ event }) => {
+    const names = namesOf(jobIdOf(event), event.part, places);
+    const isWithin = (name: string): boolean => name === parent || name.startsWith(`${parent}.`);
+    return (
+      (jobIds.size === 0 || names.some((name) => jobIds.has(name))) && (parent === undefined || names.some(isWithin))
+    );
+  });
+}
+
+/** Returns every way to name a job. For an item, these are its id, `STEP_ID.0` and `WORKFLOW_ID.convert.0`. */
+function namesOf(
+  jobId: string,
+  place: ChildPlace | undefined,
+  places: ReadonlyMap<string, ChildPlace | undefined>,
+): string[] {
+  if (place === undefined) return [jobId];
+  const parentNames = namesOf(place.parent, places.get(place.parent), places);
+  return [jobId, ...parentNames.map((name) => `${name}.${childName(place)}`)];
 }
 
 /** Adds the parents of the child jobs in `jobs`. The loop visits the added entries too, and so adds their parents. */
