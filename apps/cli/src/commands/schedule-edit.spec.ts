@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { SynodClient } from '@synod/client';
 import { runCli } from '../bootstrap.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
 import { FakeSchedules } from '../testing/fake-schedules.spec-support.js';
@@ -237,5 +238,34 @@ describe('secrets of a schedule', () => {
     '--secret-env UNSET -- true',
   ])('are refused where they would do nothing: %s', async (flags) => {
     expect(await run('create', 'x', ...NIGHTLY, ...flags.split(' '))).toBe(2);
+  });
+});
+
+describe('a schedule of a workflow or array', () => {
+  const stepQueues = () => specOf()?.job?.workflow?.steps.map(({ job }) => job?.queue || 'default');
+
+  beforeEach(async () => {
+    const stepIn = (queue: string) => ({ name: queue, job: { queue, exec: { command: 'true' } } });
+    const job = { queue: 'day', workflow: { steps: [stepIn('day'), stepIn('gpu')] } };
+    const client = new SynodClient({ addresses: [cluster.address] });
+    await client.schedules.set('x', { timing: { everyMs: 60_000 }, job });
+    client.close();
+  });
+
+  it.each([
+    ['--queue night', ['night', 'gpu']],
+    ['--unset queue', ['default', 'gpu']],
+    ['--priority 5', ['day', 'gpu']],
+  ])('after edit %s has its steps in the queues %j', async (flags, queues) => {
+    await expect(run('edit', 'x', ...flags.split(' '))).resolves.toBe(0);
+    expect(stepQueues()).toEqual(queues);
+  });
+
+  it('is shown with the number of its steps or tasks', async () => {
+    await run('show', 'x');
+    expect(io.stdout.text).toMatch(/^steps: +2$/m);
+    await run('create', 'y', ...NIGHTLY, '--array', '0-99%10', '--', 'true');
+    await run('show', 'y');
+    expect(io.stdout.text).toMatch(/^array: +100 tasks, 10 at once$/m);
   });
 });

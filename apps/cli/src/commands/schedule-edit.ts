@@ -3,6 +3,7 @@ import { nearestName, suggestionText, UsageError, type UsageCommand } from '@syn
 import { withExamples, words as listed } from '../flags/flags.js';
 import { isKnown } from '../job-file/exported-tasks.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
+import { withMovedSteps } from '../schedule-options/moved-steps.js';
 import { withoutFlags } from '../schedule-options/removed-settings.js';
 import { edited, editsOf, type DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds } from '../schedule-options/schedule-options.js';
@@ -38,7 +39,8 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
         const before = await session.client.schedules.get(id);
         if (!isKnown(before.spec.job)) throw newerTask(id);
         const left = withoutFlags(before.spec, command, removed);
-        const spec = edited(left, edits);
+        const changed = edited(left, edits);
+        const spec = { ...changed, job: withMovedSteps(changed.job, before.spec.job) };
         try {
           const set = await session.client.schedules.set(id, spec, {
             ifRevision: ifRevision ?? before.revision,

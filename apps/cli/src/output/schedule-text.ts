@@ -1,5 +1,6 @@
-import type { FiringDecision, Schedule, ScheduleTiming } from '@synod/client';
+import type { FiringDecision, JobSpec, Schedule, ScheduleTiming } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
+import { counted } from '../text/counted.js';
 import { sourceLines, taskText } from './job-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
@@ -28,6 +29,7 @@ export function scheduleText(schedule: Schedule): string {
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing)],
     ['task', taskText(spec.job)],
+    ...childLines(spec.job),
     ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],
     ['next', localTime(schedule.nextNominalMs)],
@@ -49,6 +51,15 @@ export function scheduleText(schedule: Schedule): string {
     ...sourceLines(schedule),
   ];
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
+}
+
+/** Says which child jobs each run has, if the schedule's job is a workflow, an array or a broadcast. */
+function childLines({ workflow, array, broadcast }: JobSpec): [string, string][] {
+  const { size = 0, maxRunning } = typeof array === 'number' ? { size: array } : (array ?? {});
+  const limit = maxRunning ? `, ${maxRunning} at once` : '';
+  if (broadcast) return [['broadcast', `once on each matching worker${limit}`]];
+  if (array !== undefined) return [['array', `${counted(size, 'task', 'tasks')}${limit}`]];
+  return workflow === undefined ? [] : [['steps', String(workflow.steps.length)]];
 }
 
 /** Formats the state of the schedule's last job, and whether the schedule is late. */
