@@ -415,14 +415,12 @@ function unfitText(reason: string): string {
 }
 
 function jobUnknown(jobId: string): StatusDescription {
-  return status(
-    'NOT_FOUND',
-    'JOB_UNKNOWN',
-    `There is no job ${jobId}: it never existed, or its record is no longer kept.`,
-    {
-      metadata: { jobId },
-    },
-  );
+  const dot = jobId.lastIndexOf('.');
+  const why =
+    dot > 0
+      ? `its parent is unknown or has no such child job. Items exist once their step has started. See: synod jobs --parent ${jobId.slice(0, dot)}`
+      : 'it never existed, or its record is no longer kept.';
+  return status('NOT_FOUND', 'JOB_UNKNOWN', `There is no job ${jobId}: ${why}`, { metadata: { jobId } });
 }
 
 function workerUnknown(workerId: string): StatusDescription {

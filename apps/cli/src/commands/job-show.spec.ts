@@ -24,6 +24,26 @@ describe('job show', () => {
     );
   });
 
+  it('prints a long integer with all of its digits', async () => {
+    expect(await shown('', { result: Buffer.from('{"id": 1234567890123456789}') })).toContain('1234567890123456789');
+  });
+
+  it("prints a step's own warning, which its workflow holds", async () => {
+    await shown('', {});
+    const job = { ...cli.cluster.jobs.get('j1'), state: 'JOB_STATE_SUCCEEDED' } as const;
+    const steps = [{ name: 'a', warning: 'a secret was masked' }, { name: 'b' }];
+    cli.cluster.jobs.set('flow', { ...job, jobId: 'flow', parts: { size: 2, steps } });
+    const showStep = async (parent: string, part: string): Promise<string> => {
+      cli.cluster.jobs.set('j1', { ...job, parent, part });
+      cli.freshIo();
+      await expect(cli.run('job', 'show', 'j1')).resolves.toBe(0);
+      return cli.io.stdout.text;
+    };
+    expect(await showStep('flow', 'a')).toMatch(/^warning: +a secret was masked$/m);
+    expect(await showStep('flow', 'b')).not.toContain('warning');
+    expect(await showStep('forgotten', 'a')).not.toContain('warning');
+  });
+
   it('asks for the progress of a running attempt', async () => {
     cli.cluster.lines = ['[progress 40%] 4 of 10', 'about [progress 50%]'];
     expect(await shown('', { state: 'ATTEMPT_STATE_RUNNING' })).toMatch(/^progress: +40% 4 of 10$/m);

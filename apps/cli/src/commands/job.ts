@@ -15,6 +15,7 @@ import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
 import { latestProgress } from './job-progress.js';
+import { stepWarning } from './step-warning.js';
 
 const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
@@ -39,9 +40,10 @@ function addShow(job: UsageCommand, session: CliSession): void {
       const child = session.structured ? undefined : await failedChildOf(session.client, found);
       const failure = child === undefined ? '' : failedChildText(child.name, child.job, session.paint);
       const progress = await latestProgress(session.client, found);
+      const warning = await stepWarning(session.client, found);
       await session.show(
-        { ...found, ...(progress && { progress }) },
-        (shown) => jobText(shown, session.paint, shown.progress) + failure + changes,
+        { ...found, ...(progress && { progress }), ...(warning && { warning }) },
+        (shown) => jobText(shown, session.paint, shown.progress, shown.warning) + failure + changes,
       );
     }),
   );

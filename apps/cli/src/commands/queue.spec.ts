@@ -80,6 +80,13 @@ describe('queue', () => {
     expect(cluster.changes).toEqual([{ pause: 'mail', reason: 'why' }, { resume: 'mail' }, { reset: 'mail' }]);
   });
 
+  it('dead-letters says why a workflow or array has failed', async () => {
+    await run('submit', '--', 'true');
+    cluster.jobs.set('j1', { ...cluster.jobs.get('j1'), parts: { size: 5, failure: '1 of 5 failed' } });
+    await run('queue', 'dead-letters', 'default');
+    expect(io.stdout.text).toContain('1 of 5 failed');
+  });
+
   it('dead-letters lists failed and expired jobs of the queue; redrive goes on until it has as many as asked', async () => {
     await run('queue', 'dead-letters', 'mail', '--output', 'json');
     expect(cluster.listed[0]).toMatchObject({ states: ['JOB_STATE_FAILED', 'JOB_STATE_EXPIRED'], queue: 'mail' });

@@ -245,7 +245,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
         value: (job: Job) => localTime(job.finishedAtMs),
         narrow: (job: Job) => shortLocalTime(job.finishedAtMs),
       },
-      { title: 'why', value: (job: Job) => job.attempts.at(-1)?.message || '-', shrinks: true },
+      { title: 'why', value: (job: Job) => job.parts?.failure || job.attempts.at(-1)?.message || '-', shrinks: true },
     ];
     await session.showList(jobs, columns, `queue ${name} has no dead letters`);
   });

@@ -44,7 +44,7 @@ export function originText({ scheduleId, file, submitter, principal }: Job): str
 }
 
 /** Formats a job and its attempts for `job show`. */
-export function jobText(job: Job, paint: Paint, progress?: ProgressMark): string {
+export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning?: string): string {
   const { spec } = job;
   const labels = Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [
@@ -78,6 +78,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark): string
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
   lines.push(...dataLines(job, progress));
+  if (warning !== undefined) lines.push(['warning', warning]);
   const text = lines.map(fieldText).join('');
   return (
     text +

@@ -69,3 +69,15 @@ it('a workflow is not stalled while one of its steps can start or runs', () => {
   expect(scene.explain(workflow)?.stalledBy).toBeUndefined();
   expect(reasonsOf(scene, workflow)).toEqual(['ID.a queuePaused']);
 });
+
+it('a failed array is explained by its failure', () => {
+  const scene = aScene();
+  const array = scene.submitOne({
+    queue: 'night',
+    scheduleToStartTimeoutMs: 1_000,
+    array: { size: 2, maxRunning: 0, maxFailed: 0 },
+  });
+  scene.waitLong();
+  scene.command({ type: 'advanceTime' });
+  expect(scene.explain(array)?.summary).toBe('it has ended: 2 of 2 failed');
+});

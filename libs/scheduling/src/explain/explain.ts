@@ -119,7 +119,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
 
 const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap']);
 
-function summaryOf({ state, attempts }: JobRecord, hindrances: readonly PendingReason[]): string {
+function summaryOf({ state, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);
   if (first !== undefined) {
     const more = hindrances.length - 1;
@@ -134,6 +134,6 @@ function summaryOf({ state, attempts }: JobRecord, hindrances: readonly PendingR
     case 'running':
       return `it runs on ${attempts.at(-1)?.workerId ?? 'its worker'}`;
     default:
-      return 'it has ended';
+      return parts?.failure ? `it has ended: ${parts.failure}` : 'it has ended';
   }
 }

@@ -66,7 +66,8 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
 
 function retiredToWire(jobId: string, job: JobRecord | undefined) {
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-  const why = job.part === undefined || job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
+  const reason = job.parts?.failure || (job.part === undefined ? '' : job.cancelReason);
+  const why = reason === '' ? '' : `: ${reason}`;
   return { state: jobStates.toWire[job.state], summary: `it has ended${why}`, hindrances: [], ...choiceToWire(job) };
 }
 

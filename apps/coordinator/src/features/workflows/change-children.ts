@@ -57,6 +57,6 @@ export function ownId(job: JobRecord): string {
   if (!isChildName(job.jobId) || isFinal(job)) return job.jobId;
   throw failedPrecondition(
     'JOB_STATE_UNFIT',
-    `${job.jobId} is still waiting for its turn: until then it can only be cancelled.`,
+    `${job.jobId} is still waiting for its turn, so there is nothing to retry. To see why, run: synod job explain ${job.jobId}`,
   );
 }

@@ -19,19 +19,30 @@ export async function retryOfChild(
   if (job?.part === undefined) return command;
   if (!isFinal(job)) return { ...command, jobId: ownId(job) };
   const { parent, index, step: name } = job.part;
-  const step = (await modules.findJob(parent))?.part;
+  const parentJob = await modules.findJob(parent);
+  const step = parentJob?.part;
+  const outermost = step === undefined ? parentJob : await modules.findJob(step.parent);
+  if (outermost !== undefined && !isFinal(outermost)) throw parentUnfinished(command.jobId, outermost);
   const ofParent = { ...command, ifRevision: undefined };
   if (step !== undefined) {
-    checkItemKept(await modules.findJob(step.parent), step, index);
+    checkItemKept(outermost, step, index);
     return { ...ofParent, jobId: step.parent, part: step.index, item: index };
   }
   const skipsItems = failedItemsOnly && name !== undefined && view.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
   return { ...ofParent, jobId: parent, part: index, ...(skipsItems && { failedItemsOnly }) };
 }
 
+function parentUnfinished(child: string, { jobId, state }: JobRecord): Error {
+  return failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `${child} can be retried only after ${jobId} has ended, which is ${state}. To wait for that, run: synod job wait ${jobId}`,
+    { metadata: { jobId, state } },
+  );
+}
+
 /** Throws if the finished workflow doesn't know how the step's other items ended, so that they would all run again. */
 function checkItemKept(workflow: JobRecord | undefined, step: ChildPlace, item: number): void {
-  if (workflow === undefined || !isFinal(workflow)) return;
+  if (workflow === undefined) return;
   const tasks = workflow.parts?.notes.find(({ index }) => index === step.index)?.tasks;
   if (tasks !== undefined && item < tasks.size) return;
   const retryCommand = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
