@@ -5,6 +5,7 @@ import { MAX_KEPT_ATTEMPTS } from './options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../features/jobs/state/job-entry.js';
 import { checkQueues } from '../features/queues/queue-invariants.js';
+import { scheduleIdOf } from '../features/jobs/job-filter.js';
 import { isIndexed } from '../features/jobs/state/job-index.js';
 import { isAssignedFirst } from '../features/jobs/state/ordered-jobs.js';
 import type { OrderedJobs } from '../features/jobs/state/ordered-jobs.js';
@@ -73,14 +74,15 @@ function checkIndex({ jobs }: JobsState): void {
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: OrderedJobs<JobEntry>): boolean => list.at(job) === job;
-    const { firing, spec, state, jobId } = job;
+    const { spec, state, jobId } = job;
+    const scheduleId = scheduleIdOf(job);
     assert(isFound(queues.of(spec.queue)), 'J13 a job is found by its queue', () => jobId);
-    assert(firing === undefined || isFound(schedules.of(firing.scheduleId)), 'J13 and by its schedule', () => jobId);
+    assert(scheduleId === undefined || isFound(schedules.of(scheduleId)), 'J13 and by its schedule', () => jobId);
     for (const workerId of workerIds) assert(isFound(workers.of(workerId)), 'J13 and by its workers', () => jobId);
     const hasBegun = state !== 'waiting' && state !== 'ready';
     assert(isFound(begun) === hasBegun, 'J13 those that have begun are apart', () => jobId);
     expected.queues += 1;
-    expected.schedules += firing === undefined ? 0 : 1;
+    expected.schedules += scheduleId === undefined ? 0 : 1;
     expected.workers += workerIds.size;
     expected.begun += hasBegun ? 1 : 0;
   }

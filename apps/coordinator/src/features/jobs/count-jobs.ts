@@ -1,5 +1,6 @@
 import { countJobsFromWire } from '@synod/contracts';
 import type { CountQuery } from '@synod/contracts';
+import { scheduleIdOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -21,7 +22,7 @@ const DEADLINE_MARGIN_MS = 500;
 const GROUP_OF = {
   state: (job) => job.state,
   queue: (job) => job.spec.queue,
-  schedule: (job) => job.firing?.scheduleId ?? '',
+  schedule: (job) => scheduleIdOf(job) ?? '',
   worker: (job) => job.attempts.at(-1)?.workerId ?? '',
 } satisfies Record<string, (job: JobRecord) => string>;
 

@@ -7,6 +7,7 @@ import {
   MAX_KEPT_ATTEMPTS,
   arrayTaskSpec,
   childName,
+  scheduleIdOf,
   stepsOf,
   stepSpec,
 } from '@synod/jobs';
@@ -147,7 +148,14 @@ export class ChildReader {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
     const previous = this.notes.get(index)?.lastRun;
-    const part = { parent, index, ...(step && { step: step.name }), ...(previous && { previous }) };
+    const scheduleId = scheduleIdOf(this.parent);
+    const part = {
+      parent,
+      index,
+      ...(step && { step: step.name }),
+      ...(previous && { previous }),
+      ...(scheduleId && { scheduleId }),
+    };
     const state = this.states.get(index);
     const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {

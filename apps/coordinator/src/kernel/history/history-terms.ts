@@ -1,5 +1,5 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
-import { childGroupOf } from '@synod/jobs';
+import { childGroupOf, scheduleIdOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // The fields by which finished jobs can be searched. The search index stores a short hash of each field and value,
@@ -31,7 +31,8 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     add('state', state);
     add('queue', spec.queue);
     if (part !== undefined) add('partGroup', `${part.parent} ${childGroupOf(part.index)}`);
-    if (firing !== undefined) add('schedule', firing.scheduleId);
+    const scheduleId = scheduleIdOf({ firing, part });
+    if (scheduleId !== undefined) add('schedule', scheduleId);
     for (const { workerId } of attempts) add('worker', workerId);
     for (const label in spec.labels) add('label', labelText(label, spec.labels[label]));
   }

@@ -1,5 +1,5 @@
 import type { JobFilter } from '../../state-machine/state-machine-port.js';
-import { anHttpTask, aSpec } from '../../testing/machine.spec-support.js';
+import { anHttpTask, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import { matchesFilter } from './job-filter.js';
 import type { ExecTask, InnerSpec, JobSpec, Task } from './job.js';
@@ -66,4 +66,35 @@ it('a filter selects child jobs in place of their parents only if it asks for th
   expect(listed({})).toEqual([workflow, single]);
   expect(listed({ childJobs: true })).toEqual([item, step, single]);
   expect(listed({ childJobs: true, queue: 'gpu' })).toEqual([step]);
+});
+
+describe('a filter by schedule', () => {
+  function fire(driver: WorkflowDriver, scheduleId: string, job: Partial<JobSpec>): string {
+    driver.command({ type: 'setSchedule', scheduleId, spec: aScheduleSpec({ job: aSpec(job) }), paused: false });
+    return (driver.command({ type: 'triggerSchedule', scheduleId }) as { readonly jobId: string }).jobId;
+  }
+
+  function listed(driver: WorkflowDriver, filter: Partial<JobFilter>): string[] {
+    return driver.machine.listJobs({ ...ALL, ...filter }, undefined, 10).map(({ jobId }) => jobId);
+  }
+
+  it('finds the steps, items and array tasks of its runs, if it asks for child jobs', () => {
+    const driver = new WorkflowDriver();
+    const workflow = fire(driver, 'etl', aWorkflow(aStep('a'), aStep('b', {}, { items: ['x'] })));
+    const array = fire(driver, 'wide', anArray(1));
+    const step = driver.part(workflow, 0);
+    const item = driver.part(driver.part(workflow, 1), 0);
+    expect(listed(driver, { schedule: 'etl' })).toEqual([workflow]);
+    expect(listed(driver, { schedule: 'etl', childJobs: true })).toEqual([item, step]);
+    expect(listed(driver, { schedule: 'wide', childJobs: true })).toEqual([driver.part(array, 0)]);
+    driver.assign(step, 'w1');
+    expect(listed(driver, { schedule: 'etl', worker: 'w1' })).toEqual([step]);
+    expect(listed(driver, { schedule: 'wide', worker: 'w1' })).toEqual([]);
+  });
+
+  it('changes nothing in the child jobs of a cluster at level 9', () => {
+    const driver = new WorkflowDriver({}, 9);
+    const parent = fire(driver, 'wide', anArray(1));
+    expect(driver.job(driver.part(parent, 0)).part).toEqual({ parent, index: 0 });
+  });
 });

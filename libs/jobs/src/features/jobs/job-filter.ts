@@ -19,7 +19,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (!matchesParent(job, filter)) return false;
   if (states.length > 0 && !states.includes(state)) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
-  if (schedule !== '' && job.firing?.scheduleId !== schedule) return false;
+  if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
   // Check the spec's fields last, because a spec may be stored as JSON that has to be parsed first.
   if (queue !== '' && queue !== job.spec.queue) return false;
@@ -28,6 +28,11 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
   return filter.text === undefined || containsText(job, filter.text);
+}
+
+/** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */
+export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'part'>): string | undefined {
+  return firing?.scheduleId ?? part?.scheduleId;
 }
 
 function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {

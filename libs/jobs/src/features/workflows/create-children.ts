@@ -1,6 +1,7 @@
 import { createJob } from '../jobs/create-job.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import { scheduleIdOf } from '../jobs/job-filter.js';
 import type { JobSpec, Step } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -185,12 +186,14 @@ function canCreateChildOrDefer(
 function createChild(
   state: JobsState,
   entry: EntryContext,
-  { parts, submittedBy }: ParentEntry,
+  parent: ParentEntry,
   spec: SharedSpec,
   place: ChildPlace,
 ): JobEntry {
+  const { parts, submittedBy } = parent;
   const { lastRun: previous } = parts.noteOf(place.index);
-  const part = previous === undefined ? place : { ...place, previous };
+  const scheduleId = state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL ? scheduleIdOf(parent) : undefined;
+  const part = { ...place, ...(previous && { previous }), ...(scheduleId && { scheduleId }) };
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
   parts.states.set(part.index, 'ready');

@@ -57,6 +57,11 @@ export const childPlace = record({
    * since feature level 10.
    */
   previous: added(lastRun),
+  /**
+   * The schedule that submitted the workflow or array, so that filters can find its child jobs. A child job has no
+   * firing of its own, because it doesn't count as a run of the schedule. Available since feature level 10.
+   */
+  scheduleId: added(text),
 });
 /** Says which workflow or array a child job belongs to, and which step or task it is. */
 export type ChildPlace = ValueOf<typeof childPlace>;

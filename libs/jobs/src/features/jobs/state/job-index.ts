@@ -1,4 +1,4 @@
-import { matchesFilter } from '../job-filter.js';
+import { matchesFilter, scheduleIdOf } from '../job-filter.js';
 import { parseJobId } from '../job-id.js';
 import type { JobId, JobRecord, JobState } from '../job.js';
 import type { FoundJobs, JobFilter } from '../../../state-machine/state-machine-port.js';
@@ -60,7 +60,8 @@ export class JobIndex {
   add(job: JobEntry): void {
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
-    if (job.firing !== undefined) this.schedules.add(job.firing.scheduleId, job);
+    const scheduleId = scheduleIdOf(job);
+    if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
     if (hasBegun(job.state)) this.begun.insert(job);
   }
@@ -68,7 +69,8 @@ export class JobIndex {
   remove(job: JobEntry): void {
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
-    if (job.firing !== undefined) this.schedules.remove(job.firing.scheduleId, job);
+    const scheduleId = scheduleIdOf(job);
+    if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
     if (hasBegun(job.state)) this.begun.remove(job);
   }
