@@ -59,7 +59,7 @@ describe('schedule', () => {
     [['--every', '1m', '--dst', 'skip', '--', 'true'], 'belongs to --cron'],
     [['--cron', '@daily', '--offset', '1m', '--', 'true'], 'belongs to --every'],
     [['--every', '1m', '--idempotency-key', 'k', '--', 'true'], 'for one job'],
-    [['--every', '1m', '--from', 'tomorrow', '--', 'true'], 'must be a time'],
+    [['--every', '1m', '--from', 'tomorrow', '--', 'true'], 'must be a date or a time'],
   ])('create %j is refused, and says why', async (flags, why) => {
     await expect(run('schedule', 'create', 'x', ...flags)).resolves.toBe(2);
     expect(io.stderr.text).toContain(why);
