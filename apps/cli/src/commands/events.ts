@@ -70,6 +70,7 @@ function eventLine({ paint }: CliSession, event: JobEvent): string {
     paint('dim', localTime(event.timeMs)),
     event.type,
     ...(event.jobId === '' ? [] : [event.jobId]),
+    ...(event.parent ? [`child job ${event.parent}.${event.part}`] : []),
     ...(event.attempt > 0 ? [`attempt ${event.attempt}`] : []),
     ...originParts(event),
     ...(event.workerId === '' ? [] : [`worker ${event.workerId}`]),

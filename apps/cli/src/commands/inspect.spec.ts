@@ -349,4 +349,10 @@ describe('looking at the cluster', () => {
     await expect(run('events', '--limit', '2')).resolves.toBe(0);
     expect(cli.io.stdout.text).toContain('jobFinished  j1  succeeded');
   });
+
+  it('events names the step or task that a child job runs', async () => {
+    cli.cluster.events = [{ type: 'jobReady', jobId: 'j2', parent: 'j1', part: 'load', cursor: 'a' }];
+    await expect(run('events', '--limit', '1')).resolves.toBe(0);
+    expect(cli.io.stdout.text).toContain('jobReady  j2  child job j1.load');
+  });
 });
