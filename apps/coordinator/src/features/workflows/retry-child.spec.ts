@@ -13,7 +13,7 @@ it.each([
   const command = { type: 'retryJob', jobId: `${parent.jobId}.${name}`, ifRevision: undefined } as const;
   await parent.run(name, { outcome: 'failed' });
   await expect(retryOfChild(modules, command, parent.machine)).rejects.toMatchObject({
-    message: expect.stringContaining(`synod job wait ${parent.jobId}`),
+    message: expect.stringContaining(`synod job wait ${parent.jobId}`) as string,
     facts: { reason: 'JOB_STATE_UNFIT', metadata: { jobId: parent.jobId, state: 'running' } },
   });
   await parent.run(other);
