@@ -59,6 +59,7 @@ export function notedRecords(records: typeof Records): typeof Records {
       return note(records.choice(tag, kinds), fc.oneof(...Object.values(kinds).map((kind) => anyOf(kind))));
     },
     hashedOnce: (shape) => note(records.hashedOnce(shape), anyOf(shape)),
+    encodedOnce: (shape) => note(records.encodedOnce(shape), anyOf(shape)),
     list: (item) => note(records.list(item), fc.array(anyOf(item), small)),
   };
 }
