@@ -21,6 +21,9 @@ module.exports = class extends NodeEnvironment {
     this.#specFile = relative(config.projectConfig.rootDir, context.testPath);
     // src/harness/work-directory.ts calls this function.
     this.global.adoptWorkDirectory = (path) => this.#directories.set(path, this.#currentTest);
+    // nx forces colours on its tasks. The programs that tests start must not inherit that, because tests read their
+    // output as plain text.
+    delete this.global.process.env.FORCE_COLOR;
   }
 
   handleTestEvent({ name, test }) {
