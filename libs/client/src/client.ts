@@ -58,6 +58,7 @@ import { readStream } from './read-stream.js';
 import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
 import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
+import { SingleJobs } from './submit/single-jobs.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
 import { systemTime } from './system-time.js';
 import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } from './types.js';
@@ -170,6 +171,7 @@ export class SynodClient {
   readonly schedules: Schedules;
   private readonly calls: Calls;
   private readonly waits: JobWaits;
+  private readonly singleJobs: SingleJobs;
   /** Manages queue settings, and reports job counts per queue. */
   readonly queues: QueuesClient;
   /** Counts jobs, reports statistics, and acts on many jobs at once. */
@@ -196,6 +198,7 @@ export class SynodClient {
       time,
     );
     this.submittedBy = options.submitter ?? '';
+    this.singleJobs = new SingleJobs(this.calls);
     this.waits = new JobWaits(this.calls);
     this.schedules = new Schedules(this.calls, this.submittedBy);
     this.bulk = new JobSets(this.calls);
@@ -204,7 +207,10 @@ export class SynodClient {
     this.access = new AccessClient(this.calls);
   }
 
-  /** Submits a job. Resolves when a quorum of coordinators has written the job to disk. */
+  /**
+   * Submits a job. Resolves when a quorum of coordinators has written the job to disk. Concurrent calls share network
+   * messages, but each call succeeds or fails on its own.
+   */
   async submit(
     spec: JobSpec,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
@@ -223,10 +229,7 @@ export class SynodClient {
       );
       return { jobId: jobIds[0] ?? '', replayed };
     }
-    const { jobId, replayed } = await submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
-      callUnary(jobs, 'submitJob', request, once),
-    );
-    return { jobId, replayed };
+    return this.singleJobs.submit(request, options);
   }
 
   /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */

@@ -48,9 +48,12 @@ export interface Duplex<Request, Response> extends Writer<Response> {
 export interface FakeBehaviour {
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
+  /** Returning undefined leaves the submission unanswered. Throwing fails the whole stream. */
   submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
   /** Called for each message on a SubmitStream call, with the number of job submissions in that message. */
   submitMessage?(submissions: number): void;
+  /** Called when the client has ended its side of a SubmitStream call. */
+  submitStreamEnded?(): void;
   getJob?(jobId: string, from: FakeCoordinator): WireJobInput;
   listJobs?(pageToken: string): { jobs: WireJobInput[]; nextPageToken: string };
   watch?(request: WireWatchEventsRequest, stream: Writer<WireWatchEventsResponseInput>, from: FakeCoordinator): void;
@@ -81,15 +84,24 @@ export class FakeCoordinator {
     server.addService(services.JobService, {
       submitJob: unary(async (request) => (behaviour.submitJob ?? fail)(request, this)),
       submitJobs: unary(async (request) => (behaviour.submitJobs ?? fail)(request)),
-      submitStream: bidi((stream) => {
+      submitStream: bidi((stream, call) => {
+        let isAnyUnanswered = false;
         stream.on('data', ({ submissions }: WireSubmitStreamRequest) => {
           behaviour.submitMessage?.(submissions.length);
-          for (const submission of submissions) {
-            const answer = behaviour.submitStream?.(submission, this);
-            if (answer !== undefined) stream.write({ answers: [answer] });
+          try {
+            for (const submission of submissions) {
+              const answer = behaviour.submitStream?.(submission, this);
+              if (answer === undefined) isAnyUnanswered = true;
+              else stream.write({ answers: [answer] });
+            }
+          } catch (error) {
+            call.fail(error);
           }
         });
-        stream.on('end', () => stream.end());
+        stream.on('end', () => {
+          behaviour.submitStreamEnded?.();
+          if (!isAnyUnanswered) stream.end();
+        });
       }),
       getJob: unary(async ({ jobId }) => ({ job: (behaviour.getJob ?? fail)(jobId, this) })),
       listJobs: unary(async ({ pageToken }) => (behaviour.listJobs ?? fail)(pageToken)),

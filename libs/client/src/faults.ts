@@ -79,6 +79,7 @@ const NEVER_SENT = /No connection established|Name resolution failed|Waiting for
 
 /** Whether the request may have taken effect on the cluster, even though the call ended with this error. */
 export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): boolean {
+  if (facts.idempotencyKey !== undefined) return true;
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (
     !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(facts.reason) &&

@@ -26,6 +26,7 @@ import {
   RECONNECT_BACKOFF_MAX_MS,
 } from './limits.js';
 import { rpcError, unavailable } from './rpc-error.js';
+import type { RpcError } from './rpc-error.js';
 import { channelCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toRpcError } from './status-details.js';
@@ -148,7 +149,7 @@ export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
 ): Promise<ResponseOf<C[Name]>> {
   const { deadlineMs = DEFAULT_DEADLINE_MS, connectTimeoutMs = CONNECT_TIMEOUT_MS, signal, metadata } = options;
   if (signal?.aborted === true) return Promise.reject(cancelled());
-  const callOptions: CallOptions = { deadline: Date.now() + Math.min(Math.max(deadlineMs, 0), MAX_DEADLINE_MS) };
+  const callOptions: CallOptions = { deadline: deadlineAfter(deadlineMs) };
   return new Promise((resolve, reject) => {
     let connectTimedOut = false;
     const onAbort = () => call.cancel();
@@ -162,9 +163,7 @@ export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
         signal?.removeEventListener('abort', onAbort);
         if (error === null) resolve(response as ResponseOf<C[Name]>);
         else if (connectTimedOut) reject(unavailable('CONNECT_TIMEOUT', noConnection(client, connectTimeoutMs)));
-        else if (error.code === status.DEADLINE_EXCEEDED && !isReady(client))
-          reject(rpcError('DEADLINE_EXCEEDED', 'CONNECT_TIMEOUT', noConnection(client, deadlineMs)));
-        else reject(toRpcError(error));
+        else reject(failureOf(client, error, deadlineMs));
       },
     );
     const connectTimer = isReady(client)
@@ -183,6 +182,18 @@ type UntypedMethod = (
   options: CallOptions,
   callback: (error: ServiceError | null, response: unknown) => void,
 ) => ClientUnaryCall;
+
+/** Converts a timeout in milliseconds to the deadline of a grpc-js call. */
+export function deadlineAfter(timeoutMs: number): number {
+  return Date.now() + Math.min(Math.max(timeoutMs, 0), MAX_DEADLINE_MS);
+}
+
+/** Converts the error of a call with a deadline. A timeout without a connection gets the reason CONNECT_TIMEOUT. */
+export function failureOf(client: Client, error: ServiceError, deadlineMs: number): RpcError {
+  if (error.code === status.DEADLINE_EXCEEDED && !isReady(client))
+    return rpcError('DEADLINE_EXCEEDED', 'CONNECT_TIMEOUT', noConnection(client, deadlineMs));
+  return toRpcError(error);
+}
 
 function isReady(client: Client): boolean {
   return client.getChannel().getConnectivityState(false) === connectivityState.READY;

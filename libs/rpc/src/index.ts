@@ -7,6 +7,8 @@ export { followCertificate, ownCertificate } from './follow-certificate.js';
 export { ClientPool } from './client-pool.js';
 export { callUnary, connect } from './client.js';
 export type { ConnectOptions } from './client.js';
+export { openEncodedStream } from './encoded-stream.js';
+export type { EncodedStream } from './encoded-stream.js';
 export { AddressRotation, backoffMs, withFailover } from './failover.js';
 export type { FailoverTime } from './failover.js';
 export { bidi, clientStream, encodedBidi, encodedUnary, serverStream, unary, unimplemented } from './handlers.js';
