@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { InformationRequested, UsageError, defineOptions, nearestName, option, suggestionText } from '@synod/config';
 import { cleanUpOnSignals } from '@synod/e2e';
+import { formatMarkdown } from './markdown.js';
 import { brokenBounds, formatRows } from './report.js';
 import { measure, SCENARIOS } from './scenarios.js';
 
@@ -29,15 +30,36 @@ const OPTIONS = defineOptions({
     }),
     warmUp: option.integer({
       summary:
-        'life, sustained: jobs that each cluster finishes before anything is measured; many, as memory fills first',
+        'life, sustained, peers: jobs that each cluster finishes before anything is measured; many, as memory fills first',
       default: 60_000,
       min: 0,
       max: 10_000_000,
       unit: 'jobs',
     }),
     beside: option.string({
-      summary: 'life, sustained, workflow: another built checkout of Synod, to be measured beside this one',
+      summary: 'life, sustained, workflow, peers: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
+    }),
+    plainSeconds: option.integer({
+      summary: 'peers: how long each system gets plain submissions in a round',
+      default: 2,
+      min: 1,
+      max: 600,
+      unit: 'seconds',
+    }),
+    loneJobs: option.integer({
+      summary: 'peers: jobs per round whose latency is measured on an idle system',
+      default: 30,
+      min: 1,
+      max: 10_000,
+      unit: 'jobs',
+    }),
+    commands: option.integer({
+      summary: 'peers: commands per round',
+      default: 1_000,
+      min: 10,
+      max: 1_000_000,
+      unit: 'commands',
     }),
     kills: option.integer({
       summary: 'failover: kills of the leader',
@@ -99,6 +121,7 @@ const OPTIONS = defineOptions({
       max: 150,
       unit: 'files',
     }),
+    markdown: option.boolean({ summary: 'Also prints the comparisons as Markdown tables' }),
     json: option.string({
       summary: 'Also writes the rows {scenario, metric, value, unit} to this file',
       valueName: 'file',
@@ -123,6 +146,7 @@ async function main(): Promise<void> {
   const rows = await measure(chosen, options);
   process.stderr.write(`load of the machine after: ${loadText()}\n`);
   process.stdout.write(`${formatRows(rows)}\n`);
+  if (options.markdown) process.stdout.write(`\n${formatMarkdown(rows)}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(rows, undefined, 2)}\n`);
   const broken = brokenBounds(rows);
   for (const problem of broken) process.stderr.write(`bench: ${problem}\n`);

@@ -1,14 +1,83 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 
 const CLOCK_TICKS = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
+const QUIET_SAMPLE_MS = 200;
+/** Processes count as idle when together they use at most this fraction of one core. */
+const QUIET_LOAD = 0.2;
+const MAX_QUIET_WAIT_MS = 5_000;
+
+interface ProcessStat {
+  readonly pid: number;
+  readonly parentPid: number;
+  readonly ownSeconds: number;
+  /** The CPU time of the descendants that have exited and been waited for. */
+  readonly reapedSeconds: number;
+}
 
 /** The user and system CPU time of all threads of a process. Like everything in this file, it works only on Linux. */
 export function cpuSeconds(pid: number): number {
+  return statOf(pid).ownSeconds;
+}
+
+/** The CPU time of a process and of its children that have exited. */
+export function cpuSecondsWithReaped(pid: number): number {
+  const { ownSeconds, reapedSeconds } = statOf(pid);
+  return ownSeconds + reapedSeconds;
+}
+
+/** The CPU time of these processes and of all their descendants, whether running or exited. */
+export function treeCpuSeconds(pids: readonly number[]): number {
+  if (pids.length === 0) return 0;
+  const stats = allPids().flatMap((pid) => {
+    try {
+      return [statOf(pid)];
+    } catch {
+      // The process has exited.
+      return [];
+    }
+  });
+  const sumOf = (roots: readonly ProcessStat[]): number =>
+    roots.reduce((sum, { pid, ownSeconds, reapedSeconds }) => {
+      const children = stats.filter(({ parentPid }) => parentPid === pid);
+      return sum + ownSeconds + reapedSeconds + sumOf(children);
+    }, 0);
+  return sumOf(stats.filter(({ pid }) => pids.includes(pid)));
+}
+
+/**
+ * Waits until the CPU time that `usedSeconds` returns has almost stopped growing. Background work then counts towards
+ * the benchmark round that caused it, and doesn't slow down the next round.
+ */
+export async function untilQuiet(usedSeconds: () => number): Promise<void> {
+  const giveUpAt = performance.now() + MAX_QUIET_WAIT_MS;
+  while (performance.now() < giveUpAt) {
+    const used = usedSeconds();
+    const since = performance.now();
+    await pause(QUIET_SAMPLE_MS);
+    const load = (usedSeconds() - used) / ((performance.now() - since) / 1000);
+    if (load <= QUIET_LOAD) return;
+  }
+}
+
+function statOf(pid: number): ProcessStat {
   const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
-  // Skip the process name in parentheses, which may contain spaces. User and system time are fields 14 and 15.
+  // Skip the process name in parentheses, which may contain spaces. The fields are numbered as in proc(5).
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS;
+  const field = (number: number): number => Number(fields[number - 3]);
+  return {
+    pid,
+    parentPid: field(4),
+    ownSeconds: (field(14) + field(15)) / CLOCK_TICKS,
+    reapedSeconds: (field(16) + field(17)) / CLOCK_TICKS,
+  };
+}
+
+function allPids(): number[] {
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number);
 }
 
 /** The process's current resident memory. */
@@ -38,16 +107,13 @@ function statusMib(pid: number, field: string): number {
 
 /** The pids of the processes whose command line contains all of these words. */
 export function pidsOf(...words: readonly string[]): number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter((pid) => {
-      try {
-        const commandLine = readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8');
-        return words.every((word) => commandLine.includes(word)) && readlinkSync(`/proc/${String(pid)}/exe`) !== '';
-      } catch {
-        // The process has exited, or is a kernel thread.
-        return false;
-      }
-    });
+  return allPids().filter((pid) => {
+    try {
+      const commandLine = readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8');
+      return words.every((word) => commandLine.includes(word)) && readlinkSync(`/proc/${String(pid)}/exe`) !== '';
+    } catch {
+      // The process has exited, or is a kernel thread.
+      return false;
+    }
+  });
 }

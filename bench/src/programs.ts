@@ -3,14 +3,12 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Interface } from 'node:readline';
 import { killOnExit } from '@synod/e2e';
 
 /** A helper program from the benchmark's bundle, running as a child process. */
 export class Program {
   private constructor(
     private readonly child: ChildProcess,
-    private readonly lines: Interface,
     /** The first line that the program printed. */
     readonly firstLine: string,
   ) {}
@@ -27,12 +25,7 @@ export class Program {
       throw new Error(`${name} ended before it was ready`);
     });
     const [firstLine] = await Promise.race([line, ended]);
-    return new Program(child, lines, firstLine);
-  }
-
-  /** Calls `listener` for each line of output after the first. */
-  onLine(listener: (line: string) => void): void {
-    this.lines.on('line', listener);
+    return new Program(child, firstLine);
   }
 
   /**

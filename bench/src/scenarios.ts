@@ -27,6 +27,9 @@ export interface BenchOptions {
   readonly jobs: number | undefined;
   readonly warmUp: number;
   readonly beside: string | undefined;
+  readonly plainSeconds: number;
+  readonly loneJobs: number;
+  readonly commands: number;
   readonly kills: number;
   readonly pauses: number;
   readonly minutes: number;
@@ -73,7 +76,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     measure: measureArray,
   },
   peers: {
-    summary: 'the same jobs by Synod, BullMQ, graphile-worker and pg-boss, in turn',
+    summary: 'Synod beside BullMQ, graphile-worker and pg-boss, with one copy and with three; commands beside xargs',
     byDefault: false,
     measure: measurePeers,
   },

@@ -1,18 +1,13 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClient } from '@synod/client';
 import { Authority, LocalCluster, ROOT } from '@synod/e2e';
-import { cpuSeconds, ownMemoryMib } from '../process-costs.js';
+import { cpuSeconds, ownMemoryMib, untilQuiet } from '../process-costs.js';
 import { startHandlers } from '../programs.js';
 import type { Program } from '../programs.js';
 
 export const COORDINATORS = 3;
 const HANDLER_CAPACITY = 4_000;
-const QUIET_SAMPLE_MS = 200;
-/** The cluster counts as idle when all coordinators together use at most this fraction of one core. */
-const QUIET_LOAD = 0.2;
-const MAX_QUIET_WAIT_MS = 5_000;
 
 export interface Build {
   readonly name: string;
@@ -81,19 +76,9 @@ export class BuildCluster {
     return [...this.cluster.pids().values()].reduce((sum, pid) => sum + cpuSeconds(pid), 0);
   }
 
-  /**
-   * Waits until the coordinators have finished their background work. That work's CPU time then counts towards the
-   * benchmark round that caused it, and doesn't slow down the next round.
-   */
-  async quiet(): Promise<void> {
-    const giveUpAt = performance.now() + MAX_QUIET_WAIT_MS;
-    while (performance.now() < giveUpAt) {
-      const used = this.coordinatorSeconds();
-      const since = performance.now();
-      await pause(QUIET_SAMPLE_MS);
-      const load = (this.coordinatorSeconds() - used) / ((performance.now() - since) / 1000);
-      if (load <= QUIET_LOAD) return;
-    }
+  /** Waits until the coordinators have finished their background work. */
+  quiet(): Promise<void> {
+    return untilQuiet(() => this.coordinatorSeconds());
   }
 
   async stop(): Promise<void> {

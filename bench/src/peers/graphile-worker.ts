@@ -1,6 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import type { JobLibrary, Place } from './job-library.js';
+import type { JobLibrary } from './job-library.js';
 import { loadPackage } from './load-package.js';
+import { pollUntil } from './poll.js';
 
 interface GraphileWorker {
   makeWorkerUtils(options: { preset: Preset }): Promise<WorkerUtils>;
@@ -20,7 +20,6 @@ interface Preset {
 }
 
 interface WorkerUtils {
-  migrate(): Promise<void>;
   addJob(identifier: string, payload: object): Promise<unknown>;
   addJobs(jobs: readonly { identifier: string; payload: object }[]): Promise<unknown>;
   withPgClient<T>(use: (client: PgClient) => Promise<T>): Promise<T>;
@@ -28,56 +27,48 @@ interface WorkerUtils {
 }
 
 interface PgClient {
-  query(text: string): Promise<{ readonly rows: readonly { readonly left: boolean }[] }>;
+  query(text: string): Promise<{ readonly rows: readonly unknown[] }>;
 }
 
 interface Runner {
-  readonly events: { on(event: 'job:complete', listener: () => void): void };
+  stop(): Promise<void>;
 }
 
 const TASK = 'noop';
 const CONNECTIONS = 10;
 const CONCURRENCY = 100;
-const POLL_INTERVAL_MS = 5;
-/** Checks for unfinished jobs. graphile-worker deletes a job's row when the job finishes. */
-const SOME_LEFT = 'select exists (select from graphile_worker._private_jobs) as left';
+/** Finds an unfinished job. graphile-worker deletes a job's row when the job finishes. */
+const UNFINISHED_JOB = 'select id from graphile_worker._private_jobs limit 1';
 
 export const graphileWorker: JobLibrary = {
-  async submit(place) {
-    const library = loadPackage<GraphileWorker>('graphile-worker', place.packages);
-    const utils = await library.makeWorkerUtils({ preset: { worker: connectionOf(library, place) } });
-    const job = { identifier: TASK, payload: {} };
-    return {
-      add: (jobs) => (jobs === 1 ? utils.addJob(TASK, {}) : utils.addJobs(Array.from({ length: jobs }, () => job))),
-      async settled() {
-        const someLeft = async (client: PgClient): Promise<boolean> => {
-          const { rows } = await client.query(SOME_LEFT);
-          return rows[0]?.left ?? false;
-        };
-        while (await utils.withPgClient(someLeft)) await pause(POLL_INTERVAL_MS);
-      },
-      close: () => utils.release(),
+  /** The worker fetches jobs and records their completion in batches, as the library's performance guide advises. */
+  async open({ addresses: [primary = ''], packages }, handler) {
+    const library = loadPackage<GraphileWorker>('graphile-worker', packages);
+    const connection = {
+      connectionString: `postgres://bench@${primary}/postgres`,
+      maxPoolSize: CONNECTIONS,
+      logger: new library.Logger(() => () => undefined),
     };
-  },
-
-  /** Runs a worker that fetches jobs and records their completion in batches. */
-  async serve(place, onEnded) {
-    const library = loadPackage<GraphileWorker>('graphile-worker', place.packages);
+    const utils = await library.makeWorkerUtils({ preset: { worker: connection } });
     const worker = {
-      ...connectionOf(library, place),
+      ...connection,
       concurrentJobs: CONCURRENCY,
       localQueue: { size: 5 * CONCURRENCY },
       completeJobBatchDelay: 0,
     };
-    const runner = await library.run({ preset: { worker }, taskList: { [TASK]: () => Promise.resolve() } });
-    runner.events.on('job:complete', () => onEnded(1));
+    const runner = await library.run({ preset: { worker }, taskList: { [TASK]: handler } });
+    return {
+      add: (payload) => utils.addJob(TASK, payload),
+      addBatch: (payloads) => utils.addJobs(payloads.map((payload) => ({ identifier: TASK, payload }))),
+      settled: () =>
+        pollUntil(async () => {
+          const { rows } = await utils.withPgClient((client) => client.query(UNFINISHED_JOB));
+          return rows.length === 0;
+        }),
+      async close() {
+        await runner.stop();
+        await utils.release();
+      },
+    };
   },
 };
-
-function connectionOf(
-  { Logger }: GraphileWorker,
-  { address }: Place,
-): { connectionString: string; maxPoolSize: number; logger: object } {
-  const silent = new Logger(() => () => undefined);
-  return { connectionString: `postgres://bench@${address}/postgres`, maxPoolSize: CONNECTIONS, logger: silent };
-}

@@ -1,31 +1,24 @@
-/**
- * Where to find a third-party job queue that the benchmark compares with Synod: its server's address, and the folder
- * with its npm package.
- */
+/** Where a job library finds its servers and its npm package. */
 export interface Place {
-  /** The address of the job queue's server, as `host:port`. */
-  readonly address: string;
+  /** The `host:port` of each server that keeps a copy of the jobs. The primary of Redis or Postgres comes first. */
+  readonly addresses: readonly string[];
+  /** The folder in which the library's npm package is installed. */
   readonly packages: string;
 }
 
-/** A client that submits jobs to a third-party job queue, for comparison with Synod. */
-export interface JobSource {
-  /** Adds this many jobs in one call, and resolves when the server has confirmed them. */
-  add(jobs: number): Promise<unknown>;
-  /**
-   * Resolves when the server has recorded all jobs as finished. Needed only for a library whose worker reports a job as
-   * finished before the server has recorded that.
-   */
-  readonly settled?: () => Promise<void>;
-  close(): Promise<unknown>;
+/** A producer and a worker of one job library, both connected. */
+export interface JobQueue {
+  /** Submits one job with the library's plain call, and resolves when the servers have confirmed it. */
+  add(payload: object): Promise<unknown>;
+  /** Submits a job for each payload in one call, and resolves when the servers have confirmed them. */
+  addBatch(payloads: readonly object[]): Promise<unknown>;
+  /** Resolves when the servers have recorded the end of every job. Call it after the handler has run for all jobs. */
+  settled(): Promise<void>;
+  close(): Promise<void>;
 }
 
-/**
- * A third-party job queue library that the benchmark compares with Synod. It is used in its fastest configuration: with
- * batches and high concurrency.
- */
+/** A job library in the comparison. Synod's client library is one of them. */
 export interface JobLibrary {
-  submit(place: Place): Promise<JobSource>;
-  /** Runs no-op jobs until the process exits. `onEnded` is called with the number of jobs that have just finished. */
-  serve(place: Place, onEnded: (jobs: number) => void): Promise<void>;
+  /** Connects a producer, and a worker that runs `handler` for each job. */
+  open(place: Place, handler: () => Promise<void>): Promise<JobQueue>;
 }

@@ -1,15 +1,15 @@
 import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { killOnExit, freePorts, ROOT, untilWithin, onProcessExit } from '@synod/e2e';
 
 type ServerName = 'redis' | 'postgres' | 'etcd';
 
-interface ServerProgram {
+export interface ServerProgram {
   readonly path: string;
   /**
    * The folder with shared libraries that this server needs and the host doesn't have. Empty if no extra libraries are
@@ -34,7 +34,7 @@ export function installPeers<N extends ServerName>(...names: readonly N[]): Inst
   return JSON.parse(printed) as Installed<N>;
 }
 
-const HOST = '127.0.0.1';
+export const HOST = '127.0.0.1';
 /** The uid of Debian's user `nobody`. Postgres is started as this user, because it refuses to run as root. */
 const NOBODY = 65_534;
 const START_LIMIT_MS = 30_000;
@@ -50,42 +50,6 @@ export class PeerServer {
     private readonly endSignal: NodeJS.Signals,
     private readonly removeDirectory: () => void,
   ) {}
-
-  /** Starts Redis. `appendfsync` sets how often it flushes its append-only file. */
-  static redis({ path, libraries }: ServerProgram, appendfsync: 'always' | 'everysec'): Promise<PeerServer> {
-    return PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
-      path,
-      '--bind',
-      HOST,
-      '--port',
-      port,
-      '--dir',
-      directory,
-      '--save',
-      '',
-      '--appendonly',
-      'yes',
-      '--appendfsync',
-      appendfsync,
-    ]);
-  }
-
-  /**
-   * Starts Postgres with user `bench`, database `postgres` and no password. Postgres keeps its default of flushing each
-   * commit to disk before confirming it.
-   */
-  static postgres({ path, libraries }: ServerProgram): Promise<PeerServer> {
-    const initdb = join(dirname(realpathSync(path)), 'initdb');
-    return PeerServer.start(libraries, 'SIGINT', (directory, port, options) => {
-      const data = join(directory, 'data');
-      execFileSync(initdb, ['--pgdata', data, '--username', 'bench', '--auth', 'trust', '--encoding', 'UTF8'], {
-        ...options,
-        stdio: ['ignore', 'ignore', 'inherit'],
-      });
-      const settings = [`listen_addresses=${HOST}`, `port=${port}`, 'unix_socket_directories=', 'shared_buffers=512MB'];
-      return [path, '-D', data, ...settings.flatMap((setting) => ['-c', setting])];
-    });
-  }
 
   /** Starts an etcd cluster and returns its members. */
   static async etcd({ path, libraries }: ServerProgram, members: number): Promise<PeerServer[]> {
@@ -117,7 +81,7 @@ export class PeerServer {
   }
 
   /** Starts a server and resolves when it accepts connections. */
-  private static async start(
+  static async start(
     libraries: string,
     endSignal: NodeJS.Signals,
     commandFor: (directory: string, port: string, options: RunOptions) => readonly string[],
@@ -144,14 +108,12 @@ export class PeerServer {
   }
 
   async stop(): Promise<void> {
-    const ended = once(this.child, 'exit');
-    this.child.kill(this.endSignal);
-    await ended;
+    if (this.child.kill(this.endSignal)) await once(this.child, 'exit');
     this.removeDirectory();
   }
 }
 
-interface RunOptions {
+export interface RunOptions {
   readonly uid?: number;
   readonly gid?: number;
   readonly cwd: string;
