@@ -65,6 +65,7 @@ export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
 
 /** Creates the {@link AttemptHost} that uses this machine's real processes and files. */
 export function localHost(modules: {
+  readonly env: NodeJS.ProcessEnv;
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
   readonly openFiles: Promise<string | undefined>;

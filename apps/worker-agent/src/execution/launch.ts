@@ -48,6 +48,8 @@ export interface LaunchRefused {
 }
 
 export interface LaunchModules {
+  /** The variables that every job inherits, from {@link inheritedEnvironment}. */
+  readonly env: NodeJS.ProcessEnv;
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
   /**
@@ -62,7 +64,7 @@ export interface LaunchModules {
 export async function launch(
   given: StartOrder,
   files: AttemptDirectory,
-  { fifos, cgroups, openFiles, log }: LaunchModules,
+  { env: inherited, fifos, cgroups, openFiles, log }: LaunchModules,
 ): Promise<Launched | LaunchRefused> {
   const handedOver: number[] = [];
   const outputs: Output[] = [];
@@ -79,7 +81,7 @@ export async function launch(
     const cwd = order.cwd || work;
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
-    const env = { ...attemptEnvironment(process.env, order, user, files), ...results.variables };
+    const env = { ...attemptEnvironment(inherited, order, user, files), ...results.variables };
     const forbidden = refuseCommand(order, env, cwd);
     if (forbidden !== undefined) return forbidden;
     const group = cgroups?.create(order.key, order.limits);
@@ -204,6 +206,11 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
 /** Variables in the agent's environment that hold credentials and are not passed to jobs. */
 const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH)$/;
 
+/** Returns the variables of the agent's environment that jobs inherit. Call it once: reading `process.env` is slow. */
+export function inheritedEnvironment(own: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(own).filter(([name]) => !AGENT_SECRETS.test(name)));
+}
+
 /**
  * Builds the command's environment from four sources, each overriding the previous: the agent's environment, the user
  * account's variables, the job's variables, and Synod's own variables.
@@ -215,7 +222,7 @@ function attemptEnvironment(
   files: AttemptDirectory,
 ): NodeJS.ProcessEnv {
   return {
-    ...Object.fromEntries(Object.entries(base).filter(([name]) => !AGENT_SECRETS.test(name))),
+    ...base,
     ...(user === undefined ? {} : { HOME: user.home, USER: user.name, LOGNAME: user.name }),
     ...order.env,
     SYNOD_JOB_ID: order.jobId,

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { allPids, environmentOf, livingProcesses, type ProcessFacts } from '../platform/process-table.js';
 
 /** One of the processes of an attempt. */
@@ -89,8 +89,10 @@ export function sessionOf(leader: number, isYoung: boolean): ProcessFacts[] {
 function pidsSince(first: number): number[] {
   const newest = Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
   const count = newest - first;
-  // Usually only a few pids were issued since `first`. Returning them all for the caller to check is then faster than
-  // listing /proc.
-  if (count >= 0 && count < 100) return Array.from({ length: count }, (_, at) => first + 1 + at);
+  // Usually only a few pids were issued since `first`. Checking each of them is then faster than listing /proc. Most
+  // are gone again, and asking for those is much cheaper than the error that reading their details would throw.
+  if (count >= 0 && count < 100) {
+    return Array.from({ length: count }, (_, at) => first + 1 + at).filter((pid) => existsSync(`/proc/${pid}`));
+  }
   return allPids().filter((it) => (newest >= first ? it > first && it <= newest : it > first || it <= newest));
 }

@@ -72,7 +72,10 @@ export function reclaimWorkDirectory(files: AttemptDirectory): void {
  */
 export function outsideDirectory(files: AttemptDirectory): string | undefined {
   try {
-    const outside = readlinkSync(join(files.root, LINK));
+    const link = join(files.root, LINK);
+    // Most attempts have no link. Asking first is much cheaper than the error that `readlink` would throw.
+    if (!existsSync(link)) return undefined;
+    const outside = readlinkSync(link);
     const found = lstatSync(outside);
     return found.isDirectory() && found.uid === process.getuid?.() ? outside : undefined;
   } catch {

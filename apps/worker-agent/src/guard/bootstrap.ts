@@ -2,6 +2,7 @@ import { writeSync } from 'node:fs';
 import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
 import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
 import { localHost } from '../execution/attempt-host.js';
+import { inheritedEnvironment } from '../execution/launch.js';
 import { Cgroups } from '../resources/cgroups.js';
 import { FifoPool } from '../output/fifo-pool.js';
 import { givenFileLimit } from '../resources/file-limit.js';
@@ -38,7 +39,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
   const log = jsonLogger(writeLog, { name: 'guard', pid: process.pid });
   const unlock = lockGuardDirectory(directory.guard);
   const fifos = new FifoPool(directory.guard, { log });
-  const leases = new Watchdog(directory.guard, { log });
+  const leases = new Watchdog(directory.guard, { log, timers: hostTimers });
   const exit = (): void => {
     leases.stop();
     fifos.dispose();
@@ -57,6 +58,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       timers: hostTimers,
       log,
       host: localHost({
+        env: inheritedEnvironment(process.env),
         fifos,
         cgroups,
         openFiles: givenFileLimit(),

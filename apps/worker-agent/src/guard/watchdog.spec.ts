@@ -1,16 +1,25 @@
 import { spawn } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
+import { mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
+import { HANG_LIMIT_MS, VirtualClock } from '@synod/testkit';
 import { hostClock } from '../platform/platform.js';
 import { processIdentity } from '../platform/process-table.js';
-import { cleanUp, endLater, eventually, exitOf, temporaryFolder } from '../platform/process.spec-support.js';
+import { cleanUp, endLater, eventually, exitOf, fileText, temporaryFolder } from '../platform/process.spec-support.js';
 import { Watchdog } from './watchdog.js';
 
-afterAll(cleanUp);
+const watchdogs: Watchdog[] = [];
 
-test('a watchdog that could not be started is started with the next heartbeat', async () => {
+afterAll(() => {
+  for (const watchdog of watchdogs) watchdog.stop();
+  cleanUp();
+});
+
+/** Creates a watchdog whose timers run only when the test advances them. */
+function setUp(shell?: string) {
   const folder = temporaryFolder();
+  const timers = new VirtualClock();
   const warnings: string[] = [];
   const silent = (): void => undefined;
   const log: Logger = {
@@ -20,21 +29,77 @@ test('a watchdog that could not be started is started with the next heartbeat', 
     child: () => log,
     warn: (_fields, message) => void warnings.push(message),
   };
+  const watchdog = new Watchdog(folder, { log, timers }, shell);
+  watchdogs.push(watchdog);
+  return { folder, timers, warnings, watchdog, table: join(folder, `leases.${process.pid}`) };
+}
+
+/** Starts a command, and returns it with a lease that lapses in `leftMs`. */
+function leasedCommand(folder: string, jobId: string, leftMs: number) {
   const command = spawn('sleep', ['600'], { stdio: 'ignore', detached: true });
   const { pid = 0 } = command;
   endLater(pid);
-  const attempt = { key: 'job.1', jobId: 'job', attempt: 1, fencingToken: '1', leaseMs: 1_000, startedAtMs: 0 };
-  const lapsed = {
+  const attempt = { key: `${jobId}.1`, jobId, attempt: 1, fencingToken: '1', leaseMs: 1_000, startedAtMs: 0 };
+  const lease = {
     process: { ...attempt, pid, identity: processIdentity(pid) },
-    untilMs: hostClock.monotonicMs() - 1_000,
-    root: join(folder, 'job.1'),
+    untilMs: hostClock.monotonicMs() + leftMs,
+    root: join(folder, attempt.key),
   };
-  const shell = join(folder, 'sh');
-  const watchdog = new Watchdog(folder, { log }, shell);
-  watchdog.watch([lapsed]);
+  return { command, lease };
+}
+
+test('a watchdog that could not be started is started with the next heartbeat', async () => {
+  const shell = join(temporaryFolder(), 'sh');
+  const { folder, warnings, watchdog } = setUp(shell);
+  const { command, lease } = leasedCommand(folder, 'job', -1_000);
+  watchdog.watch([lease]);
   await eventually('it does not start', () => warnings.length > 0);
   symlinkSync('/bin/sh', shell);
-  watchdog.watch([lapsed]);
+  watchdog.watch([lease]);
   expect(await exitOf(command)).toEqual({ code: null, signal: 'SIGKILL' });
-  watchdog.stop();
+});
+
+test('a command that has just started is killed by its pid, without a rewrite of the deadlines', async () => {
+  const { folder, watchdog, table } = setUp();
+  const { command, lease } = leasedCommand(folder, 'job', -1_000);
+  watchdog.add({ ...lease, process: null });
+  const { ino } = statSync(table);
+  watchdog.watch([lease]);
+  expect(await exitOf(command)).toEqual({ code: null, signal: 'SIGKILL' });
+  expect(statSync(table).ino).toBe(ino);
+});
+
+test('an extended lease replaces the earlier deadline without delay', async () => {
+  const { folder, watchdog, table } = setUp();
+  const { lease } = leasedCommand(folder, 'job', HANG_LIMIT_MS);
+  watchdog.add(lease);
+  const earlierLine = fileText(table);
+  watchdog.watch([{ ...lease, untilMs: lease.untilMs + 1_000 }]);
+  await turnOfEventLoop();
+  expect(fileText(table)).toContain(lease.root);
+  expect(fileText(table)).not.toContain(earlierLine);
+});
+
+test('the line of an ended attempt is removed later', () => {
+  const { folder, timers, watchdog, table } = setUp();
+  const { lease } = leasedCommand(folder, 'job', HANG_LIMIT_MS);
+  watchdog.add(lease);
+  watchdog.watch([]);
+  expect(fileText(table)).toContain(lease.root);
+  timers.step();
+  expect(fileText(table)).toBe('');
+});
+
+test('what an ended attempt left running is spared, even if its line was never removed', async () => {
+  const { folder, watchdog } = setUp();
+  const ended = leasedCommand(folder, 'has ended', -1_000);
+  const running = leasedCommand(folder, 'running', -1_000);
+  mkdirSync(ended.lease.root);
+  writeFileSync(join(ended.lease.root, 'ended.json'), '{}');
+  // The watchdog handles the lines in order, so it has passed the first attempt when it kills the second.
+  watchdog.add(ended.lease);
+  watchdog.add(running.lease);
+  expect(await exitOf(running.command)).toEqual({ code: null, signal: 'SIGKILL' });
+  ended.command.kill('SIGTERM');
+  expect(await exitOf(ended.command)).toEqual({ code: null, signal: 'SIGTERM' });
 });

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Logger } from '@synod/base';
+import type { CancelTimer, Logger, Timers } from '@synod/base';
 import type { AttemptProcess } from './guard-protocol.js';
 import { messageOf } from '../platform/platform.js';
 import { familyMark } from '../execution/process-family.js';
@@ -39,6 +39,9 @@ export interface LeaseWatch {
  */
 const WATCHDOG_DELAY_MS = 100;
 
+/** How long outdated lines may stay in the file of lease deadlines. The changes of this period share one rewrite. */
+const TIDY_DELAY_MS = 100;
+
 /**
  * The watchdog's shell script, which kills attempts whose lease has expired. It checks every second, and at each
  * expiry. For each such attempt it sends SIGKILL to:
@@ -46,11 +49,15 @@ const WATCHDOG_DELAY_MS = 100;
  * - the command's process group, unless the pid has been reused;
  * - every process that has the attempt's marker variable in its environment.
  *
+ * An attempt that has an `ended.json` is spared, because its daemons may keep running. The file of deadlines still lists
+ * such an attempt if the guard died or froze before it removed the line.
+ *
  * The script exits after a minute without valid leases. Times are in hundredths of a second since boot, as in
  * /proc/uptime.
  */
 const SCRIPT = `
 end() { # pid, start, control group, mark
+  [ ! -e "\${4#*=}ended.json" ] || return
   [ "$3" = - ] || echo 1 > "$3/cgroup.kill"
   mark=$4
   if read -r stat < "/proc/$1/stat"; then
@@ -84,16 +91,23 @@ rm -f "$1"
 /**
  * Runs a shell script that kills attempts when their lease expires, even if the agent and its guard process are both
  * dead or frozen. The guard writes the expiry times to a file, which the script reads.
+ *
+ * Replacing that file is slow, so it is replaced at once only when a deadline has moved. A new attempt and its process
+ * are appended, and the lines that became outdated are removed a little later.
  */
 export class Watchdog implements LeaseWatch {
   readonly #table: string;
   #leases: readonly WatchedLease[] = [];
+  /** The latest line of each attempt in the file, by the attempt's directory. */
+  #listed = new Map<string, WatchedLease>();
+  readonly #hasUptime = existsSync('/proc/uptime');
   #shell: ChildProcess | undefined;
+  #tidy: CancelTimer | undefined;
   #isWriting = false;
 
   constructor(
     directory: string,
-    readonly modules: { readonly log: Logger },
+    readonly modules: { readonly log: Logger; readonly timers: Timers },
     readonly program = '/bin/sh',
   ) {
     this.#table = join(directory, `leases.${process.pid}`);
@@ -101,28 +115,48 @@ export class Watchdog implements LeaseWatch {
 
   add(lease: WatchedLease): void {
     this.#leases = [...this.#leases, lease];
-    if (existsSync('/proc/uptime')) this.#update(() => appendFileSync(this.#table, lineOf(lease), { mode: 0o600 }));
+    if (this.#hasUptime) this.#append(lease);
   }
 
   watch(leases: readonly WatchedLease[]): void {
     const needsWrite = leases.length > 0 || this.#leases.length > 0;
     this.#leases = leases;
-    if (!needsWrite || this.#isWriting || !existsSync('/proc/uptime')) return;
-    this.#isWriting = true;
-    // Defer writing the file of lease deadlines, so that all changes in this event loop turn share one write.
-    setImmediate(() => this.#write());
+    if (!needsWrite || this.#isWriting || !this.#hasUptime) return;
+    if (this.#shell === undefined || leases.some(({ root, untilMs }) => this.#listed.get(root)?.untilMs !== untilMs)) {
+      this.#isWriting = true;
+      // Defer writing the file of lease deadlines, so that all changes in this event loop turn share one write.
+      setImmediate(() => this.#write());
+      return;
+    }
+    this.#tidy ??= this.modules.timers.after(TIDY_DELAY_MS, () => this.#write());
+    const started = leases.filter(({ root, process }) => this.#listed.get(root)?.process !== process);
+    for (const lease of started) this.#append(lease);
   }
 
   stop(): void {
     this.#leases = [];
+    this.#listed.clear();
+    this.#cancelTidy();
     this.#shell?.removeAllListeners();
     if (this.#shell?.pid !== undefined) signalGroup(this.#shell.pid, 'SIGKILL');
     this.#shell = undefined;
     rmSync(this.#table, { force: true });
   }
 
+  #cancelTidy(): void {
+    this.#tidy?.();
+    this.#tidy = undefined;
+  }
+
+  #append(lease: WatchedLease): void {
+    this.#listed.set(lease.root, lease);
+    this.#update(() => appendFileSync(this.#table, lineOf(lease), { mode: 0o600 }));
+  }
+
   #write(): void {
     this.#isWriting = false;
+    this.#cancelTidy();
+    this.#listed = new Map(this.#leases.map((lease) => [lease.root, lease]));
     this.#update(() => {
       writeFileSync(`${this.#table}.new`, this.#leases.map(lineOf).join(''), { mode: 0o600 });
       renameSync(`${this.#table}.new`, this.#table);
