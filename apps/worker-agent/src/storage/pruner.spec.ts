@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger, Timers } from '@synod/base';
+import { VirtualClock } from '@synod/testkit';
 import { attemptDirectory, dataDirectory, writeJsonFile } from './data-directory.js';
 import { createUserWorkDirectory } from '../execution/work-directory.js';
 import { AttemptFiles } from './attempt-files.js';
@@ -84,6 +85,26 @@ describe('pruning attempts', () => {
     } while (!pruning.isDone);
     expect(await pruned).toEqual([]);
     expect([...seen]).not.toContain('in part');
+  });
+
+  test('a directory is measured once, and again only by the periodic run', async () => {
+    const directory = dataDirectory(root);
+    const files = new AttemptFiles(directory);
+    const clock = new VirtualClock();
+    const pruner = new Pruner(
+      { maxCount: 10, maxBytes: 2_000 },
+      { timers: clock, log, directory, files, isHeld: () => false },
+    );
+    pruner.start();
+    attempt('grows.1', 20, 100);
+    await pruner.prune();
+    attempt('grows.1', 20, 5_000);
+    attempt('new.1', 10, 5_000);
+    await pruner.prune();
+    expect(files.keys()).toEqual(['grows.1']);
+    clock.step();
+    await pruner.stop();
+    expect(files.keys()).toEqual([]);
   });
 
   test('a held attempt stays, whatever its age', async () => {

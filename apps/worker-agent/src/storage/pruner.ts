@@ -31,6 +31,13 @@ const INTERVAL_MS = 60_000;
  */
 const ENDINGS = 500;
 
+/** The age and size of a finished attempt's directory. */
+interface Measured {
+  readonly key: string;
+  readonly endedAtMs: number;
+  readonly bytes: number;
+}
+
 /**
  * Deletes the directories of finished attempts, oldest first, when their number or total size exceeds the configured
  * limit.
@@ -39,6 +46,11 @@ export class Pruner {
   #running: Promise<void> | undefined;
   #ticks: CancelTimer | undefined;
   #endings = 0;
+  /**
+   * The directories that the latest run found, by key. Runs that many endings cause measure only new directories. The
+   * periodic run measures all of them again, because a job's daemon may still write to its directory.
+   */
+  #measured = new Map<string, Measured>();
 
   constructor(
     readonly options: PrunerOptions,
@@ -46,7 +58,10 @@ export class Pruner {
   ) {}
 
   start(): void {
-    this.#ticks ??= this.modules.timers.every(INTERVAL_MS, () => void this.prune());
+    this.#ticks ??= this.modules.timers.every(INTERVAL_MS, () => {
+      this.#measured = new Map();
+      void this.prune();
+    });
   }
 
   async stop(): Promise<void> {
@@ -74,18 +89,13 @@ export class Pruner {
   }
 
   async #prune(): Promise<void> {
-    const ended: { readonly key: string; readonly endedAtMs: number; readonly bytes: number }[] = [];
+    const earlier = this.#measured;
+    const measured = new Map<string, Measured>();
+    this.#measured = measured;
     for (const key of this.modules.files.keys()) {
-      if (this.modules.isHeld(key)) continue;
-      const files = attemptDirectory(this.modules.directory, key);
-      // An attempt's age comes from the file that records its end. An attempt that never started may lack that file, so
-      // fall back to the modification time of the attempt's directory.
-      const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
-      const outside = outsideDirectory(files);
-      const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);
-      ended.push({ key, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) });
+      if (!this.modules.isHeld(key)) measured.set(key, earlier.get(key) ?? (await this.#measure(key)));
     }
-    ended.sort((a, b) => b.endedAtMs - a.endedAtMs);
+    const ended = [...measured.values()].sort((a, b) => b.endedAtMs - a.endedAtMs);
     let bytes = 0;
     for (const [index, it] of ended.entries()) {
       bytes += it.bytes;
@@ -95,7 +105,18 @@ export class Pruner {
       const outside = outsideDirectory(files);
       if (outside !== undefined) await rm(outside, { recursive: true, force: true });
       await removeAtOnce(files.root);
+      measured.delete(it.key);
     }
+  }
+
+  async #measure(key: string): Promise<Measured> {
+    const files = attemptDirectory(this.modules.directory, key);
+    // An attempt's age comes from the file that records its end. An attempt that never started may lack that file, so
+    // fall back to the modification time of the attempt's directory.
+    const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
+    const outside = outsideDirectory(files);
+    const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);
+    return { key, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) };
   }
 }
 
@@ -106,8 +127,8 @@ export class Pruner {
  */
 async function removeAtOnce(directory: string): Promise<void> {
   const aside = `${directory}.removed`;
-  await rename(directory, aside).catch(() => undefined);
-  for (const path of [aside, directory]) await rm(path, { recursive: true, force: true });
+  await rename(directory, aside).catch(() => rm(directory, { recursive: true, force: true }));
+  await rm(aside, { recursive: true, force: true });
 }
 
 async function bytesIn(directory: string): Promise<number> {
