@@ -20,6 +20,7 @@ import { services, type WireWorkerLoadInput } from '@synod/wire';
 import { AgentProcess } from './lifecycle/agent-process.js';
 import { AttemptFiles } from './storage/attempt-files.js';
 import { Discovery, openNodeStore } from './session/discovery.js';
+import { deferStarts } from './guard/deferred-starts.js';
 import { GuardLink, type GuardListener } from './guard/guard-link.js';
 import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './health/host-health.js';
 import { hostResources } from './resources/host-resources.js';
@@ -29,7 +30,8 @@ import { FileLogReading } from './output/log-reading.js';
 import { endOrphans } from './guard/orphans.js';
 import { Pruner } from './storage/pruner.js';
 import { AgentSessionOwner } from './session/session-owner.js';
-import { AttemptSpool } from './storage/spool-records.js';
+import { DeferredSpool } from './storage/deferred-spool.js';
+import { AttemptSpool, type AttemptRecords } from './storage/spool-records.js';
 import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
@@ -66,8 +68,9 @@ export async function bootstrap(
   try {
     const incarnation = nextIncarnation(directory, options.id, systemClock.wallMs());
     const store = await openSpool({ directory: directory.root, lock });
-    const spool = new AttemptSpool(store, { log });
-    if (shortageIn(directory.root) === undefined) await spool.reserve();
+    const records = new AttemptSpool(store, { log });
+    if (shortageIn(directory.root) === undefined) await records.reserve();
+    const spool = new DeferredSpool(records, { timers });
     log.info({ incarnation, options: agentOptions.describe(options) }, 'starting');
     const app = assemble({
       options,
@@ -80,6 +83,7 @@ export async function bootstrap(
       rules,
       host,
       close: async () => {
+        await spool.flush();
         await store.close();
         lock.release();
       },
@@ -99,7 +103,7 @@ interface AgentInputs {
   readonly directory: DataDirectory;
   readonly incarnation: number;
   readonly guardEntry: string;
-  readonly spool: AttemptSpool;
+  readonly spool: AttemptRecords;
   readonly rules: WorkerRules;
   readonly host: HostResources;
   readonly close: () => Promise<void>;
@@ -151,7 +155,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       target: target(),
     },
     { timers, log },
-    guardListener(agent, health),
+    deferStarts(guardListener(agent, health), { clock: systemClock, timers }),
   );
   coordinators.onChange(() => guard.setTarget(target()));
   const heartbeats = heartbeatsOf(worker, agent, coordinators, { security, log, session: () => session });
