@@ -92,7 +92,8 @@ function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
     throw invalid('handler.json', `can't be written as JSON: ${String(error)}`);
   }
   if (text === undefined) throw invalid('handler.json', `can't be written as JSON: it is a ${typeof json}`);
-  return { ...given, payload: Buffer.from(text) };
+  // `given` is already a copy, and copying it again would double the cost of this hot path.
+  return Object.assign(given, { payload: Buffer.from(text) });
 }
 
 /** Converts a spec from a coordinator. Fields at their default are omitted, except for the queue. */

@@ -114,6 +114,17 @@ describe('concurrent calls of submit', () => {
   });
 });
 
+describe('calls of submit one after another', () => {
+  it('move to a stream in a loop, and back after a pause', async () => {
+    const client = await clientWith({});
+    const ids: string[] = [];
+    for (let count = 0; count < 10; count += 1) ids.push((await client.submit(job('a'))).jobId);
+    expect(ids).toEqual([...Array<string>(8).fill('own-a'), 'shared-a', 'shared-a']);
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(await idsOf(client, [job('b')])).toEqual(['own-b']);
+  });
+});
+
 describe('one of several concurrent calls of submit', () => {
   it('fails alone if its job is invalid, with the error of a lone call', async () => {
     const { facts } = invalidArgument([{ field: 'specs[0].queue', description: 'is too long' }]);

@@ -9,9 +9,10 @@ import { SharedStream, type EncodedSubmission } from './shared-stream.js';
 
 /** A larger job gains little from sharing a message, and would delay the other jobs. */
 const MAX_SHARED_BYTES = 64 * 1024;
+/** After this many calls in a row, the caller is probably in a loop, and its further calls use a stream. */
+const LOOP_CALLS = 8;
 /** A try joins a stream only if the stream's deadline leaves it at least this fraction of its own timeout. */
 const MIN_TIMEOUT_FRACTION = 0.8;
-
 /** Deadlines that differ by less than this count as equal, because timers are no more precise. */
 const CLOCK_SLACK_MS = 1;
 
@@ -31,9 +32,9 @@ interface CurrentStream {
 }
 
 /**
- * Sends the jobs of `client.submit`. A lone call is a SubmitJob call. Calls that overlap make their first try on a
- * shared stream, which costs both sides much less. Only that try is shared: each call keeps its own deadline, signal
- * and retries.
+ * Sends the jobs of `client.submit`. A lone call is a SubmitJob call. Calls that overlap, or that come from a loop,
+ * make their first try on a shared stream, which costs both sides much less. Only that try is shared: each call keeps
+ * its own deadline, signal and retries.
  *
  * A stream has a gRPC deadline, which is never later than the timeout of any try on it. So a coordinator stops waiting
  * for a leader when the caller does, and a coordinator that hangs is noticed as quickly as by a lone call. Under steady
@@ -42,6 +43,8 @@ interface CurrentStream {
 export class SingleJobs {
   private current: CurrentStream | undefined;
   private callsInProgress = 0;
+  /** The calls since the last turn of the event loop that ended with no call in progress. */
+  private callsInARow = 0;
   private lastRequestId = 0;
   /** Whether the cluster accepted this client's credentials for the latest submission that ended. */
   private isAuthorized = false;
@@ -50,8 +53,9 @@ export class SingleJobs {
 
   /** @throws SynodClientError */
   async submit(request: SingleJobRequest, options: CallOptions): Promise<WireSubmitJobResponse> {
-    let mayShare = this.callsInProgress > 0 || this.current?.stream.isOpen === true;
+    let mayShare = this.isBusy;
     this.callsInProgress += 1;
+    this.callsInARow += 1;
     try {
       const response = await submitUnderKey(this.calls, request.idempotencyKey, options, (coordinator, once) => {
         const submission = mayShare ? this.encode(request) : undefined;
@@ -65,8 +69,21 @@ export class SingleJobs {
       if (isUnauthenticated(error)) this.isAuthorized = false;
       throw error;
     } finally {
-      this.callsInProgress -= 1;
+      this.callEnded();
     }
+  }
+
+  /** Whether calls overlap or follow each other without a pause, so that a stream pays off. */
+  private get isBusy(): boolean {
+    return this.callsInProgress > 0 || this.callsInARow >= LOOP_CALLS || this.current?.stream.isOpen === true;
+  }
+
+  private callEnded(): void {
+    this.callsInProgress -= 1;
+    if (this.callsInProgress > 0) return;
+    setImmediate(() => {
+      if (this.callsInProgress === 0) this.callsInARow = 0;
+    });
   }
 
   /**
