@@ -20,6 +20,7 @@ const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
 /** The width of a command's timestamp, in decimal digits. Sixteen digits can hold any safe integer. */
 const STAMP_DIGITS = 16;
 const HEAD_BYTES = 1 + STAMP_DIGITS;
+const ZERO_CODE = '0'.charCodeAt(0);
 
 /** Throws `commandTooLarge` if the encoded command doesn't fit in a log entry. */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
@@ -82,8 +83,12 @@ function stopIfUnknown(columns: unknown): void {
 }
 
 function readStamp(bytes: Uint8Array): number {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset + 1, STAMP_DIGITS).toString('latin1');
-  const stampMs = /^\d+$/.test(text) ? Number(text) : NaN;
+  let stampMs = 0;
+  for (let at = 1; at < HEAD_BYTES; at += 1) {
+    const digit = (bytes[at] ?? 0) - ZERO_CODE;
+    if (digit < 0 || digit > 9) throw damagedCommand('stampMs');
+    stampMs = stampMs * 10 + digit;
+  }
   if (!Number.isSafeInteger(stampMs)) throw damagedCommand('stampMs');
   return stampMs;
 }

@@ -16,7 +16,7 @@ interface Kind<Value> {
  */
 function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Value> {
   return {
-    write: (values) => (areEqual(values, equal) ? [values[0]] : values),
+    write: (values) => (values.length > 1 && areEqual(values, equal) ? [values[0]] : values),
     read(column, count) {
       if (!Array.isArray(column) || (column.length !== count && column.length !== 1)) {
         throw damaged(`has no column of ${name}`);
@@ -135,7 +135,7 @@ export function only<const Word extends string | true>(value: Word): Shape<Word>
 export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined> {
   return {
     write(values) {
-      const given = values.filter((value) => value !== undefined);
+      const given = values.includes(undefined) ? values.filter((value) => value !== undefined) : (values as Value[]);
       if (given.length === 0) return ABSENT;
       const column = shape.write(given);
       return given.length === values.length ? [column] : [column, values.map((value) => (value === undefined ? 0 : 1))];

@@ -34,11 +34,11 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
  * because a program needs only a few of them, and generating all would slow its start.
  */
 class DeclaredRecord implements Shape<AnyRecord> {
-  private readonly shapes: readonly Shape<unknown>[];
-  private rowOf: RowMaker | undefined;
+  private readonly fieldCount: number;
+  private readColumns: ColumnsReader | undefined;
 
   constructor(readonly fields: Fields) {
-    this.shapes = Object.values(fields);
+    this.fieldCount = Object.keys(fields).length;
   }
 
   get write(): Shape<AnyRecord>['write'] {
@@ -54,13 +54,9 @@ class DeclaredRecord implements Shape<AnyRecord> {
   }
 
   read(column: unknown, count: number): readonly AnyRecord[] {
-    if (!Array.isArray(column) || column.length > this.shapes.length) throw damaged('has no list of columns');
-    const columns = this.shapes.map((shape, at) => shape.read((column as readonly unknown[])[at] ?? ABSENT, count));
-    const size = columns.every(({ length }) => length === 1) ? 1 : count;
-    const rows = new Array<AnyRecord>(size);
-    const rowOf = (this.rowOf ??= rowMaker(this.fields));
-    for (let row = 0; row < size; row += 1) rows[row] = rowOf(columns, row);
-    return rows;
+    if (!Array.isArray(column) || column.length > this.fieldCount) throw damaged('has no list of columns');
+    this.readColumns ??= reader(this.fields);
+    return this.readColumns(column, count);
   }
 
   /**
@@ -73,7 +69,7 @@ class DeclaredRecord implements Shape<AnyRecord> {
   }
 }
 
-type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRecord;
+type ColumnsReader = (columns: readonly unknown[], count: number) => readonly AnyRecord[];
 
 // The functions below are generated from source text so that they access fields by literal name. V8 then knows each
 // field's offset, which makes encoding, decoding and hashing several times faster. The names come only from
@@ -124,20 +120,30 @@ function withShapes(fields: Fields, text: string): unknown {
 }
 
 /**
- * Generates a function that builds one record from decoded data. The data has one array per field, with that field's
- * value for every record. If an array has only one element, all records share that value.
+ * Generates the function that decodes a list of records. Each field is decoded to an array with that field's value for
+ * every record. If an array has only one element, all records share that value. If that is so for every field, only one
+ * record is built.
  */
-function rowMaker(fields: Fields): RowMaker {
-  const cellAt = (at: number): string => `(columns[${at}].length === 1 ? columns[${at}][0] : columns[${at}][row])`;
+function reader(fields: Fields): ColumnsReader {
+  const reads: string[] = [];
   const always: string[] = [];
   const sometimes: string[] = [];
   for (const [at, [name, shape]] of Object.entries(fields).entries()) {
+    reads.push(`const values${at} = shape${at}.read(columns[${at}] ?? ${ABSENT}, count);
+      if (values${at}.length !== 1) size = count;`);
+    const cell = `values${at}[values${at}.length === 1 ? 0 : row]`;
     if ('isOptional' in shape) {
-      sometimes.push(`cell = ${cellAt(at)}; if (cell !== undefined) made[${JSON.stringify(name)}] = cell;`);
-    } else always.push(`${JSON.stringify(name)}: ${cellAt(at)}`);
+      sometimes.push(`cell = ${cell}; if (cell !== undefined) made[${JSON.stringify(name)}] = cell;`);
+    } else always.push(`${JSON.stringify(name)}: ${cell}`);
   }
-  const text = `const made = { ${always.join(', ')} }; let cell; ${sometimes.join(' ')} return made;`;
-  return new Function('columns', 'row', text) as RowMaker;
+  const body = `let size = 1, cell; ${reads.join(' ')}
+    const rows = new Array(size);
+    for (let row = 0; row < size; row += 1) {
+      const made = { ${always.join(', ')} }; ${sometimes.join(' ')}
+      rows[row] = made;
+    }
+    return rows;`;
+  return withShapes(fields, `(columns, count) => { ${body} }`) as ColumnsReader;
 }
 /* oxlint-enable typescript/no-implied-eval */
 /* eslint-enable no-restricted-globals */

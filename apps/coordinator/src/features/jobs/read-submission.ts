@@ -1,4 +1,4 @@
-import { SubmissionReader } from '@synod/contracts';
+import { SubmissionReader, submitJobsFromWire } from '@synod/contracts';
 import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
 import { messageFields } from '@synod/wire';
@@ -54,10 +54,11 @@ export async function readSubmission(
   defaults: SpecDefaults,
   pacer: Pacer,
 ): Promise<SubmitJobs> {
-  const reader = new SubmissionReader(defaults);
   const slicer = new Slicer();
   for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults, slicer);
-  for (let from = 0; from === 0 || from < submission.specs.length; from += SLICE_JOBS) {
+  if (submission.specs.length <= SLICE_JOBS) return submitJobsFromWire(submission, defaults);
+  const reader = new SubmissionReader(defaults);
+  for (let from = 0; from < submission.specs.length; from += SLICE_JOBS) {
     if (from > 0) await pauseAfter(from, pacer);
     reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
   }

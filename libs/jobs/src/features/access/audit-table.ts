@@ -55,7 +55,8 @@ export class AuditTable {
   add(record: Omit<AuditRecord, 'sequence'>, alone = false): void {
     const same = this.foldable.get(foldKey(record));
     if (same !== undefined && record.atMs < same.record.atMs + FOLD_MS) {
-      same.record = { ...same.record, count: same.record.count + record.count };
+      // Object.assign is faster than a spread here: on Node 20 it is slow to spread the result of a spread.
+      same.record = Object.assign({}, same.record, { count: same.record.count + record.count });
       return this.rows.change(same);
     }
     const entry = new AuditEntry({ sequence: this.lastSequence + 1, ...record });

@@ -15,8 +15,9 @@ export function createJob(state: JobsState, entry: EntryContext, shared: SharedS
   state.jobs.add(job);
   if (origin.part?.quiet) return job;
   const { firing, source } = origin;
-  const event = { type: 'jobSubmitted', jobId: job.jobId } as const;
-  if (firing !== undefined) emitJobEvent(entry, job, { ...event, firing });
-  else emitJobEvent(entry, job, source === undefined ? event : { ...event, source });
+  const { jobId } = job;
+  if (firing !== undefined) emitJobEvent(entry, job, { type: 'jobSubmitted', jobId, firing });
+  else if (source !== undefined) emitJobEvent(entry, job, { type: 'jobSubmitted', jobId, source });
+  else emitJobEvent(entry, job, { type: 'jobSubmitted', jobId });
   return job;
 }

@@ -47,7 +47,7 @@ export function submitJobs(
   }
   if (idempotencyKey !== '') {
     const keyed = { key: idempotencyKey, specsHashA, specsHashB, ...range, atMs, order: state.nextOrder() };
-    state.keys.add(lifetimeMs === undefined ? keyed : { ...keyed, lifetimeMs });
+    state.keys.add(lifetimeMs === undefined ? keyed : Object.assign(keyed, { lifetimeMs }));
   }
   return { type: 'submittedRange', ...range, replayed: false };
 }

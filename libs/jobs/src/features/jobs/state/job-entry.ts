@@ -138,7 +138,7 @@ export class JobEntry extends Row implements Timed {
   /** The full spec. If it is stored in serialized form to save memory, each read builds a new object. */
   get spec(): JobSpec {
     const { terms, packed } = this;
-    return packed === undefined ? (terms as JobSpec) : { ...terms, ...packed.at(this.placeInPack) };
+    return packed === undefined ? (terms as JobSpec) : Object.assign({}, terms, packed.at(this.placeInPack));
   }
 
   /** Replaces the spec. The new spec is always kept as an object, never serialized to save memory. */
@@ -411,7 +411,8 @@ export class JobEntry extends Row implements Timed {
   }
 
   toRow(): JobRow {
-    return this.finishedOrder === 0 ? this.toRecord() : { ...this.toRecord(), finishedOrder: this.finishedOrder };
+    const { finishedOrder } = this;
+    return finishedOrder === 0 ? this.toRecord() : Object.assign(this.toRecord(), { finishedOrder });
   }
 }
 
