@@ -116,6 +116,8 @@ describe('a command in the log', () => {
     ['a body without type', bytesOf({ ...first.envelope, body: {} })],
     ['no origin', bytesOf({ ...first.envelope, origin: null })],
     ['with a stamp that is no number', bytesOf(first.envelope, '\u0001000176380000000x')],
+    ['with a stamp that starts with a space', bytesOf(first.envelope, '\u0001 001763800000000')],
+    ['with a stamp of exactly 2^53', bytesOf(first.envelope, '\u00019007199254740992')],
     ['with a stamp beyond 2^53', bytesOf(first.envelope, '\u00019999999999999999')],
   ])('that is %s is damaged', (_, bytes) => {
     expect(contractError(() => decodeCommand(bytes)).code).toBe('damagedCommand');

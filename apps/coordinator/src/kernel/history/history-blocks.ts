@@ -43,5 +43,5 @@ export function describeBlock(block: BlockRecords, records: readonly JobRecord[]
     jobs.push(place.slot, place.index);
     if (finishedAtMs > latestMs) latestMs = finishedAtMs;
   }
-  return { ...block, finishedAtMs: latestMs, jobs, terms: termsOf(records) };
+  return Object.assign({}, block, { finishedAtMs: latestMs, jobs, terms: termsOf(records) });
 }

@@ -100,7 +100,7 @@ export class ChildrenEntry {
   }
 
   note(index: number, changes: Partial<ChildNote>): void {
-    this.replaceNote(index, { ...this.noteOf(index), ...changes });
+    this.replaceNote(index, Object.assign({}, this.noteOf(index), changes));
   }
 
   /**

@@ -193,7 +193,7 @@ function createChild(
   const { parts, submittedBy } = parent;
   const { lastRun: previous } = parts.noteOf(place.index);
   const scheduleId = state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL ? scheduleIdOf(parent) : undefined;
-  const part = { ...place, ...(previous && { previous }), ...(scheduleId && { scheduleId }) };
+  const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
   parts.states.set(part.index, 'ready');
