@@ -30,8 +30,7 @@ import { FileLogReading } from './output/log-reading.js';
 import { endOrphans } from './guard/orphans.js';
 import { Pruner } from './storage/pruner.js';
 import { AgentSessionOwner } from './session/session-owner.js';
-import { DeferredSpool } from './storage/deferred-spool.js';
-import { AttemptSpool, type AttemptRecords } from './storage/spool-records.js';
+import { AttemptSpool } from './storage/spool-records.js';
 import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
@@ -68,9 +67,8 @@ export async function bootstrap(
   try {
     const incarnation = nextIncarnation(directory, options.id, systemClock.wallMs());
     const store = await openSpool({ directory: directory.root, lock });
-    const records = new AttemptSpool(store, { log });
-    if (shortageIn(directory.root) === undefined) await records.reserve();
-    const spool = new DeferredSpool(records, { timers });
+    const spool = new AttemptSpool(store, { log });
+    if (shortageIn(directory.root) === undefined) await spool.reserve();
     log.info({ incarnation, options: agentOptions.describe(options) }, 'starting');
     const app = assemble({
       options,
@@ -83,7 +81,6 @@ export async function bootstrap(
       rules,
       host,
       close: async () => {
-        await spool.flush();
         await store.close();
         lock.release();
       },
@@ -103,7 +100,7 @@ interface AgentInputs {
   readonly directory: DataDirectory;
   readonly incarnation: number;
   readonly guardEntry: string;
-  readonly spool: AttemptRecords;
+  readonly spool: AttemptSpool;
   readonly rules: WorkerRules;
   readonly host: HostResources;
   readonly close: () => Promise<void>;

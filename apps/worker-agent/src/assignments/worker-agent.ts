@@ -19,7 +19,7 @@ import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
 import { scriptOrder } from '../scripts/script-order.js';
-import type { AttemptRecords, SpoolRecord } from '../storage/spool-records.js';
+import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
 export interface WorkerAgentOptions {
@@ -37,7 +37,7 @@ export interface WorkerAgentModules {
   readonly clock: Clock;
   readonly log: Logger;
   readonly files: AttemptFiles;
-  readonly spool: AttemptRecords;
+  readonly spool: AttemptSpool;
   /**
    * The connection to the guard, the helper process that runs the jobs. Messages sent while the guard is disconnected
    * are dropped. When a guard connects, the agent sends it whatever it still needs to know.

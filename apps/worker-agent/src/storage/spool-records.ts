@@ -15,9 +15,6 @@ export interface SpoolRecord {
   readonly report: AttemptReport | undefined;
 }
 
-/** The operations on attempt records that a running agent needs. */
-export type AttemptRecords = Pick<AttemptSpool, 'recover' | 'put' | 'delete'>;
-
 const KEY_PREFIX = 'attempt/';
 
 /** How much disk space to preallocate for the database of attempts. It is enough for thousands of attempt records. */
