@@ -11,6 +11,9 @@ import { until } from './until.js';
  */
 const WRITES_AFTER_MOVE = 10;
 
+/** The default policy gives fewer jobs to a worker that it has measured as slow, and on a busy machine perhaps none. */
+const IN_TURN: JobOptions = { placement: 'roundRobin' };
+
 /** Returns `count` names: `prefix` followed by 1, 2, 3 and so on. */
 export function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_value, index) => `${prefix}${String(index + 1)}`);
@@ -28,10 +31,15 @@ export class FencedJobs {
     readonly server: FencedFiles,
   ) {}
 
-  /** Submits one job for each name, and waits until each job writes. */
+  /** Submits one job for each name, spread evenly over the two workers, and waits until each job writes. */
   async start(names: readonly string[], options: JobOptions): Promise<void> {
+    await this.untilBothWorkersTakeJobs();
     const gated = names.map((name) => ({ name, gate: new Gate(this.cluster.directory) }));
-    const specs = gated.map(({ name, gate }) => ({ ...options, exec: this.server.writerUntil(name, gate) }));
+    const specs = gated.map(({ name, gate }) => ({
+      ...IN_TURN,
+      ...options,
+      exec: this.server.writerUntil(name, gate),
+    }));
     const jobIds = await this.cluster.client.submitMany(specs);
     gated.forEach(({ name, gate }, index) => this.jobs.set(name, { jobId: jobIds[index] ?? '', gate }));
     await Promise.all(names.map((name) => this.server.firstWrite(name, 1)));
@@ -72,10 +80,7 @@ export class FencedJobs {
     return jobs.map(statesWithLossesMerged);
   }
 
-  /**
-   * Cancels all jobs. Then waits until both workers of the test cluster accept work, so that the next jobs are spread
-   * over the two.
-   */
+  /** Cancels all jobs, and waits until they have ended. */
   async clear(): Promise<void> {
     const { client } = this.cluster;
     for (const { jobId } of this.jobs.values()) {
@@ -83,9 +88,16 @@ export class FencedJobs {
       await client.wait(jobId);
     }
     this.jobs.clear();
+  }
+
+  /** After a fault, a worker gets no jobs until the leader has received a heartbeat from it again. */
+  private async untilBothWorkersTakeJobs(): Promise<void> {
+    const { client } = this.cluster;
     await this.cluster.allHealthy();
     await until('both workers at work', async () => {
-      const jobIds = await client.submitMany(Array.from({ length: 4 }, () => ({ exec: { command: 'true' } })));
+      const jobIds = await client.submitMany(
+        Array.from({ length: 4 }, () => ({ ...IN_TURN, exec: { command: 'true' } })),
+      );
       const jobs = await Promise.all(jobIds.map((jobId) => client.wait(jobId)));
       return new Set(jobs.map(({ attempts }) => attempts.at(-1)?.workerId)).size === 2 || undefined;
     });

@@ -29,6 +29,7 @@ describe('forwarded requests at the leader', () => {
       },
       heard: (workerId) => order.push(`heard ${workerId}`),
       gone: (workerId) => order.push(`gone ${workerId}`),
+      coordinatorOf: () => 'c3',
       compareStates: (nodeId, hashes) => {
         order.push(`${nodeId} has ${hashes.map(({ slot, hash }) => `${hash} at ${String(slot)}`).join()}`);
         return [{ slot: 1_000, hash: 'aa' }];
@@ -63,6 +64,15 @@ describe('forwarded requests at the leader', () => {
     expect(order).toEqual(['gone w1', 'heard w1', 'renewed n1', 'round']);
     reads[0]?.resolve(1);
     expect(await answer).toMatchObject({ heartbeatsConfirmed: { heartbeats: [beat('w1')], leader: { round: 3 } } });
+  });
+
+  it.each([
+    ['counts if the follower holds the session', 'c3', ['gone w1']],
+    ['is ignored if the worker has opened a session elsewhere', 'c2', []],
+  ])('a disconnect that a follower reports %s', (_case, nodeId, expected) => {
+    const { ask, order } = setUp();
+    void ask({ ...relayed, promise: { nodeId, storageId: 's', ballot: { round: 3, priority: 0, nodeId: 'c1' } } });
+    expect(order.filter((step) => step.startsWith('gone'))).toEqual(expected);
   });
 
   it('P8: a leadership that ended meanwhile confirms nothing, and lends its successor no confirmation', async () => {

@@ -30,6 +30,8 @@ export interface ForwardingModules {
   readonly read: (promise: HeldPromise | undefined) => Promise<number>;
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
+  /** Returns the coordinator at which the worker last opened a session. */
+  readonly coordinatorOf: (workerId: string) => NodeId | undefined;
   /**
    * Records the hashes that a member computed of its replicated state at some log slots. Returns the hashes that a
    * majority of members agrees on.
@@ -53,7 +55,7 @@ export async function answerForwarded(
     return { requestId, workersHeard: { workers: workers.map(workerHeardToWire) } };
   }
   if (commands) return { requestId, ...(await propose(modules, commands.commands)) };
-  if (heartbeats) recordHeartbeats(modules, heartbeats);
+  if (heartbeats) recordHeartbeats(modules, heartbeats, request.promise?.nodeId);
   const before = modules.ballot();
   try {
     const appliedSlot = await modules.read(promiseOf(request));
@@ -91,9 +93,17 @@ function compared(
  * acknowledged here, but later, once a quorum has confirmed that this node still leads. Disconnects are recorded first,
  * because the same message may hold a newer heartbeat from a worker that has reconnected.
  */
-function recordHeartbeats(modules: ForwardingModules, relayed: NonNullable<WireForwardRequest['heartbeats']>): void {
-  for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire))
-    modules.gone(workerId, incarnation);
+function recordHeartbeats(
+  modules: ForwardingModules,
+  relayed: NonNullable<WireForwardRequest['heartbeats']>,
+  followerId: NodeId | undefined,
+): void {
+  for (const { workerId, incarnation } of relayed.disconnected.map(heartbeatFromWire)) {
+    // A follower that was frozen or cut off reports the end of sessions that their workers have long since replaced.
+    // Followers of older versions don't say who they are.
+    const hasMoved = followerId !== undefined && modules.coordinatorOf(workerId) !== followerId;
+    if (!hasMoved) modules.gone(workerId, incarnation);
+  }
   for (const { workerId, incarnation, load } of relayed.heartbeats.map(heartbeatFromWire))
     modules.heard(workerId, incarnation, load);
   const renewals = relayed.nodes.map(heartbeatFromWire);

@@ -82,6 +82,7 @@ export function forwardingOf(
     compareStates: (member, hashes) => comparison.report(member, hashes),
     heard: workers.heard,
     gone: (workerId, incarnation) => workers.liveness.disconnected(workerId, incarnation),
+    coordinatorOf: workers.coordinatorOf,
     workersHeard: (workerId) => workers.livenessReader.known(workerId),
     nodesRenewed,
   };

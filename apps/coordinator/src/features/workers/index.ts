@@ -43,6 +43,8 @@ export interface Workers {
   readonly evictor: WorkerEvictor;
   /** On the leader: records a heartbeat, whether it arrived here or was relayed by a follower. */
   readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
+  /** Returns the coordinator at which the worker last opened a session. */
+  readonly coordinatorOf: (workerId: string) => string | undefined;
   /** Adds a listener that is called when a heartbeat makes a worker eligible for work. */
   readonly onAvailable: (listener: () => void) => void;
 }
@@ -91,6 +93,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     liveness,
     livenessReader,
     heard,
+    coordinatorOf: (workerId) => view.worker(workerId)?.coordinatorId,
     declarer: new LostDeclarer({
       liveness,
       view,
