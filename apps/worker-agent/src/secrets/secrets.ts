@@ -19,7 +19,7 @@ export interface AttemptSecrets {
 }
 
 /**
- * Reads an attempt's secret files. They are read anew for every attempt, so replacing a file changes the secret for
+ * Reads an attempt's secret files. They are read again for every attempt, so replacing a file changes the secret for
  * later attempts. Throws `secretUnusable` if a file can't be used.
  */
 export async function readSecrets({ secretFiles = {}, hidden = [] }: StartOrder): Promise<AttemptSecrets> {

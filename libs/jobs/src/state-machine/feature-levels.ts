@@ -110,12 +110,12 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 /** Whether the job, one of its steps or its `onFailure` job uses something that version 0.2 doesn't know. */
 function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
-  if (task.kind === 'workflow' && task.steps.some(({ when }) => when && !isSimpleCondition(when))) return true;
   if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
 }
 
-function stepNeedsCorrectionsLevel({ job, needs, always }: Step): boolean {
+function stepNeedsCorrectionsLevel({ job, needs, always, when }: Step): boolean {
+  if (when && !isSimpleCondition(when)) return true;
   return always === true || Object.values(needs).includes('ran') || needsCorrectionsLevel(job);
 }
 

@@ -38,7 +38,7 @@ export class SpecPacker {
 
   /**
    * Serializes the tasks and labels of the jobs on one checkpoint page into a single JSON string, to save memory. The
-   * string is built anew on each call, so it holds no data of jobs that have left the page.
+   * string is rebuilt on each call, so it holds no data of jobs that have left the page.
    */
   pack(page: readonly JobEntry[]): void {
     const jobs = page.filter((job) => job.isPackable);
