@@ -3,13 +3,14 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandEnvelope, CommandReply } from '@synod/jobs';
 import { COMMAND_VERSION } from '@synod/jobs';
+import { bundledSizeOf, toBundles } from './bundles.js';
+import type { Bundle, Sendable } from './bundles.js';
 import type { CommandRoute } from './command-route.js';
 import type { GatewayOptions, ProposeOptions } from './gateway-options.js';
 import { TurnFlusher } from '../turn-flusher.js';
 
-interface Pending {
+interface Pending extends Sendable {
   readonly sequence: number;
-  readonly bytes: Uint8Array;
   /** How many jobs the command submits. */
   readonly jobs: number;
   readonly options: ProposeOptions;
@@ -33,8 +34,10 @@ export interface GatewayModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
-  readonly encode: (envelope: CommandEnvelope) => Uint8Array;
+  /** Encodes one command, or a bundle of several, for the log. Throws if the result can't be stored in a log entry. */
+  readonly encode: (envelopes: readonly CommandEnvelope[]) => Uint8Array;
+  /** Whether every member can decode a bundle of commands. Once true, it must stay true. */
+  readonly mayBundle: () => boolean;
   /**
    * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
    * it has reached the log. So a late command is not assumed to be lost, and is not resent.
@@ -101,11 +104,23 @@ export class CommandGateway {
     if (options.sheddable && this.isFull()) return Promise.reject(overloaded());
     return new Promise((resolve, reject) => {
       const sequence = this.nextSequence;
-      const bytes = this.encode(body, options, sequence);
+      const { content, sizeBytes } = this.prepare(this.envelopeOf(body, options, sequence));
       this.nextSequence += 1;
       const cancelTimeout = (): void => undefined;
       const jobs = 'specs' in body ? body.specs.length : 0;
-      this.add({ sequence, bytes, jobs, options, resolve, reject, cancelTimeout, sentAtMs: 0, batch: 0, sends: 0 });
+      this.add({
+        sequence,
+        content,
+        sizeBytes,
+        jobs,
+        options,
+        resolve,
+        reject,
+        cancelTimeout,
+        sentAtMs: 0,
+        batch: 0,
+        sends: 0,
+      });
     });
   }
 
@@ -173,14 +188,22 @@ export class CommandGateway {
     return this.lowest;
   }
 
-  private encode(
+  /** Encodes a command at once, unless it may share a bundle with the commands that are sent together with it. */
+  private prepare(envelope: CommandEnvelope): Sendable {
+    const sizeBytes = this.modules.mayBundle() ? bundledSizeOf(envelope) : undefined;
+    if (sizeBytes !== undefined) return { content: envelope, sizeBytes };
+    const bytes = this.modules.encode([envelope]);
+    return { content: bytes, sizeBytes: bytes.length };
+  }
+
+  private envelopeOf(
     body: Command,
     { principal = '', traceContext = '', caller }: ProposeOptions,
     sequence: number,
-  ): Uint8Array {
+  ): CommandEnvelope {
     const { groupId, nodeId, incarnation } = this.options;
     const origin = { nodeId, incarnation, sequence, acknowledgedBelow: this.lowestPending() };
-    return this.modules.encode({
+    return {
       groupId,
       version: COMMAND_VERSION,
       stampMs: 0,
@@ -189,7 +212,7 @@ export class CommandGateway {
       traceContext,
       origin,
       body,
-    });
+    };
   }
 
   private add(pending: Pending): void {
@@ -200,7 +223,7 @@ export class CommandGateway {
       });
     }
     this.pending.set(pending.sequence, pending);
-    this.pendingBytes += pending.bytes.length;
+    this.pendingBytes += pending.sizeBytes;
     this.scheduleFlush();
   }
 
@@ -222,7 +245,7 @@ export class CommandGateway {
   private forget(pending: Pending): void {
     this.pending.delete(pending.sequence);
     this.toResend.delete(pending);
-    this.pendingBytes -= pending.bytes.length;
+    this.pendingBytes -= pending.sizeBytes;
     if (pending.sequence < this.nextToSend) this.jobsInFlight -= pending.jobs;
     pending.cancelTimeout();
   }
@@ -234,7 +257,7 @@ export class CommandGateway {
   private flush(): void {
     const { route } = this;
     if (route === undefined || this.stopped || this.cancelBackoff !== undefined) return;
-    const toSend = this.takeSendable();
+    const toSend = toBundles(this.takeSendable(), this.modules.encode);
     for (let from = 0; from < toSend.length;) {
       let bytes = 0;
       let end = from;
@@ -264,7 +287,8 @@ export class CommandGateway {
     return sendable;
   }
 
-  private send(route: CommandRoute, commands: readonly Pending[]): void {
+  private send(route: CommandRoute, bundles: readonly Bundle<Pending>[]): void {
+    const commands = bundles.flatMap((bundle) => bundle.commands);
     const batch = ++this.batches;
     const now = this.modules.clock.monotonicMs();
     for (const pending of commands) {
@@ -272,7 +296,7 @@ export class CommandGateway {
       pending.batch = batch;
       pending.sends += 1;
     }
-    const bytes = commands.map((pending) => pending.bytes);
+    const bytes = bundles.map((bundle) => bundle.bytes);
     route.send(bytes, (outcome) => {
       if (outcome !== 'applied' && !this.stopped) this.refusedBatch(batch, commands, outcome);
     });
