@@ -29,4 +29,5 @@ export const PITFALLS = Object.freeze({
   P24: 'a group that was recovered or restored lacks what was kept, or mixes with what it was before',
   P25: 'a step or an index runs out of turn, twice or never',
   P26: 'resources of a worker are oversold, or never freed',
+  P27: 'prefetching overfills a worker, or delays or penalises a job',
 });

@@ -1,6 +1,7 @@
 import type { World } from './common/world.js';
 import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
+import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
@@ -17,6 +18,7 @@ export const WORLDS: readonly World[] = [
   scheduler,
   rollingRestartWorld(),
   workflowsWorld(),
+  prefetchWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },
     { world: scheduler, share: 1 },

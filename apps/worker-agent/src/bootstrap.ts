@@ -131,6 +131,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
     { workerId: options.id, capacity: options.capacity, rules: inputs.rules },
     {
       clock,
+      timers,
       log,
       files,
       spool,
@@ -170,7 +171,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       host: inputs.host,
       runsParts: () => guard.supports('results'),
       // A script is saved beside the result file, which the guard provides.
-      features: () => (guard.supports('results') ? ['scripts'] : []),
+      features: () => (guard.supports('results') ? ['prefetch', 'scripts'] : ['prefetch']),
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },

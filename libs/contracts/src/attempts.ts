@@ -141,6 +141,7 @@ export interface AssignedAttempt extends AttemptRef {
   /** The input of a workflow step or array task. Set only on the sending side: `assignmentFromWire` leaves it unset. */
   readonly input?: PartInput;
   readonly gpus?: readonly number[] | undefined;
+  readonly prefetched?: true | undefined;
 }
 
 /**
@@ -163,6 +164,7 @@ export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAtt
   };
   if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;
   if (gpus !== undefined) wire.gpus = gpus;
+  if (assigned.prefetched) wire.prefetched = true;
   return wire;
 }
 

@@ -178,6 +178,7 @@ export {
   withoutSecrets,
 } from './features/jobs/secrets.js';
 export { isAuditPage } from './features/access/audit-table.js';
+export { MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
 export { featureLabels, featureOfLabel, neededFeatures } from './features/placement/worker-features.js';
 export type { WorkerFeature } from './features/placement/worker-features.js';
 export { workerFits } from './features/placement/worker-fit.js';

@@ -1,6 +1,8 @@
 export { explainJob } from './explain/explain.js';
 export type { PendingReason } from './explain/pending-reason.js';
 export { Planner } from './planner.js';
+export type { PrefetchView } from './prefetch-round.js';
+export { ShortJobs } from './short-jobs.js';
 export { showPlacement } from './preview/show-placement.js';
 export { simulatePlacement } from './preview/simulate-placement.js';
 export { WorkerSpeeds } from './worker-speeds.js';

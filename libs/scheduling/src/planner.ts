@@ -3,7 +3,10 @@ import type { RingOptions } from '@synod/hashing';
 import { placementOf } from '@synod/jobs';
 import type { JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { ClassMerge } from './class-merge.js';
+import { hasRoom } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
+import { NO_PREFETCH, PrefetchRound } from './prefetch-round.js';
+import type { PrefetchView } from './prefetch-round.js';
 import { Reservations } from './reservations.js';
 import { loadsOf, memoize, QueueLoads } from './round-builder.js';
 import { WorkerPools } from './worker-pools.js';
@@ -25,6 +28,8 @@ export interface PlannerOptions {
   readonly ring: Partial<RingOptions>;
   /** The leader's measurements of which workers are slow. By default, no worker counts as slow. */
   readonly speeds: SpeedView;
+  /** The leader's measurements of which jobs are short enough to be prefetched. By default, none is. */
+  readonly prefetch: PrefetchView;
 }
 
 /**
@@ -61,7 +66,7 @@ export class Planner {
   private queueLoads: QueueLoads | undefined = undefined;
 
   constructor(options: Partial<PlannerOptions> = {}) {
-    this.options = { ring: {}, speeds: { slowWorkers: () => [] }, ...options };
+    this.options = { ring: {}, speeds: { slowWorkers: () => [] }, prefetch: NO_PREFETCH, ...options };
     this.ring = new WorkerRing(this.options.ring);
   }
 
@@ -74,7 +79,7 @@ export class Planner {
    * Proposes at most `limit` assignments of jobs to workers, in job order and within each queue's limits. A worker is
    * chosen only if it is online, meets the job's requirements, has free capacity, and passes `eligible` (with which the
    * caller excludes workers that miss heartbeats). Each assignment reserves capacity until the caller passes it to
-   * {@link settled}.
+   * {@link settled}. A short job for which no worker has free capacity may go to a full worker, which prefetches it.
    *
    * `shouldContinue` is called every few assignments. If it returns false, planning ends early, and the next call picks
    * up the remaining jobs.
@@ -90,6 +95,7 @@ export class Planner {
     const round = this.beginRound(view, eligible);
     if (round.workers.length === 0) return plan;
     const merge = new ClassMerge(view.readyClasses());
+    const prefetching = new PrefetchRound(round, this.options.prefetch);
     while (plan.length < limit) {
       const { readyClass, job } = merge;
       if (readyClass === undefined || job === undefined) break;
@@ -101,7 +107,7 @@ export class Planner {
         merge.dropClass();
         continue;
       }
-      const workerIndex = this.chooseWorker(round, readyClass, job);
+      const workerIndex = this.chooseWorker(round, readyClass, job) ?? prefetching.choose(readyClass, job.jobId);
       if (workerIndex === undefined) {
         merge.dropClass();
         continue;
@@ -186,7 +192,9 @@ export class Planner {
     const { queue, resources, constraints } = readyClass;
     const { workerId, incarnation: workerIncarnation } = round.workers[workerIndex] as WorkerRecord;
     let proposed: ProposedAssignment = { jobId: job.jobId, jobRevision: job.revision, workerId, workerIncarnation };
-    if (resources !== undefined || constraints !== undefined) {
+    if (!hasRoom(round, workerIndex)) {
+      proposed = Object.assign(proposed, { prefetch: true } as const);
+    } else if (resources !== undefined || constraints !== undefined) {
       const { policy } = placementOf(job, this.lastView?.queuePlacement(queue));
       proposed = { ...proposed, choice: { policy, ...this.pools.of(round, readyClass).scores(round, workerIndex) } };
     }

@@ -19,7 +19,7 @@ export function loadsOf(
   const trials = new Uint8Array(workers.length);
   for (let workerIndex = 0; workerIndex < workers.length; workerIndex += 1) {
     const worker = workers[workerIndex] as WorkerRecord;
-    loads[workerIndex] = worker.activeAttempts;
+    loads[workerIndex] = worker.activeAttempts + (worker.surplusAttempts ?? 0);
     capacities[workerIndex] = worker.capacity;
     weights[workerIndex] = worker.capacity;
   }

@@ -73,6 +73,7 @@ export class SchedulerChecker {
   private readonly slots = new Map<number, Slot>();
   private readonly appliedBy = new Map<string, number>();
   private readonly byToken = new Map<string, JobProcess>();
+  private readonly givenBackTokens = new Set<string>();
   /** The running processes of each job, by job id. */
   private readonly live = new Map<string, Set<JobProcess>>();
   private readonly liveAt = new Map<string, number>();
@@ -184,6 +185,7 @@ export class SchedulerChecker {
     if (job === undefined) throw new Violation('nothing runs that was not submitted', at());
     this.digest.text(fencingToken).number(this.view.nowMs() * 1_000);
     this.expect(!this.byToken.has(fencingToken), 'an attempt is started once', at);
+    this.expect(!this.givenBackTokens.has(fencingToken), 'an attempt that is given back never runs', at);
     this.byToken.set(fencingToken, process);
     const { mode } = job.spec;
     const newest = job.processes.at(-1);
@@ -243,6 +245,7 @@ export class SchedulerChecker {
     return this.view.nowMs() <= this.view.guardResumedAtMs(workerId) + RESUME_GRACE_MS;
   }
 
+  /** Checks the processes of a worker. Its assigned attempts may exceed its capacity, because it prefetches. */
   private checkCapacity(workerId: string): void {
     const running = this.liveAt.get(workerId) ?? 0;
     const capacity = this.view.capacity(workerId);
@@ -274,6 +277,9 @@ export class SchedulerChecker {
       }
       if (body.type === 'openAgentSession' && isNew[index] === true && reply?.type === 'agentSessionOpened') {
         this.workerCoordinator.set(body.worker.workerId, envelopes[index]?.origin.nodeId ?? '');
+      }
+      if (body.type === 'assignJobs' && body.assignments.some(({ prefetch }) => prefetch)) {
+        this.view.event('prefetchProposed');
       }
       if (body.type === 'reportAttempts') {
         for (const { jobId } of body.reports) current.set(jobId, this.jobs.get(jobId)?.active);
@@ -358,7 +364,8 @@ export class SchedulerChecker {
         const token = fencingTokenToString(event.fencingToken);
         this.expect(job.active === token, 'an attempt ends once', () => `${event.jobId} with ${token}`);
         if (event.end.outcome !== 'lost' && job.assignedInReign < this.reigns) view.event('resultAfterLeaderChange');
-        if (event.end.outcome === 'lost') job.lostAttempts += 1;
+        if (event.end.outcome === 'lost' && event.end.message.startsWith('given back')) this.givenBack(job, token);
+        else if (event.end.outcome === 'lost') job.lostAttempts += 1;
         if (event.end.outcome === 'lost' && event.end.message.includes('was not heard for')) view.event('declaredLost');
         job.active = undefined;
         job.activeWorker = undefined;
@@ -387,6 +394,12 @@ export class SchedulerChecker {
       default:
         return;
     }
+  }
+
+  private givenBack({ jobId }: KnownJob, token: string): void {
+    this.expect(!this.byToken.has(token), 'an attempt that is given back never runs', () => `${jobId} with ${token}`);
+    this.givenBackTokens.add(token);
+    this.view.event('prefetchedAttemptGivenBack');
   }
 
   private reopened(job: KnownJob): void {

@@ -18,6 +18,7 @@ import { commandLine } from './process-table.js';
 import { ScheduleClients } from './schedule-clients.js';
 import type { Streams } from './streams.js';
 import { runWorkflowClients } from './workflow-clients.js';
+import { shortArray } from './workflow-shapes.js';
 
 export interface ClientModules {
   /** Fails the run. Called when a client sees a broken guarantee. */
@@ -32,6 +33,7 @@ export interface ClientModules {
 }
 
 const DEADLINE_MS = 3_000;
+const SHORT_ARRAY_INTERVAL_MS = 3_000;
 const MACHINE = 'clients';
 const POLICIES = Object.keys(PLACEMENT_POLICIES) as PlacementPolicy[];
 const OPERATORS_SALT = 0x5eed;
@@ -89,6 +91,7 @@ export class SchedulerClients {
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());
     const { plan, random, checker } = this.modules;
+    if (plan.shortTasks !== undefined) this.go(this.submitShortArrays(plan.shortTasks));
     if (plan.workflowSteps === undefined) return;
     this.go(
       runWorkflowClients(plan.workflowSteps, {
@@ -128,6 +131,19 @@ export class SchedulerClients {
       if (jobId === undefined) continue;
       if (random.chance(0.5)) this.go(this.read(jobId));
       if (random.chance(plan.cancelRate)) this.go(this.cancelLater(jobId));
+    }
+  }
+
+  /** Submits arrays of short commands, which keep the workers full so that they prefetch. */
+  private async submitShortArrays(size: number): Promise<void> {
+    for (let number = 0; !this.stopped; number += 1) {
+      const request = {
+        specs: [jobSpecToWire(shortArray(this.modules.random, size))],
+        idempotencyKey: `short-${number}`,
+      };
+      const answer = await this.call('submit', METHODS.submit, request, true);
+      for (const jobId of answer?.jobIds ?? []) this.acknowledged.add(jobId);
+      await this.wait(SHORT_ARRAY_INTERVAL_MS);
     }
   }
 

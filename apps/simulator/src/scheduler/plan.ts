@@ -58,6 +58,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly rollingRestart?: RollingRestartPlan;
   /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
+  /** The number of short commands in each array. Set only in the prefetch simulation. */
+  readonly shortTasks?: number;
 }
 
 /** The complete settings of a simulated job queue, as stored in the replicated log. A limit of 0 means unlimited. */

@@ -157,6 +157,7 @@ export class WorkerMachine {
           log: logger,
           onWelcome: () => undefined,
           runsParts: () => true,
+          features: () => ['prefetch'],
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),

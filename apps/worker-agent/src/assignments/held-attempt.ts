@@ -27,6 +27,8 @@ export interface HeldAttempt {
    * allowed to finish, because it could not be restarted elsewhere.
    */
   readonly atMostOnce: boolean;
+  /** True if the attempt was assigned beyond the worker's capacity. It is given back if it can't start soon. */
+  prefetched: boolean;
   phase: Phase;
   /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
   spec: AssignedSpec | undefined;
@@ -59,6 +61,7 @@ export function heldAttempt(
     ref: { jobId: ref.jobId, attempt: ref.attempt, fencingToken: ref.fencingToken },
     leaseMs,
     atMostOnce,
+    prefetched: false,
     phase,
     spec,
     process: null,

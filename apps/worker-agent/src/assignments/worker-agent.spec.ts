@@ -1,11 +1,13 @@
 import type { Logger } from '@synod/base';
 import type { AttemptRef, JobSpec } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
 import type { AgentMessage, AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
 import { endReport, NO_TAILS } from './attempt-report.js';
 import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_RULES, tokenText } from './start-order.js';
-import { WorkerAgent } from './worker-agent.js';
+import { MAX_REPORT_DELAY_MS } from './report-batcher.js';
+import { MAX_PREFETCH_WAIT_MS, WorkerAgent } from './worker-agent.js';
 
 const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: () => log };
 
@@ -55,6 +57,7 @@ const ENDED: AttemptEnding = {
 /** A worker agent with a fake guard, clock and disk. */
 class Bench {
   nowMs = 100_000;
+  readonly timers = new VirtualClock();
   connected = true;
   readonly sent: AgentMessage[] = [];
   readonly spooled = new Map<string, SpoolRecord>();
@@ -78,6 +81,7 @@ class Bench {
       { workerId: 'w1', capacity },
       {
         clock: { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs },
+        timers: this.timers,
         log,
         files: files as unknown as AttemptFiles,
         spool: spool as unknown as AttemptSpool,
@@ -343,5 +347,66 @@ describe('a job that names secrets', () => {
     await agent.guardWelcomed([]);
     expect(bench.sent.filter(({ type }) => type === 'start')).toEqual([]);
     expect(bench.spooled.get('a.1')?.report?.end?.outcome).toBe(outcome);
+  });
+});
+
+describe('an agent that prefetches', () => {
+  function assign(bench: Bench, counters: readonly number[], prefetched: boolean): void {
+    bench.agent.assigned(counters.map((counter) => ({ ref: ref(`j${counter}`, counter), spec: spec(), prefetched })));
+  }
+
+  /** Returns an agent of capacity 1 that runs j1, and has prefetched j2 to j5. */
+  function busy(): Bench {
+    const bench = new Bench(1);
+    bench.agent.heard(bench.nowMs);
+    assign(bench, [1], false);
+    assign(bench, [2, 3, 4, 5], true);
+    return bench;
+  }
+
+  const reported = ({ agent }: Bench) => agent.outbox.next()?.reports.map(({ jobId }) => jobId);
+
+  test('starts the next attempt when one ends, without waiting for the coordinator', () => {
+    const bench = busy();
+    expect(bench.ordered).toEqual(['j1.1']);
+    bench.agent.guardEnded('j1.1', ENDED);
+    expect(bench.ordered).toEqual(['j1.1', 'j2.1']);
+  });
+
+  test('gives back all prefetched attempts when one has waited too long, and never starts them', () => {
+    const bench = busy();
+    bench.timers.advance(MAX_PREFETCH_WAIT_MS - 1);
+    assign(bench, [6], true);
+    assign(bench, [7], false);
+    expect(reported(bench)).toBeUndefined();
+    bench.timers.advance(1);
+    const end = { outcome: 'ATTEMPT_STATE_LOST', errorType: 'notStarted' };
+    expect(bench.agent.outbox.next()?.reports).toMatchObject([2, 3, 4, 5, 6].map((n) => ({ jobId: `j${n}`, end })));
+    bench.agent.guardEnded('j1.1', ENDED);
+    expect(bench.ordered).toEqual(['j1.1', 'j7.1']);
+  });
+
+  test('gives back nothing when the earlier attempts have started in time', () => {
+    const bench = busy();
+    bench.timers.advance(MAX_PREFETCH_WAIT_MS - 1);
+    assign(bench, [6], true);
+    for (const counter of [1, 2, 3, 4]) bench.agent.guardEnded(`j${counter}.1`, ENDED);
+    bench.timers.advance(MAX_REPORT_DELAY_MS);
+    expect(reported(bench)).toEqual(['j1', 'j2', 'j3', 'j4']);
+  });
+
+  test('collects reports until it runs low on work', () => {
+    const bench = busy();
+    for (const counter of [1, 2, 3]) bench.agent.guardEnded(`j${counter}.1`, ENDED);
+    expect(reported(bench)).toBeUndefined();
+    bench.agent.guardEnded('j4.1', ENDED);
+    expect(reported(bench)).toEqual(['j1', 'j2', 'j3', 'j4']);
+  });
+
+  test('delays a report only briefly', () => {
+    const bench = busy();
+    bench.agent.guardEnded('j1.1', ENDED);
+    bench.timers.advance(MAX_REPORT_DELAY_MS);
+    expect(reported(bench)).toEqual(['j1']);
   });
 });

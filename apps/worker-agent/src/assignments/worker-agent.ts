@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@synod/base';
+import type { Clock, Logger, Timers } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
 import { namesSecrets } from '@synod/jobs';
@@ -18,6 +18,7 @@ import { endingWithoutGuard, heldAttempt, leaseOf, type HeldAttempt } from './he
 import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
+import { ReportBatcher } from './report-batcher.js';
 import { scriptOrder } from '../scripts/script-order.js';
 import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
@@ -35,6 +36,7 @@ export interface WorkerAgentOptions {
 
 export interface WorkerAgentModules {
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly log: Logger;
   readonly files: AttemptFiles;
   readonly spool: AttemptSpool;
@@ -74,6 +76,8 @@ export interface Assignment {
   readonly ref: AttemptRef;
   /** The job to run. Undefined if this agent is too old to decode the job's spec. */
   readonly spec: AssignedSpec | undefined;
+  /** True if the attempt was assigned beyond the worker's capacity. */
+  readonly prefetched?: boolean;
 }
 
 /**
@@ -82,6 +86,10 @@ export interface Assignment {
  */
 const MIN_LEASE_LEFT_MS = 500;
 
+/** How long a prefetched attempt may wait to start. The agent then gives it back, so that it can run elsewhere. */
+export const MAX_PREFETCH_WAIT_MS = 500;
+
+const GIVEN_BACK = 'given back before it started, because the worker stayed full';
 const OLD_GUARD = 'its guard is of an older release';
 
 const CANCELLED: StopOrder = { outcome: 'cancelled', message: 'cancelled', immediate: false };
@@ -103,6 +111,7 @@ export class WorkerAgent {
    * they were assigned.
    */
   readonly #waiting = new Set<HeldAttempt>();
+  readonly #batcher: ReportBatcher;
   #highestToken: FencingToken = { generation: 0, counter: 0 };
   readonly #lease = new WorkerLease();
   #inDoubt = false;
@@ -115,6 +124,7 @@ export class WorkerAgent {
     readonly modules: WorkerAgentModules,
   ) {
     this.outbox = new ReportOutbox((key) => this.#acknowledged(key));
+    this.#batcher = new ReportBatcher(this.outbox, modules.timers, () => modules.onReports());
   }
 
   /** Loads the attempts that an earlier agent process left on disk. Must be called before any other method. */
@@ -194,12 +204,15 @@ export class WorkerAgent {
   }
 
   assigned(assignments: readonly Assignment[]): void {
-    for (const { ref, spec } of assignments) {
+    const batch: HeldAttempt[] = [];
+    for (const { ref, spec, prefetched = false } of assignments) {
       if (compareFencingTokens(ref.fencingToken, this.#highestToken) <= 0) continue;
       this.#highestToken = ref.fencingToken;
       const held = heldAttempt(ref, spec === undefined ? 0 : leaseOf(spec), 'waiting', spec);
       if (this.#held.has(held.key)) continue;
       this.#held.add(held);
+      held.prefetched = prefetched;
+      if (prefetched) batch.push(held);
       const refusal = spec && refusalOf(spec, this.options.rules ?? NO_RULES);
       if (spec === undefined) this.#endWithoutGuard(held, 'lost', 'this agent is too old to understand the job');
       else if (refusal !== undefined) this.#endWithoutGuard(held, 'failed', refusal);
@@ -207,7 +220,19 @@ export class WorkerAgent {
       else if (this.#givesBack(held)) this.#endWithoutGuard(held, 'lost', DRAINED.message);
       else this.#waiting.add(held);
     }
+    if (batch.length > 0) this.modules.timers.after(MAX_PREFETCH_WAIT_MS, () => this.#giveBackOverdue(batch));
     this.#startWaiting();
+  }
+
+  /**
+   * Gives back all waiting prefetched attempts if one of `batch` still waits. Keeping the later ones would let them
+   * start before the jobs that were given back.
+   */
+  #giveBackOverdue(batch: readonly HeldAttempt[]): void {
+    if (!batch.some((held) => this.#waiting.has(held))) return;
+    const prefetched = [...this.#waiting].filter((held) => held.prefetched);
+    for (const held of prefetched) this.#waiting.delete(held);
+    for (const held of prefetched) this.#endWithoutGuard(held, 'lost', GIVEN_BACK, 'notStarted');
   }
 
   /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
@@ -292,7 +317,7 @@ export class WorkerAgent {
     held.phase = 'running';
     held.process = process;
     if (!held.outdated) this.#report(held, startReport(held.ref, process.startedAtMs));
-    this.modules.onReports();
+    this.#sendReports();
   }
 
   guardEnded(key: string, ending: AttemptEnding): void {
@@ -470,7 +495,7 @@ export class WorkerAgent {
       void this.modules.spool.put(held.key, { ...spooled(held), report }).then((kept) => {
         if (kept) this.modules.guard.send({ type: 'forget', keys: [held.key] });
       });
-      this.modules.onReports();
+      this.#sendReports();
     }
     this.modules.onEnded();
     this.#startWaiting();
@@ -479,6 +504,11 @@ export class WorkerAgent {
 
   #report({ key }: HeldAttempt, report: AttemptReport): void {
     this.outbox.add(key, attemptReportToWire(report));
+  }
+
+  #sendReports(): void {
+    if (this.#waiting.size > this.options.capacity) this.#batcher.sendSoon();
+    else this.#batcher.sendNow();
   }
 
   #acknowledged(key: string): void {

@@ -107,6 +107,7 @@ export class AgentSessionOwner implements SessionOwner {
       return {
         ref,
         spec: wire.spec === null ? undefined : assignedSpec(jobSpecFromWire(wire.spec), wire, this.modules.host),
+        prefetched: wire.prefetched,
       };
     } catch (error) {
       this.modules.log.error({ jobId: ref.jobId, error: messageOf(error) }, 'a job was not understood');

@@ -153,7 +153,7 @@ export class TestJobs {
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
     this.stopSweep ??= systemTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
-    this.runner.assign({ jobId, attempt, fencingToken, spec, part: null, gpus: [] });
+    this.runner.assign({ jobId, attempt, fencingToken, spec, part: null, gpus: [], prefetched: false });
   }
 
   private reported({ jobId = '', fencingToken, startedAtMs, finishedAtMs, end }: WireAttemptReportInput): void {

@@ -185,6 +185,8 @@ const proposedAssignment = record({
   workerId: text,
   workerIncarnation: count,
   choice: optional(workerChoice),
+  /** If true, the job may be assigned even though the worker is full. Available since feature level 10. */
+  prefetch: optional(only(true)),
 });
 /**
  * A proposal to run one job on one worker. The state machine checks the proposal when applying it, and may refuse it.

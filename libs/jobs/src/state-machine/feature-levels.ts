@@ -40,7 +40,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 9, starts: 'a large submission goes through the log in slices' },
   {
     level: 10,
-    starts: 'scripts, exact values in conditions, clean-up steps, and retrying only what failed in a workflow',
+    starts:
+      'scripts, prefetching, exact values in conditions, clean-up steps, and retrying only what failed in a workflow',
   },
 ];
 
@@ -134,6 +135,9 @@ export function neededFeatureLevel(command: Command): number {
   if (command.type === 'setSchedule' && needsCorrectionsLevel(command.spec.job)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'changeJob' && (command.delayMs ?? command.part) !== undefined)
     return WORKFLOW_CORRECTIONS_LEVEL;
+  if (command.type === 'assignJobs' && command.assignments.some(({ prefetch }) => prefetch)) {
+    return WORKFLOW_CORRECTIONS_LEVEL;
+  }
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;

@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
+import { prefetchLimit } from '../features/placement/prefetch.js';
 import type { JobState } from '../features/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from './options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
@@ -21,7 +22,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  *
  * - J1: A finished job never changes.
  * - J2: A job has at most one active attempt, which is on exactly one online worker.
- * - J3: A worker's capacity is never exceeded.
+ * - J3: A worker's capacity is never exceeded, except by a bounded number of prefetched attempts.
  * - J4: A job has an active attempt exactly while it is assigned or running.
  * - J5: Fencing tokens increase, and none is used twice.
  * - J6: The ready index holds the ready jobs, grouped by their requirements and in order.
@@ -152,7 +153,7 @@ function checkWorkers(state: JobsState): void {
   for (const worker of state.workers.values()) {
     const { workerId, activeJobs } = worker;
     active += activeJobs.size;
-    assert(activeJobs.size <= worker.allowance, 'J3 capacity is never exceeded', () => workerId);
+    checkCapacity(worker);
     assert(worker.state === 'online' || activeJobs.size === 0, 'J2 an offline worker holds nothing', () => workerId);
     checkScheduling(worker);
     assert((worker.offlineOrder === 0) === (worker.state === 'online'), 'offline workers are in order', () => workerId);
@@ -170,6 +171,13 @@ function checkWorkers(state: JobsState): void {
     'J2 as many active attempts as active jobs',
     () => `${active}`,
   );
+}
+
+function checkCapacity({ workerId, description, activeJobs, allowance, prefetchedCount }: WorkerEntry): void {
+  const prefetched = [...activeJobs].filter((job) => job.activeAttempt?.prefetched).length;
+  assert(prefetched === prefetchedCount, 'J3 prefetched attempts are counted', () => workerId);
+  assert(activeJobs.size - prefetched <= allowance, 'J3 capacity is never exceeded', () => workerId);
+  assert(activeJobs.size <= allowance + prefetchLimit(description), 'J3 prefetching is bounded', () => workerId);
 }
 
 /** Checks that each count in `activeByQueue` matches the worker's attempts, and that the counts cover all attempts. */

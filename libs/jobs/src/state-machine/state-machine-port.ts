@@ -128,6 +128,8 @@ export interface JobsView {
    * subtracted.
    */
   queueRoom(queue: string): number;
+  /** Whether this job is ready, and may be assigned to a full worker that prefetches. */
+  mayPrefetch(jobId: JobId): boolean;
   /** The queue's default placement for jobs that specify none, or undefined if the queue has no default. */
   queuePlacement(queue: string): Placement | undefined;
   /**
@@ -229,6 +231,8 @@ export interface ActiveAttempt extends AttemptRef {
   readonly firing?: Firing;
   readonly part?: ChildPlace;
   readonly gpus?: readonly number[];
+  /** True if the worker was full when it got the attempt. */
+  readonly prefetched?: true;
 }
 
 /** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */

@@ -21,6 +21,7 @@ import type { GroupMembers } from './members.js';
 import type { NotificationsView } from '../features/notifications/records.js';
 import type { JobsOptions } from './options.js';
 import { resolveJobsOptions } from './options.js';
+import { mayPrefetch } from '../features/placement/prefetch.js';
 import type { Placement } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
@@ -277,6 +278,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   queuePlacement(queue: string): Placement | undefined {
     return this.state.queues.find(queue)?.setup?.settings.placement;
+  }
+
+  mayPrefetch(jobId: JobId): boolean {
+    const job = this.state.jobs.find(jobId);
+    return job?.state === 'ready' && mayPrefetch(this.state, job);
   }
 
   queueRoom(queue: string): number {

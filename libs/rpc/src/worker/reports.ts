@@ -32,6 +32,8 @@ export class ReportOutbox {
   /** Unacknowledged batches, by sequence number. */
   readonly #inFlight = new Map<number, Reports>();
   #sequence = 0;
+  /** While true, reports accumulate and no batch is sent. */
+  paused = false;
 
   constructor(
     /** Called with an attempt's key when the cluster has acknowledged the report that this attempt ended. */
@@ -59,6 +61,7 @@ export class ReportOutbox {
 
   /** Takes the next batch to send. Undefined if there are no reports, or too many batches are unacknowledged. */
   next(): ReportBatch | undefined {
+    if (this.paused) return undefined;
     if (this.#waiting.size === 0 || this.#inFlight.size >= MAX_UNDER_WAY) return undefined;
     const batch: Reports = new Map();
     let bytes = 0;

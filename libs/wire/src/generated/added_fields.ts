@@ -2,6 +2,7 @@
 
 /** The fields (`Message.field`) and enum values (`Enum.VALUE`) that version 0.2 doesn't have. */
 export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
+  "Assignment.prefetched",
   "BackfillScheduleRequest.from",
   "BackfillScheduleRequest.through",
   "BackfillScheduleResponse.firstFiredMs",

@@ -3343,6 +3343,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "uint32",
                   "id": 6
+                },
+                "prefetched": {
+                  "type": "bool",
+                  "id": 7
                 }
               }
             },

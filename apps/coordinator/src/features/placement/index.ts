@@ -7,15 +7,17 @@ import type { Workers } from '../workers/index.js';
 import { plannerMetrics } from './placement-metrics.js';
 import { placementRpcs } from './placement-rpcs.js';
 import { PlannerLoop } from './planner-loop.js';
+import { PrefetchObserver } from './prefetch-observer.js';
 import { SpeedObserver } from './speed-observer.js';
 
 /** Assigns ready jobs to workers, and answers questions about where a job would go. */
 export function placementFeature(kernel: Kernel, { workers }: { readonly workers: Workers }) {
   const { view, reads, leadership, clock, timers, logger } = kernel;
   const speeds = new SpeedObserver({ view, clock, logger });
+  const prefetch = new PrefetchObserver({ view, clock });
   let recordPass: ReturnType<typeof plannerMetrics> | undefined;
   const plannerLoop = new PlannerLoop({
-    planner: new Planner({ speeds }),
+    planner: new Planner({ speeds, prefetch }),
     liveness: workers.liveness,
     declarer: workers.declarer,
     evictor: workers.evictor,
@@ -26,14 +28,23 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     planned: (assignments, durationMs) => recordPass?.(assignments, durationMs),
   });
   workers.onAvailable(() => plannerLoop.wake());
-  kernel.onApplied((applied) => {
-    if (leadership.serving) speeds.applied(applied);
+  kernel.onApplied((applied, envelopes) => {
+    if (leadership.serving) {
+      speeds.applied(applied);
+      prefetch.applied(applied, envelopes);
+    }
     plannerLoop.wake();
   });
-  const forgetSpeeds: LeaderTask = { runsWhileHeld: true, onLeadershipLost: () => speeds.reset() };
+  const forgetMeasurements: LeaderTask = {
+    runsWhileHeld: true,
+    onLeadershipLost: () => {
+      speeds.reset();
+      prefetch.reset();
+    },
+  };
   return {
     rpcs: placementRpcs({ view, reads }),
-    leaderTasks: [plannerLoop, forgetSpeeds],
+    leaderTasks: [plannerLoop, forgetMeasurements],
     metrics: (registry) => {
       recordPass = plannerMetrics(registry);
       addGauge(

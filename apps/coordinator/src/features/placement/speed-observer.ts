@@ -1,7 +1,8 @@
 import type { Clock, Logger } from '@synod/base';
-import type { AppliedEntry, JobRecord, JobsView, JobSpec } from '@synod/jobs';
+import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 import { WorkerSpeeds } from '@synod/scheduling';
 import type { SlowWorker, SpeedView } from '@synod/scheduling';
+import { taskKeyOf } from './task-key.js';
 
 export interface SpeedObserverModules {
   readonly view: Pick<JobsView, 'job'>;
@@ -65,19 +66,4 @@ function durationOf({ attempts }: JobRecord, number: number): number | undefined
   const attempt = attempts.find((it) => it.attempt === number);
   if (attempt?.startedAtMs === undefined || attempt.finishedAtMs === undefined) return undefined;
   return attempt.finishedAtMs - attempt.startedAtMs;
-}
-
-/**
- * Returns a key that groups similar jobs, whose durations can be compared between workers. The key leaves out a job's
- * arguments, because they usually differ for every job.
- */
-function taskKeyOf({ queue, task }: JobSpec): string {
-  switch (task.kind) {
-    case 'exec':
-      return `${queue} exec ${task.script === undefined ? task.command : 'script'}`;
-    case 'handler':
-      return `${queue} handler ${task.handler}`;
-    default:
-      return `${queue} ${task.kind}`;
-  }
 }

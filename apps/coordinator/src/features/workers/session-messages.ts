@@ -18,8 +18,9 @@ export function assignmentMessages(
   view: Pick<JobsView, 'partInput'>,
 ): WireSessionResponseInput[] {
   const assigned = attempts.map((active): AssignedAttempt => {
-    const { jobId, attempt, fencingToken, spec, part, gpus } = active;
-    return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
+    const { jobId, attempt, fencingToken, spec, part, gpus, prefetched } = active;
+    if (part === undefined) return active;
+    return { jobId, attempt, fencingToken, spec, gpus, prefetched, input: view.partInput(part) };
   });
   // Estimate the size of each assignment. All tasks of one workflow step have the same input (the results of earlier
   // steps). A message includes that input only once for consecutive tasks, so only the first task's estimate counts it.

@@ -376,6 +376,8 @@ const attemptRecord = record({
   /** The indexes (from 0) of the worker's GPUs that are reserved for this attempt. Available since feature level 8. */
   gpus: added(list(count)),
   choice: added(workerChoice),
+  /** True if the worker was full when it got the attempt. Available since feature level 10. */
+  prefetched: added(only(true)),
 });
 export type AttemptRecord = ValueOf<typeof attemptRecord>;
 

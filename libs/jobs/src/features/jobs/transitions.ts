@@ -13,6 +13,7 @@ import { rememberRun } from '../workflows/remember-run.js';
 import { resetChildren } from '../workflows/retry-children.js';
 import type { ChildSelection } from '../workflows/retry-children.js';
 import type { WorkerChoice } from '../placement/placement.js';
+import { prefetchLimit } from '../placement/prefetch.js';
 import { AttemptEntry } from './state/attempt-entry.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -112,12 +113,14 @@ export function assignJob(
   const given = new AttemptEntry(attempt, fencingToken, workerId, incarnation, entry.timeMs);
   given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
   given.choice = choice;
+  given.prefetched = worker.activeJobs.size >= worker.description.capacity;
   state.jobs.give(job, given);
   state.parents.childMoved(job, 'running');
   state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
   state.activeByQueue.add(job.spec.queue, workerId);
-  assert(worker.activeJobs.size <= worker.description.capacity, 'J3 capacity is never exceeded', () => workerId);
+  const surplus = worker.activeJobs.size - worker.description.capacity;
+  assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
   state.queues.takeToken(state.queues.of(job), entry.timeMs);
   state.jobs.move(job, 'assigned');
   emitJobEvent(entry, job, {
@@ -205,7 +208,7 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
  * `maxLostAttempts`.
  *
  * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
- * job again is then safe even in `atMostOnce` mode.
+ * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss.
  */
 export function loseAttempt(
   state: JobsState,
@@ -218,10 +221,11 @@ export function loseAttempt(
 ): void {
   assert(end.outcome === 'lost', 'a lost attempt ends lost', () => job.jobId);
   const isDrained = drained || job.activeAttempt?.evicting === true;
-  if (isDrained) job.drainedAttempts += 1;
-  else job.lostAttempts += 1;
   const isNewer = state.featureLevel >= LOSS_BACK_OFF_LEVEL;
   const hasNotStarted = isNewer && end.errorType === 'notStarted' && job.activeAttempt?.startedAtMs === undefined;
+  const isGivenBack = job.activeAttempt?.prefetched === true && (neverBegun || hasNotStarted);
+  if (isDrained) job.drainedAttempts += 1;
+  else if (!isGivenBack) job.lostAttempts += 1;
   const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted);
   const message = because === '' ? end.message : `${end.message}; ${because}`;
   closeActiveAttempt(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);

@@ -1,6 +1,7 @@
 import type { AssignJobs, ProposedAssignment } from '../../state-machine/commands.js';
 import type { AssignmentRefusal, StoredReply } from '../../state-machine/replies.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { mayPrefetch, prefetchLimit } from './prefetch.js';
 import { hasResources } from './resources.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { assignJob } from '../jobs/transitions.js';
@@ -27,7 +28,10 @@ function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignm
   }
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
   if (!workerFits(worker.description, job.spec)) return 'workerUnfit';
-  if (worker.activeJobs.size >= worker.description.capacity) return 'workerFull';
+  const { capacity } = worker.description;
+  const isFull = worker.activeJobs.size >= capacity;
+  if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';
+  if (isFull && worker.activeJobs.size >= capacity + prefetchLimit(worker.description)) return 'workerFull';
   if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
   assignJob(state, entry, job, worker, proposed.choice);
   return undefined;

@@ -9,9 +9,10 @@ type Labels = Readonly<Record<string, string>>;
 
 /**
  * The features that older workers lack, by the name that workers send in `Hello.features`. To add one, list it here,
- * return it from {@link neededFeatures}, and have the workers that support it send its name.
+ * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
+ * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts';
+export type WorkerFeature = 'scripts' | 'prefetch';
 
 const FEATURE_PREFIX = '!supports.';
 
@@ -23,6 +24,11 @@ export function neededFeatures(task: Task): readonly WorkerFeature[] {
 /** Returns the labels of a worker that supports these features, which are also the labels that a job requires. */
 export function featureLabels(features: readonly string[]): Labels {
   return Object.fromEntries(features.map((feature) => [FEATURE_PREFIX + feature, '']));
+}
+
+/** Whether the worker with these labels has announced the feature. */
+export function supportsFeature(labels: Labels, feature: WorkerFeature): boolean {
+  return Object.hasOwn(labels, FEATURE_PREFIX + feature);
 }
 
 /** Returns the feature that a label stands for, or undefined for any other label. */

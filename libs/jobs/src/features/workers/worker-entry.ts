@@ -65,12 +65,14 @@ export class WorkerEntry extends Row {
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
-   * The most attempts that may be active on this worker. Normally this is its capacity. It is higher if the worker
-   * restarted with a smaller capacity while it still ran more attempts than that.
+   * The most attempts that may be active on this worker, apart from prefetched ones. Normally this is its capacity. It
+   * is higher if the worker restarted with a smaller capacity while it still ran more attempts than that.
    */
   allowance = 0;
   /** The total resources that the worker's active jobs reserve. */
   held: Resources | undefined = undefined;
+  /** How many of the active attempts were assigned while the worker was full. */
+  prefetchedCount = 0;
   private record: WorkerRecord | undefined = undefined;
 
   constructor(public description: WorkerDescription) {
@@ -94,6 +96,7 @@ export class WorkerEntry extends Row {
 
   addActive(job: JobEntry): void {
     this.activeJobs.add(job);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount += 1;
     this.held = withResources(this.held, job.spec.resources, 1);
     this.forgetRecord();
   }
@@ -105,6 +108,7 @@ export class WorkerEntry extends Row {
    */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount += 1;
     this.held = withResources(this.held, job.spec.resources, 1);
     this.allowance = Math.max(this.allowance, this.activeJobs.size);
   }
@@ -112,6 +116,7 @@ export class WorkerEntry extends Row {
   removeActive(job: JobEntry): boolean {
     this.forgetRecord();
     this.held = withResources(this.held, job.spec.resources, -1);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount -= 1;
     return this.activeJobs.delete(job);
   }
 
@@ -131,6 +136,7 @@ export class WorkerEntry extends Row {
 
   toRecord(): WorkerRecord {
     const described = this.description;
+    const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, this.activeJobs.size - described.capacity));
     this.record ??= {
       workerId: described.workerId,
       incarnation: described.incarnation,
@@ -149,10 +155,11 @@ export class WorkerEntry extends Row {
       evictAtMs: this.scheduled.evictAtMs,
       schedulingReason: this.scheduled.reason,
       closedByItself: this.scheduled.incarnation !== undefined,
-      activeAttempts: this.activeJobs.size,
+      activeAttempts: this.activeJobs.size - surplusAttempts,
       lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
       ...(this.held === undefined ? {} : { heldResources: this.held }),
+      ...(surplusAttempts === 0 ? {} : { surplusAttempts }),
     };
     return this.record;
   }

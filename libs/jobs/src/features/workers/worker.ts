@@ -74,8 +74,10 @@ export interface WorkerRecord extends WorkerDescription {
    * jobs. Only the worker can withdraw that request; an operator can't.
    */
   readonly closedByItself: boolean;
-  /** The number of unfinished attempts assigned to the worker. */
+  /** The number of unfinished attempts assigned to the worker, without `surplusAttempts`. */
   readonly activeAttempts: number;
+  /** The number of prefetched attempts that exceed the worker's capacity, and so wait there. Absent if there are none. */
+  readonly surplusAttempts?: number;
   /** The resources that the active attempts reserve. Absent if they reserve none. */
   readonly heldResources?: Resources;
   /**

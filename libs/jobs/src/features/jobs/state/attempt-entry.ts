@@ -13,6 +13,8 @@ export class AttemptEntry {
   evicting = false;
   gpus: readonly number[] | undefined = undefined;
   choice: WorkerChoice | undefined = undefined;
+  /** True if the worker was full when it got the attempt. */
+  prefetched = false;
 
   constructor(
     readonly attempt: number,
@@ -32,6 +34,7 @@ export class AttemptEntry {
     entry.evicting = record.evicting === true;
     entry.gpus = record.gpus;
     entry.choice = record.choice;
+    entry.prefetched = record.prefetched === true;
     return entry;
   }
 
@@ -60,6 +63,7 @@ export class AttemptEntry {
     if (this.evicting) record.evicting = true;
     if (this.gpus !== undefined) record.gpus = this.gpus;
     if (this.choice !== undefined) record.choice = this.choice;
+    if (this.prefetched) record.prefetched = true;
     return record;
   }
 
@@ -79,6 +83,7 @@ export class AttemptEntry {
     if (job.firing !== undefined) active.firing = job.firing;
     if (job.part !== undefined) active.part = job.part;
     if (this.gpus !== undefined) active.gpus = this.gpus;
+    if (this.prefetched) active.prefetched = true;
     return active;
   }
 }

@@ -11,6 +11,7 @@ export interface Assignment {
   'spec'?: (_synod_v1_JobSpec | null) | undefined;
   'part'?: (_synod_v1_PartInput | null) | undefined;
   'gpus'?: readonly (number)[] | undefined;
+  'prefetched'?: (boolean) | undefined;
 }
 
 export interface Assignment__Output {
@@ -20,4 +21,5 @@ export interface Assignment__Output {
   'spec': (_synod_v1_JobSpec__Output | null);
   'part': (_synod_v1_PartInput__Output | null);
   'gpus': (number)[];
+  'prefetched': (boolean);
 }

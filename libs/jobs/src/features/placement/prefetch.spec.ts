@@ -1,0 +1,133 @@
+import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
+import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
+import type { InnerSpec, JobId, JobSpec } from '../jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
+import type { QueueSettings } from '../queues/queue.js';
+import { CHILD_JOBS_LABEL } from '../workflows/records.js';
+import { offerLabels } from './resources.js';
+import { featureLabels } from './worker-features.js';
+
+const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });
+
+/** Returns a cluster whose only worker has a capacity of 1 and is full. */
+function full({ level = 10, features = ['prefetch'] } = {}): Driver {
+  const driver = new Driver();
+  driver.raiseLevel(level);
+  const labels = { ...featureLabels(features), ...offerLabels({ cpu: 8 }), [CHILD_JOBS_LABEL]: '' };
+  driver.open(aWorker('w1', { capacity: 1, labels }));
+  driver.assign(driver.submitOne(), 'w1');
+  return driver;
+}
+
+function prefetch(driver: Driver, jobId: JobId): string {
+  const reply = driver.command({ type: 'assignJobs', assignments: [driver.proposal(jobId, 'w1', { prefetch: true })] });
+  return reply.type === 'jobsAssigned' ? (reply.refusals[0] ?? 'assigned') : reply.type;
+}
+
+function firstReady(driver: Driver): JobId {
+  return [...driver.machine.readyClasses()][0]?.first().jobId ?? '';
+}
+
+describe('a full worker', () => {
+  it('prefetches four times its capacity, and is not shown as more than full', () => {
+    const driver = full();
+    const outcomes = Array.from({ length: 5 }, () => prefetch(driver, driver.submitOne()));
+    expect(outcomes).toEqual(['assigned', 'assigned', 'assigned', 'assigned', 'workerFull']);
+    expect(driver.machine.worker('w1')).toMatchObject({ capacity: 1, activeAttempts: 1, surplusAttempts: 4 });
+    const marks = driver.machine.activeAttempts('w1').map(({ prefetched }) => prefetched);
+    expect(marks).toEqual([undefined, true, true, true, true]);
+  });
+
+  it('gets no job that was not proposed for prefetching', () => {
+    const driver = full();
+    expect(() => driver.assign(driver.submitOne(), 'w1')).toThrow('workerFull');
+  });
+
+  it('prefetches nothing unless it has announced the feature', () => {
+    const driver = full({ features: [] });
+    expect(prefetch(driver, driver.submitOne())).toBe('workerFull');
+  });
+
+  it('prefetches nothing below feature level 10', () => {
+    const driver = full({ level: 9 });
+    const jobId = driver.submitOne();
+    const assignments = [driver.proposal(jobId, 'w1', { prefetch: true })];
+    expect(neededFeatureLevel({ type: 'assignJobs', assignments })).toBe(10);
+    expect(driver.machine.mayPrefetch(jobId)).toBe(false);
+    expect(prefetch(driver, jobId)).toBe('refused');
+  });
+
+  it.each<Partial<JobSpec>>([
+    { mode: 'atMostOnce' },
+    { maxLostAttempts: 1 },
+    { resources: { cpu: 1 } },
+    { limitKey: 'customer' },
+    { scheduleToStartTimeoutMs: 60_000 },
+    { placement: 'consistentHash' },
+    { array: { size: 5, maxRunning: 3, maxFailed: 0 } },
+    { array: { size: 5, maxRunning: 0, maxFailed: 1 } },
+    { broadcast: true },
+  ])('prefetches no job with %j', (changes) => {
+    const driver = full();
+    driver.submitOne(changes);
+    expect(prefetch(driver, firstReady(driver))).toBe('workerFull');
+  });
+
+  it.each<Partial<QueueSettings>>([
+    { maxRunning: 100 },
+    { rate: { tokens: 100, perMs: 1_000, burst: 100 } },
+    { placement: { policy: 'binPack' } },
+  ])('prefetches no job of a queue with %j', (changes) => {
+    const driver = full();
+    const settings = { ...NO_QUEUE_SETTINGS, ...changes };
+    driver.command({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
+    expect(prefetch(driver, driver.submitOne())).toBe('workerFull');
+  });
+
+  it('prefetches no workflow step', () => {
+    const driver = full();
+    driver.submitOne({ task: { kind: 'workflow', steps: [{ name: 'a', needs: {}, job: aSpec() as InnerSpec }] } });
+    expect(prefetch(driver, firstReady(driver))).toBe('workerFull');
+  });
+
+  it('prefetches the tasks of an array without limits', () => {
+    const driver = full();
+    driver.submitOne({ array: { size: 5, maxRunning: 0, maxFailed: 0 } });
+    expect(prefetch(driver, firstReady(driver))).toBe('assigned');
+  });
+});
+
+describe('a prefetched attempt', () => {
+  function prefetched() {
+    const driver = full();
+    const jobId = driver.submitOne({ maxLostAttempts: 2 });
+    prefetch(driver, jobId);
+    return { driver, jobId, ref: driver.attemptOf(jobId) };
+  }
+
+  it('that is given back is no loss, and its job is not prefetched again', () => {
+    const { driver, jobId, ref } = prefetched();
+    driver.report('w1', ref, { end: GIVEN_BACK });
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 0, drainedAttempts: 0 });
+    expect(prefetch(driver, jobId)).toBe('workerFull');
+  });
+
+  it('is no loss when its worker leaves', () => {
+    const { driver, jobId } = prefetched();
+    driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 0 });
+  });
+
+  it('is a loss when its worker dies, because it may have started', () => {
+    const { driver, jobId } = prefetched();
+    driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'lost' });
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 1 });
+  });
+
+  it('is a loss once it has started', () => {
+    const { driver, jobId, ref } = prefetched();
+    driver.start('w1', ref);
+    driver.report('w1', ref, { end: GIVEN_BACK });
+    expect(driver.job(jobId).lostAttempts).toBe(1);
+  });
+});

@@ -1,0 +1,47 @@
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { WorkerDescription } from '../workers/worker.js';
+import { placementOf } from './placement.js';
+import { supportsFeature } from './worker-features.js';
+
+// A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.
+// The rules in this file decide what a log command does, so changing one needs a new feature level.
+
+const PREFETCHED_PER_CAPACITY = 4;
+/** The most attempts that any worker may have beyond its capacity. */
+export const MAX_PREFETCHED = 64;
+
+/** Returns how many attempts the worker may have beyond its capacity. */
+export function prefetchLimit(worker: Pick<WorkerDescription, 'capacity' | 'labels'>): number {
+  if (!supportsFeature(worker.labels, 'prefetch')) return 0;
+  return Math.min(MAX_PREFETCHED, PREFETCHED_PER_CAPACITY * worker.capacity);
+}
+
+/** Whether it makes no difference to this job, or to any limit, if the job is assigned shortly before it can start. */
+export function mayPrefetch(state: JobsState, job: JobEntry): boolean {
+  if (state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return false;
+  // A job that was given back gets free capacity the next time, so no job is passed from one full worker to another.
+  if (job.lastAttemptNumber > 0) return false;
+  return hasPlainSpec(job) && hasPlainQueue(state, job) && hasPlainParent(state, job);
+}
+
+function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
+  // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
+  const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
+  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined;
+  return spec.task.kind === 'exec' && survivesLoss && holdsNothing && expiryMs === undefined;
+}
+
+function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
+  const settings = state.queues.find(terms.queue)?.setup?.settings;
+  if (settings !== undefined && (settings.maxRunning > 0 || settings.rate !== undefined)) return false;
+  // Every other policy promises a particular choice among the workers that have room.
+  return placementOf(terms, settings?.placement).policy === 'leastLoaded';
+}
+
+function hasPlainParent(state: JobsState, { part }: JobEntry): boolean {
+  if (part === undefined) return true;
+  const { array } = state.parents.of(part).spec;
+  return array?.maxRunning === 0 && array.maxFailed === 0;
+}

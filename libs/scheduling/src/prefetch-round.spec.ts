@@ -1,0 +1,78 @@
+import { featureLabels } from '@synod/jobs';
+import type { ProposedAssignment } from '@synod/jobs';
+import { Planner } from './planner.js';
+import { Cluster, everyone } from './planner.spec-support.js';
+
+/** Returns a cluster with a worker of capacity 2 for each entry of `depths`, and a planner for which all jobs are short. */
+function scene(depths: Readonly<Record<string, number>>) {
+  const cluster = new Cluster();
+  cluster.newestLevel();
+  for (const name of Object.keys(depths)) cluster.open(name, { labels: { name, ...featureLabels(['prefetch']) } });
+  const planner = new Planner({
+    prefetch: {
+      kindOf: (jobId) => (cluster.machine.mayPrefetch(jobId) ? 'short' : undefined),
+      depths: () => new Map(Object.entries(depths)),
+    },
+  });
+  const propose = (eligible: (workerId: string) => boolean = everyone) => planner.plan(cluster.machine, eligible, 100);
+  const assign = (eligible?: (workerId: string) => boolean): ProposedAssignment[] => {
+    const plan = propose(eligible);
+    expect(cluster.assign(plan)).toBe(0);
+    planner.settled(plan);
+    return plan;
+  };
+  return { cluster, propose, assign };
+}
+
+function prefetchers(plan: readonly ProposedAssignment[]): string[] {
+  return plan.filter(({ prefetch }) => prefetch).map(({ workerId }) => workerId);
+}
+
+describe('prefetching', () => {
+  it('begins when all free capacity is used, in job order, with the workers taking turns', () => {
+    const { cluster, assign } = scene({ w1: 3, w2: 1 });
+    const jobIds = cluster.submit(20);
+    const plan = assign();
+    expect(plan.map(({ jobId }) => jobId)).toEqual(jobIds.slice(0, 8));
+    expect(prefetchers(plan.slice(4))).toEqual(['w1', 'w2', 'w1', 'w1']);
+  });
+
+  it('replaces only the attempts that have ended, and counts assignments that are not applied yet', () => {
+    const { cluster, propose, assign } = scene({ w1: 100 });
+    cluster.submit(20);
+    expect(assign()).toHaveLength(10);
+    cluster.finishAll('w1', 3);
+    expect(prefetchers(propose())).toHaveLength(3);
+    expect(propose()).toEqual([]);
+  });
+
+  it('leaves out workers that are cordoned, silent or unfit', () => {
+    const { cluster, assign } = scene({ w1: 2, w2: 2, w3: 2 });
+    cluster.submit(6);
+    assign();
+    cluster.schedule('w1', 'cordoned');
+    cluster.submit(5, { workerLabels: { name: 'w1' } });
+    cluster.submit(5, { workerLabels: { name: 'w2' } });
+    expect(assign((workerId) => workerId !== 'w2')).toEqual([]);
+  });
+
+  it('stops on the workers that a more urgent job waits for, until that job is assigned', () => {
+    const { cluster, assign } = scene({ w1: 2, w2: 2 });
+    cluster.submit(30);
+    assign();
+    const [urgent] = cluster.submit(1, { priority: 1, mode: 'atMostOnce', workerLabels: { name: 'w1' } });
+    for (const workerId of ['w1', 'w2']) cluster.finishAll(workerId, 2);
+    expect(prefetchers(assign())).toEqual(['w2', 'w2']);
+    cluster.finishAll('w1', 1);
+    const plan = assign();
+    expect(plan[0]).toMatchObject({ jobId: urgent, workerId: 'w1' });
+    expect(prefetchers(plan)).toEqual(['w1', 'w1']);
+  });
+
+  it('does not pass an earlier job of the same class that must not be prefetched', () => {
+    const { cluster, assign } = scene({ w1: 2 });
+    cluster.submit(3, { mode: 'atMostOnce' });
+    cluster.submit(5);
+    expect(prefetchers(assign())).toEqual([]);
+  });
+});

@@ -1,0 +1,73 @@
+import { prefetchLimit, workerFits } from '@synod/jobs';
+import type { JobId, ReadyClass, WorkerRecord } from '@synod/jobs';
+import type { PlanRound } from './plan-round.js';
+
+/** What the planner needs to know to assign jobs to full workers. */
+export interface PrefetchView {
+  /** Returns a key that a ready job shares with similar jobs, or undefined if the job must not be prefetched. */
+  kindOf(jobId: JobId): string | undefined;
+  /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
+  depths(kind: string): ReadonlyMap<string, number>;
+}
+
+export const NO_PREFETCH: PrefetchView = { kindOf: () => undefined, depths: () => new Map() };
+
+interface Candidate {
+  readonly workerIndex: number;
+  /** The load at which the worker gets no more jobs of this kind. */
+  readonly maxLoad: number;
+}
+
+/** Chooses full workers for the jobs that found no free capacity, during one run of the planner. See ADR 0026. */
+export class PrefetchRound {
+  /** The workers that may still prefetch, in the order of their turns, by class and kind of job. */
+  private readonly candidates = new Map<string, Candidate[]>();
+  /** The classes whose next job found no worker. All jobs that the planner considers afterwards are less urgent. */
+  private readonly waiting: ReadyClass[] = [];
+
+  constructor(
+    private readonly round: PlanRound,
+    private readonly view: PrefetchView,
+  ) {}
+
+  /**
+   * Returns the index of a worker that should prefetch the job, or undefined if the job has to wait. Call it in job
+   * order. A worker that could run a waiting job prefetches no later job, so its next free capacity goes to the waiting
+   * job.
+   */
+  choose(readyClass: ReadyClass, jobId: JobId): number | undefined {
+    const kind = this.view.kindOf(jobId);
+    const candidates = kind === undefined ? [] : this.candidatesFor(readyClass, kind);
+    for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
+      const { workerIndex, maxLoad } = next;
+      if ((this.round.loads[workerIndex] as number) >= maxLoad || this.isAwaited(workerIndex)) continue;
+      candidates.push(next);
+      return workerIndex;
+    }
+    this.waiting.push(readyClass);
+    return undefined;
+  }
+
+  private isAwaited(workerIndex: number): boolean {
+    const worker = this.round.workers[workerIndex] as WorkerRecord;
+    return this.waiting.some((readyClass) => workerFits(worker, readyClass));
+  }
+
+  private candidatesFor(readyClass: ReadyClass, kind: string): Candidate[] {
+    const key = `${readyClass.classKey} ${kind}`;
+    const known = this.candidates.get(key);
+    if (known !== undefined) return known;
+    const { workers, indexById, accepts } = this.round;
+    const candidates: Candidate[] = [];
+    for (const [workerId, depth] of this.view.depths(kind)) {
+      const workerIndex = indexById.get(workerId);
+      if (workerIndex === undefined) continue;
+      const worker = workers[workerIndex] as WorkerRecord;
+      const isOpen = worker.state === 'online' && worker.scheduling === 'active' && accepts(workerIndex);
+      if (!isOpen || !workerFits(worker, readyClass)) continue;
+      candidates.push({ workerIndex, maxLoad: worker.capacity + Math.min(depth, prefetchLimit(worker)) });
+    }
+    this.candidates.set(key, candidates);
+    return candidates;
+  }
+}

@@ -1,0 +1,75 @@
+import { MAX_PREFETCHED } from '@synod/jobs';
+
+/** An attempt that takes longer than this is not short. */
+const SHORT_ATTEMPT_MS = 50;
+/** How many attempts of one kind in a row must be short on a worker before the worker prefetches that kind. */
+const MIN_STREAK = 16;
+/**
+ * A worker may prefetch as many attempts as it has finished within this time. A prefetched attempt therefore waits
+ * about this long at most, even if long jobs take up part of the worker's capacity.
+ */
+const WINDOW_MS = 100;
+/** The most kinds that are remembered. The oldest is forgotten first. */
+const MAX_KINDS = 1_024;
+
+/** When a worker's latest consecutive short attempts of one kind ended, oldest first. At most `MAX_PREFETCHED` times. */
+type Streak = number[];
+
+/**
+ * Tracks which workers are working through short jobs of which kind, and so how many jobs each should prefetch. The
+ * measurements are local to the leader and are not replicated. All times must come from one monotonic clock.
+ */
+export class ShortJobs {
+  private readonly streaksByKind = new Map<string, Map<string, Streak>>();
+
+  get isEmpty(): boolean {
+    return this.streaksByKind.size === 0;
+  }
+
+  /** Records the end of an attempt. `durationMs` is undefined if the attempt didn't succeed. */
+  observe(kind: string, workerId: string, durationMs: number | undefined, nowMs: number): void {
+    if (durationMs === undefined || durationMs > SHORT_ATTEMPT_MS) return this.endStreak(kind, workerId);
+    const streaks = this.streaksOf(kind);
+    const streak = streaks.get(workerId) ?? [];
+    streaks.set(workerId, streak);
+    streak.push(nowMs);
+    if (streak.length > MAX_PREFETCHED) streak.shift();
+  }
+
+  /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
+  depths(kind: string, nowMs: number): ReadonlyMap<string, number> {
+    const depths = new Map<string, number>();
+    for (const [workerId, streak] of this.streaksByKind.get(kind) ?? []) {
+      if (streak.length < MIN_STREAK) continue;
+      const firstRecent = streak.findIndex((endedAtMs) => nowMs - endedAtMs <= WINDOW_MS);
+      if (firstRecent >= 0) depths.set(workerId, streak.length - firstRecent);
+    }
+    return depths;
+  }
+
+  /** Discards a worker's measurements. */
+  forget(workerId: string): void {
+    for (const kind of this.streaksByKind.keys()) this.endStreak(kind, workerId);
+  }
+
+  clear(): void {
+    this.streaksByKind.clear();
+  }
+
+  private endStreak(kind: string, workerId: string): void {
+    const streaks = this.streaksByKind.get(kind);
+    streaks?.delete(workerId);
+    if (streaks?.size === 0) this.streaksByKind.delete(kind);
+  }
+
+  private streaksOf(kind: string): Map<string, Streak> {
+    let streaks = this.streaksByKind.get(kind);
+    if (streaks === undefined) {
+      const [oldest] = this.streaksByKind.keys();
+      if (oldest !== undefined && this.streaksByKind.size >= MAX_KINDS) this.streaksByKind.delete(oldest);
+      streaks = new Map();
+      this.streaksByKind.set(kind, streaks);
+    }
+    return streaks;
+  }
+}
