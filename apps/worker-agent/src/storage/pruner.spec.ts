@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
@@ -105,6 +105,27 @@ describe('pruning attempts', () => {
     clock.step();
     await pruner.stop();
     expect(files.keys()).toEqual([]);
+  });
+
+  test('the newest attempts are kept when there are more than fit one batch', async () => {
+    for (let second = 1; second <= 100; second += 1) attempt(`j${second}.1`, second, 0);
+    expect(await left(2, 1_000_000)).toEqual(['j100.1', 'j99.1']);
+  });
+
+  test('an attempt with an empty working directory is removed', async () => {
+    attempt('a.1', 10, 0);
+    rmSync(join(attemptDirectory(dataDirectory(root), 'a.1').work, 'file'));
+    expect(await left(0, 0)).toEqual([]);
+  });
+
+  test.each(['a.1/link', 'link.1'])('the symlink %s is removed, and its target stays whole', async (link) => {
+    attempt('a.1', 10, 0);
+    const target = join(root, 'target');
+    mkdirSync(target);
+    writeFileSync(join(target, 'file'), '');
+    symlinkSync(target, join(dataDirectory(root).attempts, link));
+    expect(await left(0, 0)).toEqual([]);
+    expect(existsSync(join(target, 'file'))).toBe(true);
   });
 
   test('a held attempt stays, whatever its age', async () => {

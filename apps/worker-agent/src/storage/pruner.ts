@@ -1,11 +1,11 @@
-import { readdir, rename, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm, stat } from 'node:fs/promises';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { attemptDirectory, type DataDirectory } from './data-directory.js';
 import { heldFrom } from '../output/output-holds.js';
 import { hostClock, messageOf } from '../platform/platform.js';
 import { outsideDirectory } from '../execution/work-directory.js';
 import type { AttemptFiles } from './attempt-files.js';
+import { bytesIn, removeAtOnce } from './directory-trees.js';
 
 export interface PrunerOptions {
   /** How many directories of finished attempts are kept. */
@@ -30,6 +30,12 @@ const INTERVAL_MS = 60_000;
  * Otherwise many short jobs could fill the disk between two runs.
  */
 const ENDINGS = 500;
+
+/**
+ * How many directories are measured or deleted at a time. Their file operations share the wake-ups of Node's threads,
+ * which cost more than the operations themselves.
+ */
+const BATCH_SIZE = 32;
 
 /** The age and size of a finished attempt's directory. */
 interface Measured {
@@ -92,21 +98,28 @@ export class Pruner {
     const earlier = this.#measured;
     const measured = new Map<string, Measured>();
     this.#measured = measured;
-    for (const key of this.modules.files.keys()) {
+    await inBatches(this.modules.files.keys(), async (key) => {
       if (!this.modules.isHeld(key)) measured.set(key, earlier.get(key) ?? (await this.#measure(key)));
-    }
-    const ended = [...measured.values()].sort((a, b) => b.endedAtMs - a.endedAtMs);
-    let bytes = 0;
-    for (const [index, it] of ended.entries()) {
-      bytes += it.bytes;
-      if (index < this.options.maxCount && bytes <= this.options.maxBytes) continue;
-      const files = attemptDirectory(this.modules.directory, it.key);
-      if (heldFrom(files.root, hostClock.wallMs()) !== undefined) continue;
+    });
+    await inBatches(this.#overLimit([...measured.values()]), async ({ key }) => {
+      const files = attemptDirectory(this.modules.directory, key);
+      if (heldFrom(files.root, hostClock.wallMs()) !== undefined) return;
       const outside = outsideDirectory(files);
       if (outside !== undefined) await rm(outside, { recursive: true, force: true });
       await removeAtOnce(files.root);
-      measured.delete(it.key);
+      measured.delete(key);
+    });
+  }
+
+  /** Returns the directories that don't fit the limits, if the newest ones are kept. */
+  #overLimit(directories: readonly Measured[]): Measured[] {
+    const newestFirst = directories.toSorted((a, b) => b.endedAtMs - a.endedAtMs);
+    let bytes = 0;
+    for (const [index, directory] of newestFirst.entries()) {
+      bytes += directory.bytes;
+      if (index >= this.options.maxCount || bytes > this.options.maxBytes) return newestFirst.slice(index);
     }
+    return [];
   }
 
   async #measure(key: string): Promise<Measured> {
@@ -120,23 +133,10 @@ export class Pruner {
   }
 }
 
-/**
- * Deletes an attempt's directory. It is renamed first, so that nobody reads half-deleted output and takes it for
- * complete. If the process crashes after the rename, a later pruning run deletes the renamed directory. If the rename
- * fails because the disk is full, the directory is deleted under its original name.
- */
-async function removeAtOnce(directory: string): Promise<void> {
-  const aside = `${directory}.removed`;
-  await rename(directory, aside).catch(() => rm(directory, { recursive: true, force: true }));
-  await rm(aside, { recursive: true, force: true });
-}
-
-async function bytesIn(directory: string): Promise<number> {
-  let bytes = 0;
-  for (const entry of await readdir(directory, { withFileTypes: true }).catch(() => [])) {
-    const path = join(directory, entry.name);
-    if (entry.isDirectory()) bytes += await bytesIn(path);
-    else bytes += (await stat(path).catch(() => undefined))?.size ?? 0;
+/** Calls `action` for each item, a batch at a time. If a call fails, rejects after the rest of its batch has finished. */
+async function inBatches<Item>(items: readonly Item[], action: (item: Item) => Promise<void>): Promise<void> {
+  for (let from = 0; from < items.length; from += BATCH_SIZE) {
+    const results = await Promise.allSettled(items.slice(from, from + BATCH_SIZE).map(action));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
-  return bytes;
 }
