@@ -67,7 +67,7 @@ export async function bootstrap(
   try {
     const incarnation = nextIncarnation(directory, options.id, systemClock.wallMs());
     const store = await openSpool({ directory: directory.root, lock });
-    const spool = new AttemptSpool(store, { log });
+    const spool = new AttemptSpool(store, { log, timers });
     if (shortageIn(directory.root) === undefined) await spool.reserve();
     log.info({ incarnation, options: agentOptions.describe(options) }, 'starting');
     const app = assemble({
@@ -81,7 +81,7 @@ export async function bootstrap(
       rules,
       host,
       close: async () => {
-        await store.close();
+        await spool.close();
         lock.release();
       },
     });

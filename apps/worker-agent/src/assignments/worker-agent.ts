@@ -516,7 +516,7 @@ export class WorkerAgent {
   }
 
   #forget(key: string): void {
-    void this.modules.spool.delete(key);
+    this.modules.spool.delete(key);
     this.modules.guard.send({ type: 'forget', keys: [key] });
     this.#held.remove(key);
   }

@@ -17,6 +17,7 @@ import {
   type GuardMessage,
   type ReportTarget,
 } from './guard-protocol.js';
+import { DeferredKeys } from '../platform/deferred-keys.js';
 import { errnoOf, messageOf } from '../platform/platform.js';
 import { isSameProcess } from '../platform/process-table.js';
 import { AgentError } from '../errors.js';
@@ -62,6 +63,7 @@ export class GuardLink {
   #stopped = false;
   #features: ReadonlySet<string> = new Set();
   #welcome: (() => void) | undefined;
+  readonly #forgotten: DeferredKeys;
 
   constructor(
     readonly options: GuardLinkOptions,
@@ -69,6 +71,7 @@ export class GuardLink {
     readonly listener: GuardListener,
   ) {
     this.#target = options.target;
+    this.#forgotten = new DeferredKeys(modules.timers, (keys) => this.#write({ type: 'forget', keys }));
   }
 
   /** Whether the agent is connected to its guard (the process that supervises jobs) and has completed the handshake. */
@@ -91,9 +94,17 @@ export class GuardLink {
 
   /**
    * Sends a message to the guard (the process that supervises jobs). The message is dropped if no guard is connected.
+   * A `forget` waits briefly for the next message, so that the guard wakes up once for both. Messages stay in order.
    */
   send(message: AgentMessage): void {
-    this.#socket?.write(encodeLine(message));
+    if (message.type === 'forget') {
+      for (const key of message.keys) this.#forgotten.add(key);
+      return;
+    }
+    this.#socket?.cork();
+    this.#forgotten.flush();
+    this.#write(message);
+    this.#socket?.uncork();
   }
 
   /** Tells the guard (the process that supervises jobs) which coordinators to notify if this agent dies. */
@@ -108,6 +119,7 @@ export class GuardLink {
    */
   async stop(how: 'leave' | 'retire'): Promise<void> {
     this.#stopped = true;
+    this.#forgotten.flush();
     const socket = this.#socket;
     if (socket === undefined) return;
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
@@ -117,6 +129,10 @@ export class GuardLink {
     if (how === 'leave') socket.end();
     await Promise.race([closed, this.#wait(WELCOME_TIMEOUT_MS)]);
     socket.destroy();
+  }
+
+  #write(message: AgentMessage): void {
+    this.#socket?.write(encodeLine(message));
   }
 
   async #obtain(maxTries: number): Promise<void> {
@@ -190,6 +206,8 @@ export class GuardLink {
 
   #lost(): void {
     this.#socket = undefined;
+    // Drop the waiting `forget` like any other message. The next guard's welcome shows what it still has to forget.
+    this.#forgotten.flush();
     if (this.#stopped) return;
     this.modules.log.warn({}, 'connection to the guard lost');
     // Never stop trying to reconnect to a guard (the process that supervises jobs). If the old guard died, its jobs may

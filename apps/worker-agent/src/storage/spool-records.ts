@@ -1,6 +1,7 @@
 import type { AttemptRef, AttemptReport } from '@synod/jobs';
 import type { Spool } from '@synod/storage';
-import type { Logger } from '@synod/base';
+import type { Logger, Timers } from '@synod/base';
+import { DeferredKeys } from '../platform/deferred-keys.js';
 import { messageOf } from '../platform/platform.js';
 
 /**
@@ -22,10 +23,14 @@ const RESERVED_BYTES = 512 * 1024;
 
 /** Keeps attempts on disk until a coordinator has acknowledged their end. */
 export class AttemptSpool {
+  readonly #deleted: DeferredKeys;
+
   constructor(
     readonly spool: Spool,
-    readonly modules: { readonly log: Logger },
-  ) {}
+    readonly modules: { readonly log: Logger; readonly timers: Timers },
+  ) {
+    this.#deleted = new DeferredKeys(modules.timers, (keys) => void this.#deleteNow(keys));
+  }
 
   /**
    * Grows the database file in advance, so that writes still succeed if the disk fills up while jobs run. This matters
@@ -61,6 +66,7 @@ export class AttemptSpool {
    * space, logs the error and resolves to false.
    */
   async put(key: string, record: SpoolRecord): Promise<boolean> {
+    this.#deleted.flush();
     try {
       await this.spool.put(KEY_PREFIX + key, Buffer.from(JSON.stringify(record)));
       return true;
@@ -70,11 +76,25 @@ export class AttemptSpool {
     }
   }
 
-  async delete(key: string): Promise<void> {
+  /**
+   * Deletes an attempt's record soon, in the same transaction as the next write if there is one. If a crash comes first,
+   * the next agent reports the attempt again, and the cluster ignores the duplicate.
+   */
+  delete(key: string): void {
+    this.#deleted.add(key);
+  }
+
+  /** Finishes all writes and deletions, and closes the database. */
+  async close(): Promise<void> {
+    this.#deleted.flush();
+    await this.spool.close();
+  }
+
+  async #deleteNow(keys: readonly string[]): Promise<void> {
     try {
-      await this.spool.delete(KEY_PREFIX + key);
+      await this.spool.deleteMany(keys.map((key) => KEY_PREFIX + key));
     } catch (error) {
-      this.modules.log.error({ key, error: messageOf(error) }, 'a spool record could not be removed');
+      this.modules.log.error({ keys, error: messageOf(error) }, 'spool records could not be removed');
     }
   }
 }
