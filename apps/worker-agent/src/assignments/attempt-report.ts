@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { AttemptEnd, AttemptRef, AttemptReport } from '@synod/jobs';
-import { OUTPUT_LOST } from '@synod/wire';
+import { OUTPUT_LOST } from '@synod/wire/limits';
 import type { AttemptEnding } from '../guard/guard-protocol.js';
 import { readTail } from '../output/segments.js';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { AttemptDirectory } from '../storage/data-directory.js';
-import { writeJsonFile } from '../storage/data-directory.js';
+import { writeAttemptRecord } from '../storage/data-directory.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { ProcessSnapshot, sessionOf, type FamilyMember, type FamilyTraits } from './process-family.js';
 import { processIdentity, signalGroup, type ProcessIdentity } from '../platform/process-table.js';
@@ -10,6 +10,8 @@ import type { FifoPool } from '../output/fifo-pool.js';
 import { launch, type Launched, type LaunchRefused } from './launch.js';
 import { keepOutput, type OutputLimits, type OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from './result-files.js';
+
+const HAS_PROC = existsSync('/proc/loadavg');
 
 /** Signals process groups and finds an attempt's live processes. Zombies don't count as live. */
 export interface ProcessSignals {
@@ -59,7 +61,7 @@ export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
   identity(pid: number): ProcessIdentity;
   readonly signals: ProcessSignals;
   keepOutput(process: Process, files: AttemptDirectory): readonly KeptOutput[];
-  /** Writes a JSON file atomically. */
+  /** Writes the JSON file that records the attempt's start or end. */
   writeFile(path: string, value: unknown): void;
 }
 
@@ -79,7 +81,7 @@ export function localHost(modules: {
     identity: processIdentity,
     signals: hostSignals(),
     keepOutput: (process, files) => keepOutput(process, files.root, modules.limits, modules, process.hidden),
-    writeFile: writeJsonFile,
+    writeFile: writeAttemptRecord,
   };
 }
 
@@ -106,7 +108,7 @@ function hostSignals(): ProcessSignals {
  */
 function findOrFallBack(leader: number, find: () => readonly FamilyMember[]): readonly FamilyMember[] {
   try {
-    if (existsSync('/proc/loadavg')) return find();
+    if (HAS_PROC) return find();
   } catch {
     // /proc could not be read, probably for lack of file descriptors. Fall back to the process group below.
   }

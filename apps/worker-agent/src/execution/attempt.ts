@@ -179,9 +179,9 @@ export class GuardedAttempt implements GuardedWork {
         resolve(this.#exit);
       });
     });
-    const { host } = this.modules;
+    const { host, clock, timers } = this.modules;
     const family = { leader: launched.pid, mark: familyMark(this.files.root) };
-    const processes = new AttemptProcesses(family, this.order.killGraceMs, { ...this.modules, signals: host.signals });
+    const processes = new AttemptProcesses(family, this.order.killGraceMs, { clock, timers, signals: host.signals });
     this.#processes = processes;
     this.#contained = launched.contained;
     const outputs = host.keepOutput(launched, this.files);

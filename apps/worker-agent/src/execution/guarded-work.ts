@@ -1,8 +1,10 @@
 import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StartOrder, StopOrder } from '../guard/guard-protocol.js';
+import type { AttemptDirectory } from '../storage/data-directory.js';
 
 /** A running command or HTTP request, as seen by the guard (the process that supervises an agent's jobs). */
 export interface GuardedWork {
   readonly order: StartOrder;
+  readonly files: AttemptDirectory;
   readonly ended: boolean;
   /** Resolves when the attempt has ended. */
   readonly untilEnded: Promise<void>;

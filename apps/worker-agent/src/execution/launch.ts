@@ -9,7 +9,8 @@ import type { StartOrder } from '../guard/guard-protocol.js';
 import { errnoOf, messageOf } from '../platform/platform.js';
 import { familyVariable } from './process-family.js';
 import { HANDED_DIRECTORY, createUserWorkDirectory, reclaimWorkDirectory } from './work-directory.js';
-import type { FifoPool, PipeEnds } from '../output/fifo-pool.js';
+import type { FifoPool } from '../output/fifo-pool.js';
+import type { PipeEnds } from '../output/reusable-fifos.js';
 import type { Cgroups, Containment } from '../resources/cgroups.js';
 import { cgroupLimits } from '../resources/cgroups.js';
 import { commandLine, type CommandLine, type Setting } from './command-line.js';
@@ -81,7 +82,7 @@ export async function launch(
     const cwd = order.cwd || work;
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
-    const env = { ...attemptEnvironment(inherited, order, user, files), ...results.variables };
+    const env = Object.assign(attemptEnvironment(inherited, order, user, files), results.variables);
     const forbidden = refuseCommand(order, env, cwd);
     if (forbidden !== undefined) return forbidden;
     const group = cgroups?.create(order.key, order.limits);
@@ -169,12 +170,12 @@ function lineOf(
   const { command, args, limits } = order;
   const asGiven = { command, args, env, cwd };
   const inner = order.confined && setting.user !== undefined ? confined(asGiven, Object.keys(order.env)) : asGiven;
-  const line = commandLine(inner.command, inner.args, { ...setting, limits, path: process.env.PATH });
+  const line = commandLine(inner.command, inner.args, { limits, path: process.env.PATH, ...setting });
   if ('missing' in line) return notExecutable(`this host has no ${line.missing}, which limits need`);
   const found = findExecutable(command, env.PATH, cwd);
   if (found === undefined) return refusedBy(Object.assign(new Error(command), { code: whyNot(command, cwd) }), command);
   const interpreter = missingInterpreter(found);
-  if (interpreter === undefined) return { ...inner, ...line };
+  if (interpreter === undefined) return Object.assign({}, inner, line);
   const message = `cannot execute ${command}: its first line asks for ${JSON.stringify(interpreter)}, which is not there`;
   const why = interpreter.endsWith('\r') ? '; the file has Windows line endings' : '';
   return { kind: 'refused', outcome: 'failed', exitCode: NOT_FOUND, message: `${message}${why}` };
@@ -200,7 +201,9 @@ interface Output {
 function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
   if (ends === undefined) return { stdio: 'pipe', reader: undefined };
   handedOver.push(ends.writeFd);
-  return { stdio: ends.writeFd, reader: new Socket({ fd: ends.readFd, readable: true, writable: false }) };
+  const reader = new Socket({ fd: ends.readFd, readable: true, writable: false });
+  reader.once('close', () => ends.release(reader.readableEnded));
+  return { stdio: ends.writeFd, reader };
 }
 
 /** Variables in the agent's environment that hold credentials and are not passed to jobs. */
@@ -255,7 +258,8 @@ async function resultFiles(
 
 /** Creates the attempt's directories and returns the path of its default working directory. */
 function createDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
-  mkdirSync(files.work, { recursive: true, mode: 0o700 });
+  // Creating the parent first saves the failed `mkdir` with which `recursive` would find out that it is missing.
+  for (const directory of [files.root, files.work]) mkdirSync(directory, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
     return createUserWorkDirectory(files, user, order.workDirectory);

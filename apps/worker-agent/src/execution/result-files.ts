@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { chown, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RESULT_MAX_BYTES } from '@synod/wire';
+import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import { errnoOf } from '../platform/platform.js';
 import { isShortage } from '../guard/errors.js';
 import { masked } from '../secrets/masker.js';

@@ -198,7 +198,7 @@ export class Guard {
       request === undefined
         ? new GuardedAttempt(order, files, this.modules, listener)
         : new GuardedRequest({ ...order, request }, files, this.modules, listener);
-    this.#heard(heardAtMs);
+    if (heardAtMs > this.#heardAtMs) this.#heard(heardAtMs);
     this.#attempts.set(order.key, attempt);
     // This guard process may have been frozen, so the new attempt's lease may have expired before the request to start
     // it was read. Check the leases now, so that such an attempt never starts.
@@ -242,9 +242,9 @@ export class Guard {
    * process.
    */
   #leaseOf(attempt: GuardedWork): WatchedLease[] {
-    const { key, leaseMs, request } = attempt.order;
+    const { leaseMs, request } = attempt.order;
     if (request !== undefined || leaseMs === 0) return [];
-    const { root } = attemptDirectory(this.options.directory, key);
+    const { root } = attempt.files;
     return [{ untilMs: this.#heardAtMs + leaseMs, process: attempt.snapshot().process, root }];
   }
 

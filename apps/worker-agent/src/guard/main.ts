@@ -3,10 +3,9 @@ import { messageOf } from '../platform/platform.js';
 import { runGuard } from './bootstrap.js';
 import { GuardError } from './errors.js';
 import { parseGuardArguments } from './options.js';
+import { smallHeapFlags } from './v8-flags.js';
 
-// Keep V8's young generation at its initial size. Node starts each command with fork(), whose cost grows with the memory
-// of this process, and a busy guard would otherwise add 25 MB of it.
-setFlagsFromString('--semi-space-growth-factor=1');
+for (const flag of smallHeapFlags(process.versions.node)) setFlagsFromString(flag);
 
 /** Exit status when another guard already serves the directory. The agent then connects to that guard. */
 const EXIT_RUNNING = 75;

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import type { Timers } from '@synod/base';
-import { RESULT_MAX_BYTES } from '@synod/contracts';
+import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import type { RequestOrder, StartOrder } from '../guard/guard-protocol.js';
 import { messageOf } from '../platform/platform.js';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { RESULT_MAX_BYTES } from '@synod/contracts';
+import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import type { Answer } from './exchange.js';
 
 const KEPT_HEADERS: readonly string[] = [

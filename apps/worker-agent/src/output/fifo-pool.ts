@@ -1,14 +1,9 @@
 import { execFile } from 'node:child_process';
-import { closeSync, constants, openSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
+import { rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
 import { errnoOf, messageOf } from '../platform/platform.js';
-
-/** The file descriptors of a pipe. `writeFd` is passed to a child process. `readFd` is non-blocking. */
-export interface PipeEnds {
-  readonly readFd: number;
-  readonly writeFd: number;
-}
+import { ReusableFifos, type PipeEnds } from './reusable-fifos.js';
 
 /** How many named pipes one run of `mkfifo` creates. Creating many at once avoids starting a process per job. */
 const BATCH = 64;
@@ -17,9 +12,10 @@ const BATCH = 64;
  * Provides real pipes for the stdout and stderr of jobs. By default, Node connects a child process through Unix
  * sockets. A socket can't be reopened by path, so `echo oops > /dev/stderr` would fail in every job. Node has no API to
  * create a pipe, so this class runs `mkfifo` to create named pipes in batches. It unlinks each named pipe as soon as
- * both ends are open.
+ * both ends are open, and reuses the pipes of finished commands where it can.
  */
 export class FifoPool {
+  readonly #reusable = new ReusableFifos();
   #names: string[] = [];
   #created = 0;
   #refill: Promise<void> | undefined;
@@ -35,26 +31,23 @@ export class FifoPool {
    * host has run out of a resource, such as disk space.
    */
   async take(): Promise<PipeEnds | undefined> {
+    const reused = this.#reusable.take();
+    if (reused !== undefined) return reused;
     while (this.#names.length === 0 && !this.#unavailable) {
       this.#refill ??= this.#createBatch().finally(() => (this.#refill = undefined));
       await this.#refill;
     }
     const name = this.#names.pop();
     if (name === undefined) return undefined;
-    let readFd: number | undefined;
     try {
-      // Open the reading end first and non-blocking. With a reader present, opening the writing end doesn't block.
-      readFd = openSync(name, constants.O_RDONLY | constants.O_NONBLOCK);
-      return { readFd, writeFd: openSync(name, constants.O_WRONLY) };
-    } catch (error) {
-      if (readFd !== undefined) closeSync(readFd);
-      throw error;
+      return this.#reusable.open(name);
     } finally {
       unlinkSync(name);
     }
   }
 
   dispose(): void {
+    this.#reusable.dispose();
     for (const name of this.#names.splice(0)) rmSync(name, { force: true });
   }
 

@@ -84,16 +84,22 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
 }
 
 /**
- * Writes a JSON file atomically, so that a process crash never leaves half a file. The file is not flushed to disk: it
- * describes a running attempt, and a host crash ends that attempt anyway.
+ * Writes an attempt's `started.json` or `ended.json`. Each is written once, so it needs no temporary file: if the writer
+ * is killed halfway, {@link readJsonFile} treats the file as missing. The file is not flushed to disk, because a host
+ * crash ends the attempt anyway.
  */
+export function writeAttemptRecord(path: string, value: unknown): void {
+  writeFileSync(path, JSON.stringify(value), { mode: 0o600 });
+}
+
+/** Replaces a JSON file atomically, so that readers see either the old or the new value. The file is not flushed. */
 export function writeJsonFile(path: string, value: unknown): void {
   const temporary = join(dirname(path), `.${process.pid}.tmp`);
   writeFileSync(temporary, JSON.stringify(value), { mode: 0o600 });
   renameSync(temporary, path);
 }
 
-/** Returns undefined if the file is missing or isn't valid JSON, as can happen after a power loss. */
+/** Returns undefined if the file is missing or isn't valid JSON, as can happen after a crash. */
 export function readJsonFile(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
