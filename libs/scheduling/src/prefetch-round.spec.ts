@@ -3,7 +3,7 @@ import type { ProposedAssignment } from '@synod/jobs';
 import { Planner } from './planner.js';
 import { Cluster, everyone } from './planner.spec-support.js';
 
-/** Returns a cluster with a worker of capacity 2 for each entry of `depths`, and a planner for which all jobs are short. */
+/** Returns a cluster with a worker of capacity 2 for each entry of `depths`, in which all jobs are short. */
 function scene(depths: Readonly<Record<string, number>>) {
   const cluster = new Cluster();
   cluster.newestLevel();

@@ -12,7 +12,7 @@ const WINDOW_MS = 100;
 /** The most kinds that are remembered. The oldest is forgotten first. */
 const MAX_KINDS = 1_024;
 
-/** When a worker's latest consecutive short attempts of one kind ended, oldest first. At most `MAX_PREFETCHED` times. */
+/** When a worker's latest consecutive short attempts of one kind ended, oldest first. At most `MAX_PREFETCHED`. */
 type Streak = number[];
 
 /**

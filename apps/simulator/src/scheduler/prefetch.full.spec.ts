@@ -1,6 +1,6 @@
 import { prefetchWorld } from './prefetch-world.js';
 
-it('workers prefetch and give back attempts under several leaders, and never run more than their capacity', async () => {
+it('workers prefetch and give back attempts under several leaders, and keep to their capacity', async () => {
   const world = prefetchWorld();
   const { failure, leaderChanges, events } = await world.simulate(world.plan(1));
   expect(failure).toBeUndefined();

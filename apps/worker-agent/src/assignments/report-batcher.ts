@@ -2,11 +2,11 @@ import type { CancelTimer, Timers } from '@synod/base';
 import type { ReportOutbox } from '@synod/rpc';
 
 /** The longest that a report waits for others to join its batch. */
-export const MAX_REPORT_DELAY_MS = 25;
+export const MAX_REPORT_DELAY_MS = 50;
 
 /**
- * Collects reports while the agent has enough prefetched attempts to stay busy. Each batch of reports costs a log entry,
- * and so do the assignments that answer it.
+ * Collects reports while the agent has enough prefetched attempts to stay busy. Each batch of reports costs a log
+ * entry, and so do the assignments that answer it.
  */
 export class ReportBatcher {
   #cancelTimer: CancelTimer | undefined;

@@ -16,7 +16,7 @@ export interface PrefetchObserverModules {
  */
 export class PrefetchObserver implements PrefetchView {
   private readonly shortJobs = new ShortJobs();
-  /** The active attempts on workers that can prefetch. A job may have left the state by the time its end is observed. */
+  /** The active attempts on workers that can prefetch. A job may leave the state before its end is observed. */
   private readonly active = new Map<JobId, { readonly kind: string; readonly attempt: number }>();
 
   constructor(private readonly modules: PrefetchObserverModules) {}

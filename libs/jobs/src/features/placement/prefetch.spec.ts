@@ -1,4 +1,5 @@
 import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
+import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import type { InnerSpec, JobId, JobSpec } from '../jobs/job.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
@@ -110,6 +111,15 @@ describe('a prefetched attempt', () => {
     driver.report('w1', ref, { end: GIVEN_BACK });
     expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 0, drainedAttempts: 0 });
     expect(prefetch(driver, jobId)).toBe('workerFull');
+  });
+
+  it('is restored from a checkpoint', () => {
+    const { driver, jobId } = prefetched();
+    const replica = new CheckpointedReplica(driver.machine);
+    replica.flush();
+    const { machine } = replica.restored({}, (records) => records);
+    expect(machine.activeAttempt(jobId)?.prefetched).toBe(true);
+    expect(machine.worker('w1')).toEqual(driver.machine.worker('w1'));
   });
 
   it('is no loss when its worker leaves', () => {

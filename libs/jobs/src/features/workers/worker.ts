@@ -76,7 +76,7 @@ export interface WorkerRecord extends WorkerDescription {
   readonly closedByItself: boolean;
   /** The number of unfinished attempts assigned to the worker, without `surplusAttempts`. */
   readonly activeAttempts: number;
-  /** The number of prefetched attempts that exceed the worker's capacity, and so wait there. Absent if there are none. */
+  /** The number of prefetched attempts beyond the worker's capacity. Absent if there are none. */
   readonly surplusAttempts?: number;
   /** The resources that the active attempts reserve. Absent if they reserve none. */
   readonly heldResources?: Resources;
