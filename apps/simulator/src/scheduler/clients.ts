@@ -16,9 +16,9 @@ import type { SchedulerPlan } from './plan.js';
 import { MachineClock, SimulatedProcess } from './process.js';
 import { commandLine } from './process-table.js';
 import { ScheduleClients } from './schedule-clients.js';
+import { shortArray, shortThenLong } from './short-jobs.js';
 import type { Streams } from './streams.js';
 import { runWorkflowClients } from './workflow-clients.js';
-import { shortArray } from './workflow-shapes.js';
 
 export interface ClientModules {
   /** Fails the run. Called when a client sees a broken guarantee. */
@@ -33,7 +33,7 @@ export interface ClientModules {
 }
 
 const DEADLINE_MS = 3_000;
-const SHORT_ARRAY_INTERVAL_MS = 3_000;
+const BURST_INTERVAL_MS = 3_000;
 const MACHINE = 'clients';
 const POLICIES = Object.keys(PLACEMENT_POLICIES) as PlacementPolicy[];
 const OPERATORS_SALT = 0x5eed;
@@ -91,7 +91,7 @@ export class SchedulerClients {
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());
     const { plan, random, checker } = this.modules;
-    if (plan.shortTasks !== undefined) this.go(this.submitShortArrays(plan.shortTasks));
+    if (plan.shortTasks !== undefined) this.go(this.submitShortJobs(plan.shortTasks));
     if (plan.workflowSteps === undefined) return;
     this.go(
       runWorkflowClients(plan.workflowSteps, {
@@ -134,16 +134,15 @@ export class SchedulerClients {
     }
   }
 
-  /** Submits arrays of short commands, which keep the workers full so that they prefetch. */
-  private async submitShortArrays(size: number): Promise<void> {
+  /** Submits bursts of short commands, which keep the workers full so that they prefetch. */
+  private async submitShortJobs(size: number): Promise<void> {
+    const { random } = this.modules;
     for (let number = 0; !this.stopped; number += 1) {
-      const request = {
-        specs: [jobSpecToWire(shortArray(this.modules.random, size))],
-        idempotencyKey: `short-${number}`,
-      };
+      const specs = number % 2 === 0 ? shortThenLong(random, size) : [shortArray(random, size)];
+      const request = { specs: specs.map((spec) => jobSpecToWire(spec)), idempotencyKey: `short-${number}` };
       const answer = await this.call('submit', METHODS.submit, request, true);
       for (const jobId of answer?.jobIds ?? []) this.acknowledged.add(jobId);
-      await this.wait(SHORT_ARRAY_INTERVAL_MS);
+      await this.wait(BURST_INTERVAL_MS);
     }
   }
 

@@ -58,7 +58,7 @@ export interface SchedulerPlan extends BasePlan {
   readonly rollingRestart?: RollingRestartPlan;
   /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
-  /** The number of short commands in each array. Set only in the prefetch simulation. */
+  /** The number of short commands in each burst. Set only in the prefetch simulation. */
   readonly shortTasks?: number;
 }
 

@@ -9,7 +9,7 @@ const MUST_REACH = {
   prefetchedAttemptGivenBack: 'an agent gave back a prefetched attempt that had waited too long',
 };
 
-/** The scheduler simulation with its usual faults, on small workers that also run arrays of short commands. */
+/** The scheduler simulation with its usual faults, on small workers that also run bursts of short commands. */
 export function prefetchWorld(): World<SchedulerPlan> {
   const scheduler = schedulerWorld();
   return {

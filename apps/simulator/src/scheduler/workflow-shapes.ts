@@ -35,17 +35,6 @@ export function randomWorkflow(random: SeededRandom, size: number): JobSpec {
   return { ...PLAIN, queue: 'narrow', task: { kind: 'workflow', steps: random.shuffle(steps) } };
 }
 
-/** Creates an array whose tasks are short enough to be prefetched. */
-export function shortArray(random: SeededRandom, size: number): JobSpec {
-  const args = commandLine(random.integer(2, 20), 0, false);
-  return {
-    ...PLAIN,
-    queue: 'default',
-    task: { kind: 'exec', command: 'simulated', args, env: {}, cwd: '', stdin: '', user: '' },
-    array: { size, maxRunning: 0, maxFailed: 0 },
-  };
-}
-
 /** Creates a workflow that spends seconds in one loop and then cleans up, so that a cancellation finds the loop half done. */
 export function longLoop(random: SeededRandom): JobSpec {
   const files = Array.from({ length: 30 }, (_, index) => `f${index}`);
@@ -103,7 +92,7 @@ function randomJob(random: SeededRandom, failureRate: number, result = randomRes
   };
 }
 
-const PLAIN = {
+export const PLAIN = {
   ...({ labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' } as const),
   lostAfterMs: 3_000,
   startToCloseTimeoutMs: 0,
