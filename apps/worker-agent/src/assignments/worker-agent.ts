@@ -19,7 +19,7 @@ import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
 import { ReportBatcher } from './report-batcher.js';
-import { scriptOrder } from '../scripts/script-order.js';
+import { scriptCommand } from '../scripts/script-command.js';
 import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
@@ -438,7 +438,7 @@ export class WorkerAgent {
   #order(held: HeldAttempt, spec: AssignedSpec): void {
     const { task } = spec;
     const given = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
-    const order = task.kind === 'exec' && task.script !== undefined ? scriptOrder(given, task.script) : given;
+    const order = task.kind === 'exec' && task.script !== undefined ? scriptCommand(given, task.script) : given;
     if ('exitCode' in order) {
       const times = { startedAtMs: null, finishedAtMs: this.modules.clock.wallMs() };
       return this.#ended(held, { ...endingWithoutGuard('failed', order.message, times), exitCode: order.exitCode });

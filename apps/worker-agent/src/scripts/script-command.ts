@@ -15,21 +15,22 @@ const LAUNCHER = '/bin/sh';
 const SCRIPT_FILE = '"${SYNOD_RESULT%/*}/script"';
 
 /**
- * Turns the order for a script into an order for an ordinary command, which a guard of version 0.2 can run too. The
- * command is a shell that saves the script to a file and then execs the interpreter. Because the script is a file,
- * standard input is free for the job's `stdin`. Because the interpreter reads the file, `noexec` mounts don't matter.
+ * Turns the request to start a script into a request to start an ordinary command, which a guard of version 0.2 can run
+ * too. The command is a shell that saves the script to a file and then execs the interpreter. Because the script is a
+ * file, standard input is free for the job's `stdin`. Because the interpreter reads the file, `noexec` mounts don't
+ * matter.
  */
-export function scriptOrder(order: StartOrder, script: string): StartOrder | ScriptRefusal {
+export function scriptCommand(request: StartOrder, script: string): StartOrder | ScriptRefusal {
   const text = normalizeScript(script);
-  const interpreter = checkedInterpreter(interpreterOf(text), order);
+  const interpreter = checkedInterpreter(interpreterOf(text), request);
   if ('exitCode' in interpreter) return interpreter;
   const beforeFile = [interpreter.program, ...interpreter.args];
   return {
-    ...order,
+    ...request,
     command: LAUNCHER,
-    args: ['-c', launcherScript(beforeFile.length, order.args.length), 'synod', text, ...beforeFile, ...order.args],
+    args: ['-c', launcherScript(beforeFile.length, request.args.length), 'synod', text, ...beforeFile, ...request.args],
     // The interpreter has been checked here. The guard still needs a list, to refuse `LD_*` variables.
-    ...(order.allowCommands === undefined ? {} : { allowCommands: [LAUNCHER] }),
+    ...(request.allowCommands === undefined ? {} : { allowCommands: [LAUNCHER] }),
   };
 }
 
@@ -40,8 +41,8 @@ function launcherScript(wordsBefore: number, wordsAfter: number): string {
   return `printf %s "$1" > ${SCRIPT_FILE} || exit ${NOT_EXECUTABLE}\nexec ${words.join(' ')}`;
 }
 
-function checkedInterpreter(interpreter: Interpreter, order: StartOrder): Interpreter | ScriptRefusal {
-  if (order.allowCommands !== undefined) return allowedInterpreter(interpreter, order, order.allowCommands);
+function checkedInterpreter(interpreter: Interpreter, request: StartOrder): Interpreter | ScriptRefusal {
+  if (request.allowCommands !== undefined) return allowedInterpreter(interpreter, request, request.allowCommands);
   // Other names are looked up when the script starts, with the job's complete environment.
   const isMissing = isAbsolute(interpreter.program) && findExecutable(interpreter.program) === undefined;
   return isMissing ? notFound(interpreter) : interpreter;

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { order as plainOrder } from '../guard/bench.spec-support.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { cleanUp, temporaryFolder } from '../platform/process.spec-support.js';
-import { scriptOrder } from './script-order.js';
+import { scriptCommand } from './script-command.js';
 
 afterAll(cleanUp);
 
-/** Runs a script's order as any guard would: as an ordinary command that has `$SYNOD_RESULT`. */
+/** Runs a script's start request as any guard would: as an ordinary command that has `$SYNOD_RESULT`. */
 function run(script: string, rest: Partial<StartOrder> = {}, input = '') {
-  const order = scriptOrder({ ...plainOrder, command: '', ...rest }, script);
-  if ('exitCode' in order) return order;
-  const env = { ...process.env, ...order.env, SYNOD_RESULT: join(temporaryFolder(), 'result') };
-  const { status, stdout } = spawnSync(order.command, order.args, { env, input, encoding: 'utf8' });
+  const request = scriptCommand({ ...plainOrder, command: '', ...rest }, script);
+  if ('exitCode' in request) return request;
+  const env = { ...process.env, ...request.env, SYNOD_RESULT: join(temporaryFolder(), 'result') };
+  const { status, stdout } = spawnSync(request.command, request.args, { env, input, encoding: 'utf8' });
   return { exitCode: status, stdout };
 }
 
