@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { COMMAND_VERSION, isCommandType, readAll, readOne, unstampedEnvelope, writeOne } from '@synod/jobs';
+import { COMMAND_VERSION, isCommandType, readOne, unstampedEnvelope, writeOne } from '@synod/jobs';
 import type { CommandEnvelope } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { LOG_ENTRY_MAX_BYTES } from './limits.js';
@@ -10,14 +10,8 @@ import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-c
 // everything else. The JSON holds arrays of field values without field names (see `record-declarations/` in
 // `@synod/jobs`). JSON is used because Node parses it quickly and people can read it. The timestamp is kept outside the
 // JSON so that the leader can set it without decoding the command.
-//
-// A bundle holds several commands of one type under one timestamp. It has its own format version, and its JSON is the
-// number of commands followed by their fields, column by column.
 
 const FORMAT_VERSION = 2;
-const BUNDLE_FORMAT_VERSION = 3;
-/** The most commands in a bundle. The limit keeps a corrupt count from exhausting memory. */
-const MAX_BUNDLED_COMMANDS = 65_536;
 /**
  * The format version as a one-byte string. It is a string so that it can be concatenated with the rest of the command,
  * and the whole encoded by a single `Buffer.from` call.
@@ -42,24 +36,7 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
 }
 
 /**
- * Encodes one or more commands of the same type and version as one item of a log entry. All get the timestamp of the
- * first. Several commands form a bundle, which needs feature level `BUNDLES_LEVEL`, and which the caller must keep
- * small enough for a log entry. A single command is encoded by {@link encodeCommand}.
- */
-export function encodeCommands(envelopes: readonly CommandEnvelope[]): Uint8Array {
-  const [first] = envelopes;
-  assert(first !== undefined && envelopes.length <= MAX_BUNDLED_COMMANDS, 'a bundle has a valid number of commands');
-  if (envelopes.length === 1) return encodeCommand(first);
-  const isUniform = envelopes.every(({ body, version }) => body.type === first.body.type && version === first.version);
-  assert(isUniform, 'the commands of a bundle have one type and version');
-  const json = JSON.stringify([envelopes.length, unstampedEnvelope.write(envelopes)]);
-  const bytes = Buffer.from(String.fromCharCode(BUNDLE_FORMAT_VERSION) + stampText(first.stampMs) + json, 'utf8');
-  assert(bytes.length <= LOG_ENTRY_MAX_BYTES, 'a bundle fits in a log entry', () => String(bytes.length));
-  return bytes;
-}
-
-/**
- * Returns a copy of an encoded command or bundle with a new timestamp. The original is not modified, as it may already be in a
+ * Returns a copy of an encoded command with a new timestamp. The original is not modified, as it may already be in a
  * log.
  */
 export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
@@ -89,22 +66,6 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   stopIfUnknown(columns);
   try {
     return Object.assign(readOne(unstampedEnvelope, columns), { stampMs });
-  } catch (cause) {
-    throw damagedCommand('envelope', cause);
-  }
-}
-
-/** Decodes one item of a log entry, which is a command or a bundle of commands. Throws like {@link decodeCommand}. */
-export function decodeCommands(bytes: Uint8Array): readonly CommandEnvelope[] {
-  if (bytes[0] !== BUNDLE_FORMAT_VERSION) return [decodeCommand(bytes)];
-  const bundle = parseJsonFrom(bytes, HEAD_BYTES, damagedCommand);
-  const stampMs = readStamp(bytes);
-  const [count, columns] = Array.isArray(bundle) ? (bundle as unknown[]) : [];
-  const isCount = typeof count === 'number' && Number.isInteger(count) && count >= 1 && count <= MAX_BUNDLED_COMMANDS;
-  if (!isCount || !Array.isArray(columns)) throw damagedCommand('bundle');
-  stopIfUnknown(columns);
-  try {
-    return readAll(unstampedEnvelope, columns, count).map((envelope) => Object.assign(envelope, { stampMs }));
   } catch (cause) {
     throw damagedCommand('envelope', cause);
   }

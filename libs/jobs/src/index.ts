@@ -50,7 +50,6 @@ export {
   MAX_FEATURE_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
-  BUNDLES_LEVEL,
   STAGING_LEVEL,
   neededFeatureLevel,
 } from './state-machine/feature-levels.js';

@@ -243,9 +243,8 @@ export class TestGroup {
     this.ids = Array.from({ length: count }, (_none, index) => `c${String(index + 1)}`);
   }
 
-  static async start(count = 3, featureLevel = MAX_FEATURE_LEVEL): Promise<TestGroup> {
+  static async start(count = 3): Promise<TestGroup> {
     const group = new TestGroup(count);
-    group.featureLevel = featureLevel;
     for (const id of group.ids) await group.startNode(id);
     await group.until('a leader', () => group.leader() !== undefined);
     return group;

@@ -103,9 +103,6 @@ export const STAGING_LEVEL = 9;
 /** The first feature level after version 0.2. It corrects how workflows and arrays are decided, and adds scripts. */
 export const WORKFLOW_CORRECTIONS_LEVEL = 10;
 
-/** The feature level from which several commands may be encoded together in the log, as a bundle. */
-export const BUNDLES_LEVEL = 10;
-
 function needsWorkflowsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
   return spec.onFailure !== undefined && needsWorkflowsLevel(spec.onFailure);

@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { succeed } from '@synod/consensus';
 import type { FormerGroup, MemberSet } from '@synod/consensus';
-import { decodeCommands } from '@synod/contracts';
+import { decodeCommand } from '@synod/contracts';
 import { callUnary, ClientPool } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
@@ -122,7 +122,7 @@ async function readFormerState(
   const { log, checkpoint, history } = durable;
   const { identity } = log;
   try {
-    const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommands);
+    const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommand);
     state.onApplied((applied) => history.retired(applied.slot, applied.retired));
     const restoring = restoreModules(modules.clock, modules.featureLevel);
     const written = (): Promise<void> => history.written();

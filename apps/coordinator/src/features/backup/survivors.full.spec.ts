@@ -5,7 +5,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Slot } from '@synod/consensus';
-import { decodeCommands, encodeCommand } from '@synod/contracts';
+import { decodeCommand, encodeCommand } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
 import { newMachine } from '../../kernel/replica/replication.js';
@@ -76,7 +76,7 @@ describe('recovery of a group of five with several survivors', () => {
     const modules = { ...time, logger: quiet, featureLevel: MAX_FEATURE_LEVEL, security: { insecure: true } as never };
     const { identityIfNew: _, ...options } = optionsOf(id);
     const durable = await recoverGroup({ ...options, survivors, acceptLoss }, modules);
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommands);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommand);
     const written = () => durable.history.written();
     const restoring = restoreModules(systemClock, MAX_FEATURE_LEVEL);
     await recoverState({

@@ -35,8 +35,8 @@ function sequenceOf(command: Uint8Array): number {
   return (JSON.parse(Buffer.from(command).toString()) as CommandEnvelope).origin.sequence;
 }
 
-function encode([envelope]: readonly CommandEnvelope[]): Uint8Array {
-  if (envelope?.body.type === 'cancelJob' && envelope.body.reason === 'too large') throw new Error('commandTooLarge');
+function encode(envelope: CommandEnvelope): Uint8Array {
+  if (envelope.body.type === 'cancelJob' && envelope.body.reason === 'too large') throw new Error('commandTooLarge');
   return Buffer.from(JSON.stringify(envelope));
 }
 
@@ -47,14 +47,7 @@ describe('command gateway', () => {
 
   const gatewayWith = (limits: Partial<GatewayLimits> = {}, isCatchingUp = () => false): CommandGateway => {
     const options = { groupId: 0, nodeId: 'c1', incarnation: 3, ...DEFAULT_GATEWAY_LIMITS, ...limits };
-    const gateway = new CommandGateway(options, {
-      clock,
-      timers: clock,
-      logger: quiet,
-      encode,
-      mayBundle: () => false,
-      isCatchingUp,
-    });
+    const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, isCatchingUp });
     gateways.push(gateway);
     return gateway;
   };

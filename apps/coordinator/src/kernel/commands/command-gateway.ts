@@ -3,14 +3,13 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandEnvelope, CommandReply } from '@synod/jobs';
 import { COMMAND_VERSION } from '@synod/jobs';
-import { bundledSizeOf, toBundles } from './bundles.js';
-import type { Bundle, Sendable } from './bundles.js';
 import type { CommandRoute } from './command-route.js';
 import type { GatewayOptions, ProposeOptions } from './gateway-options.js';
 import { TurnFlusher } from '../turn-flusher.js';
 
-interface Pending extends Sendable {
+interface Pending {
   readonly sequence: number;
+  readonly bytes: Uint8Array;
   /** How many jobs the command submits. */
   readonly jobs: number;
   readonly options: ProposeOptions;
@@ -34,10 +33,8 @@ export interface GatewayModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Encodes one command, or a bundle of several, for the log. Throws if the result can't be stored in a log entry. */
-  readonly encode: (envelopes: readonly CommandEnvelope[]) => Uint8Array;
-  /** Whether every member can decode a bundle of commands. Once true, it must stay true. */
-  readonly mayBundle: () => boolean;
+  /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
+  readonly encode: (envelope: CommandEnvelope) => Uint8Array;
   /**
    * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
    * it has reached the log. So a late command is not assumed to be lost, and is not resent.
@@ -104,23 +101,11 @@ export class CommandGateway {
     if (options.sheddable && this.isFull()) return Promise.reject(overloaded());
     return new Promise((resolve, reject) => {
       const sequence = this.nextSequence;
-      const { content, sizeBytes } = this.prepare(this.envelopeOf(body, options, sequence));
+      const bytes = this.encode(body, options, sequence);
       this.nextSequence += 1;
       const cancelTimeout = (): void => undefined;
       const jobs = 'specs' in body ? body.specs.length : 0;
-      this.add({
-        sequence,
-        content,
-        sizeBytes,
-        jobs,
-        options,
-        resolve,
-        reject,
-        cancelTimeout,
-        sentAtMs: 0,
-        batch: 0,
-        sends: 0,
-      });
+      this.add({ sequence, bytes, jobs, options, resolve, reject, cancelTimeout, sentAtMs: 0, batch: 0, sends: 0 });
     });
   }
 
@@ -188,22 +173,14 @@ export class CommandGateway {
     return this.lowest;
   }
 
-  /** Encodes a command at once, unless it may share a bundle with the commands that are sent together with it. */
-  private prepare(envelope: CommandEnvelope): Sendable {
-    const sizeBytes = this.modules.mayBundle() ? bundledSizeOf(envelope) : undefined;
-    if (sizeBytes !== undefined) return { content: envelope, sizeBytes };
-    const bytes = this.modules.encode([envelope]);
-    return { content: bytes, sizeBytes: bytes.length };
-  }
-
-  private envelopeOf(
+  private encode(
     body: Command,
     { principal = '', traceContext = '', caller }: ProposeOptions,
     sequence: number,
-  ): CommandEnvelope {
+  ): Uint8Array {
     const { groupId, nodeId, incarnation } = this.options;
     const origin = { nodeId, incarnation, sequence, acknowledgedBelow: this.lowestPending() };
-    return {
+    return this.modules.encode({
       groupId,
       version: COMMAND_VERSION,
       stampMs: 0,
@@ -212,7 +189,7 @@ export class CommandGateway {
       traceContext,
       origin,
       body,
-    };
+    });
   }
 
   private add(pending: Pending): void {
@@ -223,7 +200,7 @@ export class CommandGateway {
       });
     }
     this.pending.set(pending.sequence, pending);
-    this.pendingBytes += pending.sizeBytes;
+    this.pendingBytes += pending.bytes.length;
     this.scheduleFlush();
   }
 
@@ -245,7 +222,7 @@ export class CommandGateway {
   private forget(pending: Pending): void {
     this.pending.delete(pending.sequence);
     this.toResend.delete(pending);
-    this.pendingBytes -= pending.sizeBytes;
+    this.pendingBytes -= pending.bytes.length;
     if (pending.sequence < this.nextToSend) this.jobsInFlight -= pending.jobs;
     pending.cancelTimeout();
   }
@@ -257,7 +234,7 @@ export class CommandGateway {
   private flush(): void {
     const { route } = this;
     if (route === undefined || this.stopped || this.cancelBackoff !== undefined) return;
-    const toSend = toBundles(this.takeSendable(), this.modules.encode);
+    const toSend = this.takeSendable();
     for (let from = 0; from < toSend.length;) {
       let bytes = 0;
       let end = from;
@@ -287,8 +264,7 @@ export class CommandGateway {
     return sendable;
   }
 
-  private send(route: CommandRoute, bundles: readonly Bundle<Pending>[]): void {
-    const commands = bundles.flatMap((bundle) => bundle.commands);
+  private send(route: CommandRoute, commands: readonly Pending[]): void {
     const batch = ++this.batches;
     const now = this.modules.clock.monotonicMs();
     for (const pending of commands) {
@@ -296,7 +272,7 @@ export class CommandGateway {
       pending.batch = batch;
       pending.sends += 1;
     }
-    const bytes = bundles.map((bundle) => bundle.bytes);
+    const bytes = commands.map((pending) => pending.bytes);
     route.send(bytes, (outcome) => {
       if (outcome !== 'applied' && !this.stopped) this.refusedBatch(batch, commands, outcome);
     });

@@ -25,7 +25,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
 
   constructor(
     readonly machine: Machine,
-    private readonly decode: (command: Uint8Array) => readonly CommandEnvelope[],
+    private readonly decode: (command: Uint8Array) => CommandEnvelope,
   ) {
     this.view = machine;
   }
@@ -55,7 +55,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
 
   apply(slot: Slot, entry: Entry): void {
     assert(slot === this.machine.appliedSlot + 1, 'I5 each slot applied once, in order');
-    const envelopes = commandsOf(entry).flatMap((command) => this.decode(command));
+    const envelopes = commandsOf(entry).map((command) => this.decode(command));
     const applied =
       entry.kind === 'members' ? this.machine.applyMembers(slot, entry.set) : this.machine.apply(slot, envelopes);
     for (const listener of this.listeners) listener(applied, envelopes);
