@@ -20,7 +20,7 @@ interface Contender {
 const SCENARIO = 'peers, commands';
 const COMMAND = '/bin/true';
 const PARALLELISM = 4;
-const MAX_WARM_UP_COMMANDS = 200;
+const MAX_WARM_UP_COMMANDS = 1_000;
 const RATE = 'rate';
 const CPU = 'CPU';
 

@@ -33,7 +33,8 @@ interface Contender {
   readonly serverPids: readonly number[];
 }
 
-const WARM_UP_PLAIN_SECONDS = 1;
+/** Long enough for V8 to optimize the code that plain submissions use, as it has in any server that has run for a while. */
+const WARM_UP_PLAIN_SECONDS = 5;
 const RATE = 'rate';
 const CPU = 'CPU';
 const ACKNOWLEDGED = 'lone job, acknowledged';
