@@ -373,6 +373,19 @@ describe('an agent that prefetches', () => {
     expect(bench.ordered).toEqual(['j1.1', 'j2.1']);
   });
 
+  test('keeps to its capacity when a waiting script fails because the host lacks its interpreter', () => {
+    const bench = new Bench(1);
+    bench.agent.heard(bench.nowMs);
+    assign(bench, [1], false);
+    const script = '#!/no/such/interpreter';
+    const task = { kind: 'exec', command: '', args: [], env: {}, cwd: '', stdin: '', user: '', script } as const;
+    bench.agent.assigned([{ ref: ref('j2', 2), spec: spec({ task }), prefetched: true }]);
+    assign(bench, [3, 4], true);
+    bench.agent.guardEnded('j1.1', ENDED);
+    expect(bench.spooled.get('j2.1')?.report?.end?.outcome).toBe('failed');
+    expect(bench.ordered).toEqual(['j1.1', 'j3.1']);
+  });
+
   test('gives back all prefetched attempts when one has waited too long, and never starts them', () => {
     const bench = busy();
     bench.timers.advance(MAX_PREFETCH_WAIT_MS - 1);

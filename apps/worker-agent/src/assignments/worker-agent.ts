@@ -414,7 +414,9 @@ export class WorkerAgent {
       if (free <= 0) return;
       if (it.spec === undefined || !this.#mayStart(it, nowMs)) continue;
       this.#order(it, it.spec);
-      if (it.phase === 'ordered') free -= 1;
+      // An attempt that was refused has ended, and its end has already filled the free capacity.
+      if (it.phase === 'ended') return;
+      free -= 1;
     }
   }
 
