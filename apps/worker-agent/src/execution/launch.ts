@@ -1,5 +1,15 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chownSync, closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  closeSync,
+  fchownSync,
+  mkdirSync,
+  openSync,
+  rmSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -259,7 +269,11 @@ async function resultFiles(
 /** Creates the attempt's directories and returns the path of its default working directory. */
 function createDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
   // Creating the parent first saves the failed `mkdir` with which `recursive` would find out that it is missing.
-  for (const directory of [files.root, files.work]) mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const isNew = mkdirSync(files.root, { recursive: true, mode: 0o700 }) !== undefined;
+  // A cluster that was restored from a backup may run an attempt number again. The watchdog would spare the new
+  // attempt if it found the old one's end.
+  if (!isNew) rmSync(files.endedFile, { force: true });
+  mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
     return createUserWorkDirectory(files, user, order.workDirectory);

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StartOrder, StopOrder } from '../guard/guard-protocol.js';
 import { hostClock } from '../platform/platform.js';
@@ -14,6 +14,7 @@ import {
   withEnoughTime,
 } from '../platform/process.spec-support.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from '../guard/guard.spec-support.js';
+import { attemptDirectory, dataDirectory } from '../storage/data-directory.js';
 
 let file: string;
 let guard: RunningGuard;
@@ -217,4 +218,13 @@ test('a command can find its attempt’s directory', async () => {
   const [work, directory] = outputOf(guard.data, order, 'stdout').split('\n');
   expect(work).toBe(`${directory}work`);
   expect(readFileSync(`${directory}started.json`, 'utf8')).toContain(order.key);
+});
+
+test('an attempt that runs again after a restore has no ended.json, which would hide it from the watchdog', async () => {
+  const order = shellOrder('restored', '[ ! -e "${SYNOD_ATTEMPT_DIR}ended.json" ]');
+  const { root, endedFile } = attemptDirectory(dataDirectory(guard.data), order.key);
+  mkdirSync(root);
+  writeFileSync(endedFile, '{}');
+  agent.start(order);
+  expect(await agent.ended(order.key)).toMatchObject({ outcome: 'succeeded' });
 });
