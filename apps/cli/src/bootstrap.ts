@@ -24,6 +24,7 @@ import { addStatsCommands } from './commands/stats.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addTokenCommand } from './commands/token.js';
+import { addValidateCommand } from './commands/validate.js';
 import { addWorkerCommand } from './commands/worker.js';
 import { addWorkflowCommand } from './commands/workflow.js';
 import { isUnreachable, unreachableLine } from './connection/advice.js';
@@ -65,6 +66,7 @@ export function buildCommands(
   addRunCommand(root, session);
   addSubmitCommand(root, session);
   addPlanCommand(root, session);
+  addValidateCommand(root, session);
   addJobsCommand(root, session);
   addJobCommand(root, session);
   addBulkCommand(root, session);

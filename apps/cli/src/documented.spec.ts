@@ -30,6 +30,7 @@ const NOT_RUN = [
   /\.\.\./,
   / \| /,
   / -f - /,
+  /^validate -/,
   /\bCOMMAND\b/,
   /^import$/,
 ];

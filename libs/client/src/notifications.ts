@@ -44,7 +44,7 @@ export class Notifications {
 
   /** Creates or replaces a notification. Setting the same definition again changes nothing. */
   async set(name: string, spec: NotificationSpec, options: CallOptions = {}): Promise<NotificationChange> {
-    const request = checked('SetNotificationRequest', { name, spec });
+    const request = setNotificationRequest(name, spec);
     return this.calls.withoutRetry(
       ({ notifications }, once) => callUnary(notifications, 'setNotification', request, once),
       options,
@@ -91,4 +91,9 @@ export class Notifications {
     );
     return redriven;
   }
+}
+
+/** Builds the request that sets a notification. @throws SynodClientError `invalidArgument` */
+export function setNotificationRequest(name: string, spec: NotificationSpec) {
+  return checked('SetNotificationRequest', { name, spec });
 }

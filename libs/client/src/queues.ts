@@ -41,7 +41,7 @@ export class QueuesClient {
     settings: QueueSettings,
     { ifRevision, ...options }: CallOptions & { readonly ifRevision?: number } = {},
   ): Promise<number> {
-    const request = writeSetQueueRequest({ queue, settings: checked('QueueSettings', settings), ifRevision });
+    const request = setQueueRequest(queue, settings, ifRevision);
     const { revision } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'setQueue', request, once),
       options,
@@ -86,4 +86,9 @@ function queueFromWire(wire: WireQueue | null): Queue {
   if (!wire) throw clientError('internal', 'the coordinator answered without a queue: is it of a newer version?');
   const { settings = {}, ...queue } = readQueue(wire);
   return { ...queue, settings };
+}
+
+/** Builds the request that sets a queue. @throws SynodClientError `invalidArgument` */
+export function setQueueRequest(queue: string, settings: QueueSettings, ifRevision?: number) {
+  return writeSetQueueRequest({ queue, settings: checked('QueueSettings', settings), ifRevision });
 }

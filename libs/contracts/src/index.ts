@@ -84,6 +84,8 @@ export {
 } from './schedules.js';
 export type { BackfillQuery, CalendarQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
+export { scheduleTimingFromWire } from './schedule-timing.js';
+export { isMaskViolation } from './secrets.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 export type { SpecDefaults } from './job-spec.js';

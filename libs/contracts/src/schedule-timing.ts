@@ -2,7 +2,7 @@ import { ENUM_NAMES } from '@synod/wire';
 import type { WireScheduleSpec, WireTiming } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import { enumValue } from './reader.js';
-import type { Violations } from './violations.js';
+import { Violations } from './violations.js';
 
 /** Says when a schedule fires: by a cron expression, or at a fixed interval. The values are as the client sent them. */
 export type TimingFields =
@@ -83,6 +83,18 @@ export function readWhen(given: Given, path: string, violations: Violations): Ti
     ? { cron: { expression: cron, timeZone: timeZone ?? '', dst }, interval: null }
     : { cron: null, interval: { everyMs: everyMs ?? '0', offsetMs: offsetMs ?? '0' } };
   return { timing: readTiming(nested, path, names, violations), names };
+}
+
+/**
+ * Reads only the timing of a schedule, so that it can be checked even if other fields are invalid. Returns undefined if
+ * the schedule has no timing. Throws `invalidRequest`.
+ */
+export function scheduleTimingFromWire(spec: Given): TimingQuery | undefined {
+  if (!hasTiming(spec)) return undefined;
+  const violations = new Violations();
+  const when = readWhen(spec, 'spec', violations);
+  violations.throwIfAny();
+  return when;
 }
 
 function readTiming(wire: WireTiming | null, path: string, names: TimingNames, violations: Violations): TimingFields {

@@ -1,6 +1,7 @@
 import { SECRET_MASK, SECRET_MASK_BASE64 } from '@synod/jobs';
 import type { Base64 } from '@synod/jobs';
 import { SECRETS_MAX } from '@synod/wire';
+import type { FieldViolation } from '@synod/wire';
 import type { Rule } from './reader.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
@@ -13,6 +14,11 @@ type Texts = Readonly<Record<string, string>>;
 const FILE_NAME = /^\w[\w.-]{0,254}$/;
 const NO_FILE_NAME = 'must name a file in the --secrets directory of agents: letters, digits, "_", "." or "-"';
 const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
+
+/** Whether a violation is about a value that is the placeholder of a secret. */
+export function isMaskViolation({ description }: FieldViolation): boolean {
+  return description === IS_MASK;
+}
 
 /**
  * Builds a validation rule for a map from environment variable or header names to the names of secret files. The rule

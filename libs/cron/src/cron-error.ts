@@ -20,3 +20,17 @@ export function cronInvalid(field: string, value: string, allowed: string): Cron
     `${where} is "${value}": allowed is ${allowed}.`,
   );
 }
+
+/** Returns the field of a timing that an error is about. */
+export function timingFieldOf(facts: CronErrorFacts): 'expression' | 'timeZone' | 'everyMs' | 'offsetMs' {
+  switch (facts.code) {
+    case 'timeZoneUnknown':
+      return 'timeZone';
+    case 'intervalInvalid':
+      return facts.field === 'every' ? 'everyMs' : 'offsetMs';
+    case 'cronInvalid':
+    case 'cronNeverDue':
+    case 'timingUnreadable':
+      return 'expression';
+  }
+}

@@ -1,4 +1,4 @@
-export { CronError } from './cron-error.js';
+export { CronError, timingFieldOf } from './cron-error.js';
 export type { CronErrorFacts } from './cron-error.js';
 export { formatTiming, KeptTimes, nominalTimes, parseTiming, previewTimes } from './nominal-times.js';
 export { isDate, readPeriod, readTime, TimeError } from './time-text.js';

@@ -3,12 +3,13 @@ import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
-import { readJobFiles } from '../job-file/read-job-files.js';
+import { placesOf } from '../job-file/request-places.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
-import { placed, placesOf } from './submit-files.js';
+import { readValidJobFiles } from '../validation/valid-job-files.js';
+import { placed } from './submit-files.js';
 import { filesOf, specOf } from './submit.js';
 import type { SubmitFlags } from './submit.js';
 
@@ -55,7 +56,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
 }
 
 async function planFiles(session: CliSession, names: readonly string[]): Promise<readonly PlannedJob[]> {
-  const files = await readJobFiles(session, names);
+  const files = await readValidJobFiles(session, names);
   for (const { queues, schedules } of files) {
     for (const { queue } of queues) session.note(`queue ${queue} would be set; this plan goes by what it is now`);
     for (const { scheduleId } of schedules) session.note(`schedule ${scheduleId} would be set`);

@@ -3,12 +3,12 @@ import { UsageError } from '@synod/config';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
 import { sourceText } from '../io/text-file.js';
 import type { JobFile } from '../job-file/job-file.js';
-import { readJobFiles } from '../job-file/read-job-files.js';
-import { placeInStep } from '../job-file/steps.js';
+import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { keyOptions } from '../job-options/job-options.js';
 import { toJson } from '../output/json.js';
 import type { CliSession } from '../session/session.js';
 import { plainName, violationsText } from '../text/field-names.js';
+import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
@@ -24,11 +24,11 @@ const WAITS_AT_ONCE = 32;
 const MOST_QUOTED = 3;
 
 /**
- * Submits job files. First creates or updates the queues, schedules and notifications that they define, and then
- * submits all their jobs atomically. The file name `-` means standard input.
+ * Submits job files, if all of them are valid. First sets the queues, schedules and notifications that they define, and
+ * then submits all their jobs atomically. The file name `-` means standard input.
  */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
-  const files = await readJobFiles(session, names);
+  const files = await readValidJobFiles(session, names, flags);
   const key = keyOf(files, names, flags);
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   const jobs = files.flatMap((file) => file.jobs);
@@ -39,19 +39,6 @@ export async function submitFiles(session: CliSession, names: readonly string[],
       : await placed(session.client.submitMany(jobs, { ...key, file: sourceText(...names) }), placeOf);
   await session.show({ jobIds }, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
   if (flags.wait === true) session.exitStatus = await waitForAll(session, jobIds);
-}
-
-/**
- * Returns a function that maps a field of the submit request, such as `specs[2].queue`, to its location in the job
- * files.
- */
-export function placesOf(files: readonly JobFile[]): (field: string) => string {
-  const jobs = files.flatMap((file) => file.jobs);
-  const places = files.flatMap((file) => file.places);
-  return (field) => {
-    const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
-    return String(placeInStep(jobs[Number(index)], rest) ?? places[Number(index)]?.field(plainName(rest)) ?? field);
-  };
 }
 
 /** Picks the submission's idempotency key. `--idempotency-key` takes precedence over a key in the job file. */
@@ -99,7 +86,7 @@ async function setUp(
         .catch((error: unknown) => session.note(`notification ${notificationName}: ${describeFailure(error).line}`));
   }
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
-    const placeOf = (field: string) => String(placeInStep(spec.job, field) ?? place.field(plainName(field)));
+    const placeOf = (field: string) => placeInSchedule({ place, spec }, field);
     const options = { paused: paused === true, file: sourceText(name) };
     const { change } = await placed(schedules.set(scheduleId, spec, options), placeOf);
     if (paused === true) await schedules.pause(scheduleId, { reason: pauseReason ?? reason });

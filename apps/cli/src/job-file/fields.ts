@@ -1,5 +1,6 @@
 import type { PlacementOptions } from '@synod/client';
 import { checkedValue, Literal, nearestName, option, suggestionText, type OptionDefinition } from '@synod/config';
+import { CronError } from '@synod/cron';
 import { messageShape, TIMEOUT_MAX_MS, type FieldShape } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { InvalidValue } from '../flags/flags.js';
@@ -108,6 +109,8 @@ export function parsed<Value>(value: unknown, place: FilePlace, parse: (text: st
     return parse(isNumber(value) ? String(value.value) : scalar(value, place));
   } catch (error) {
     if (error instanceof InvalidValue) throw malformed(place, `must be ${error.message}, not ${shown(value)}`);
+    if (error instanceof CronError)
+      throw malformed(place, `needs a valid timeZone. ${error.message.replace(/\.$/, '')}`);
     throw error;
   }
 }

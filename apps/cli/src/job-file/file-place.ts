@@ -45,6 +45,11 @@ export class FilePlace {
 
   /** Formats the location. The line number is looked up only here, because most locations are never printed. */
   toString(): string {
-    return [`${this.file}:${this.document.lineAt(this.path)}`, ...this.names].join(': ');
+    return [this.position(), ...this.names].join(': ');
+  }
+
+  /** Formats only the file and the line: `jobs.yaml:7`. */
+  position(): string {
+    return `${this.file}:${this.document.lineAt(this.path)}`;
   }
 }

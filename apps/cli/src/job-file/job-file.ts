@@ -23,6 +23,7 @@ import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
+import { Recovery } from './recovery.js';
 import { parseRetries } from './retries.js';
 import { parseSchedules } from './schedules.js';
 import type { ScheduleOfFile } from './schedules.js';
@@ -88,14 +89,16 @@ const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 /**
  * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
  * `schedules`, `notifications`, `jobs` and an `idempotencyKey` for the whole file. The output of `schedule show` is
- * accepted too. Files that are submitted together share `notices`. @throws CliError `fileMalformed`
+ * accepted too. Files that are submitted together share `notices`. `recovery` decides whether parsing goes on after
+ * a malformed entry. @throws CliError `fileMalformed`
  */
-export function parseJobFile(text: string, name: string, notices = new Notices()): JobFile {
+export function parseJobFile(text: string, name: string, notices = new Notices(), recovery = new Recovery()): JobFile {
   const queues: QueueOfFile[] = [];
   const schedules: ScheduleOfFile[] = [];
   const notifications: NotificationOfFile[] = [];
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
+  let malformedJobs = 0;
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
   refuseTooMany(jobsInJson(text), name);
   for (const document of readYaml(text, name, ['binary'])) {
@@ -119,29 +122,37 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
         throw malformed(place.at(KEY_FIELDS[0], ''), 'has a second idempotencyKey: one is for all of its jobs');
       key = keyOf(value, place);
     }
-    if (isWhole && value['queues'] !== undefined) queues.push(...parseQueues(value['queues'], place.at('queues')));
+    if (isWhole && value['queues'] !== undefined)
+      queues.push(...recovery.section(value['queues'], place.at('queues'), parseQueues));
     if (isWhole && value['notifications'] !== undefined)
-      notifications.push(...parseNotifications(value['notifications'], place.at('notifications')));
+      notifications.push(...recovery.section(value['notifications'], place.at('notifications'), parseNotifications));
     if (isWhole && value['schedules'] !== undefined)
-      schedules.push(...parseSchedules(value['schedules'], place.at('schedules'), parseJob));
+      schedules.push(
+        ...recovery.section(value['schedules'], place.at('schedules'), (entries, at) =>
+          parseSchedules(entries, at, parseJob),
+        ),
+      );
     if (areSteps) {
-      const workflow = { ...environment, ...parseWorkflow(listed, place, parseJob) };
-      jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow });
-      places.push(place);
+      recovery.entry(() => {
+        const workflow = { ...environment, ...parseWorkflow(listed, place, parseJob) };
+        jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow });
+        places.push(place);
+      });
       continue;
     }
     refuseTooMany(jobs.length + listed.length, name);
     for (const { fields: job, place: at } of listed) {
       if (isShownSchedule(job)) {
-        schedules.push(parseShownSchedule(job, at));
+        recovery.entry(() => schedules.push(parseShownSchedule(job, at)));
         continue;
       }
-      const placeOfJob = at.called(`job ${jobs.length + 1}`);
-      jobs.push(inEnvironment(parseJob(job, placeOfJob), environment));
-      places.push(placeOfJob);
+      const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
+      const isParsed = recovery.entry(() => jobs.push(inEnvironment(parseJob(job, placeOfJob), environment)));
+      if (isParsed) places.push(placeOfJob);
+      else malformedJobs += 1;
     }
   }
-  if (jobs.length + queues.length + schedules.length + notifications.length === 0)
+  if (jobs.length + queues.length + schedules.length + notifications.length === 0 && !recovery.hasSkipped)
     throw malformed(name, 'holds no job, no schedule and no queue');
   return {
     queues,

@@ -1,5 +1,5 @@
-import { placesOf } from '../commands/submit-files.js';
 import { parseJobFile } from './job-file.js';
+import { placesOf } from './request-places.js';
 
 const read = (text: string) => parseJobFile(text, 'f.yaml');
 

@@ -1,7 +1,6 @@
 import { ContractError } from '@synod/contracts';
-import type { TimingFields, TimingNames, TimingQuery } from '@synod/contracts';
-import { CronError, nominalTimes, parseTiming } from '@synod/cron';
-import type { CronErrorFacts } from '@synod/cron';
+import type { TimingFields, TimingQuery } from '@synod/contracts';
+import { CronError, nominalTimes, parseTiming, timingFieldOf } from '@synod/cron';
 import type { NominalTimes } from '@synod/base';
 
 /**
@@ -13,7 +12,7 @@ export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
     return nominalTimes(timing);
   } catch (error) {
     if (!(error instanceof CronError)) throw error;
-    const violations = [{ field: names[fieldOf(error.facts)], description: error.message }];
+    const violations = [{ field: names[timingFieldOf(error.facts)], description: error.message }];
     throw new ContractError({ code: 'invalidRequest', violations }, error.message, { cause: error });
   }
 }
@@ -25,18 +24,5 @@ export function timingOfRecord(text: string): TimingFields | undefined {
   } catch (error) {
     if (error instanceof CronError) return undefined;
     throw error;
-  }
-}
-
-function fieldOf(facts: CronErrorFacts): keyof TimingNames {
-  switch (facts.code) {
-    case 'timeZoneUnknown':
-      return 'timeZone';
-    case 'intervalInvalid':
-      return facts.field === 'every' ? 'everyMs' : 'offsetMs';
-    case 'cronInvalid':
-    case 'cronNeverDue':
-    case 'timingUnreadable':
-      return 'expression';
   }
 }

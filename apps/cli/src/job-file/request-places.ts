@@ -1,0 +1,24 @@
+import { plainName } from '../text/field-names.js';
+import type { JobFile } from './job-file.js';
+import type { ScheduleOfFile } from './schedules.js';
+import { placeInStep } from './steps.js';
+
+/**
+ * Returns a function that maps a field of the submit request, such as `specs[2].queue`, to its location in the job
+ * files.
+ */
+export function placesOf(files: readonly Pick<JobFile, 'jobs' | 'places'>[]): (field: string) => string {
+  const jobs = files.flatMap((file) => file.jobs);
+  const places = files.flatMap((file) => file.places);
+  return (field) => {
+    const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
+    return String(placeInStep(jobs[Number(index)], rest) ?? places[Number(index)]?.field(plainName(rest)) ?? field);
+  };
+}
+
+/** Maps a field of the request that sets a schedule to its location in the job file. */
+export function placeInSchedule({ place, spec }: Pick<ScheduleOfFile, 'place' | 'spec'>, field: string): string {
+  // The request nests `timeZone` and `dst` in `cron`, but a job file has them next to it.
+  const key = plainName(field).replace(/^cron\./, '');
+  return String(placeInStep(spec.job, field) ?? place.field(key));
+}

@@ -1,0 +1,62 @@
+import { readdirSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { CliError, EXIT } from '../errors/failure.js';
+import { FILE_NAME } from '../job-file/job-file.js';
+
+/**
+ * Replaces each folder in `paths` with the job files in it and in its subfolders, sorted by name. Hidden entries and
+ * `node_modules` are skipped. A file that is reached twice is listed once. Any other path is kept, even if it doesn't
+ * exist, so that reading it reports the error. @throws CliError `fileUnreadable`
+ */
+export function findJobFiles(paths: readonly string[]): string[] {
+  const byRealPath = new Map<string, string>();
+  for (const path of paths) {
+    const files = path !== '-' && isFolder(path) ? filesIn(path, new Set()) : [path];
+    if (files.length === 0)
+      throw new CliError('fileUnreadable', `${path} has no .yaml, .yml or .json file`, EXIT.usage);
+    for (const file of files) {
+      const realPath = realPathOf(file);
+      if (!byRealPath.has(realPath)) byRealPath.set(realPath, file);
+    }
+  }
+  return [...byRealPath.values()];
+}
+
+/** `visited` holds the real paths of the folders that were listed, because symbolic links may form a cycle. */
+function filesIn(folder: string, visited: Set<string>): string[] {
+  const realPath = realPathOf(folder);
+  if (visited.has(realPath)) return [];
+  visited.add(realPath);
+  return namesIn(folder)
+    .filter((name) => !name.startsWith('.') && name !== 'node_modules')
+    .flatMap((name) => {
+      const path = join(folder, name);
+      if (isFolder(path)) return filesIn(path, visited);
+      return FILE_NAME.test(name) ? [path] : [];
+    });
+}
+
+function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new CliError('fileUnreadable', `${folder} can't be read (${code})`, EXIT.usage);
+  }
+}
+
+function isFolder(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
+}

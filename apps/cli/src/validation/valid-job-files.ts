@@ -1,0 +1,29 @@
+import { CliError, EXIT } from '../errors/failure.js';
+import { refuseFolder } from '../job-file/folder.js';
+import type { JobFile } from '../job-file/job-file.js';
+import type { CliSession } from '../session/session.js';
+import type { SubmissionFlags } from './check-job-files.js';
+
+/**
+ * Reads job files that are submitted together, and prints their warnings on stderr. A name that is defined twice is
+ * only a warning, because a later file may override an earlier one. @throws CliError `fileMalformed`
+ */
+export async function readValidJobFiles(
+  session: CliSession,
+  paths: readonly string[],
+  flags: SubmissionFlags = {},
+): Promise<readonly JobFile[]> {
+  for (const path of paths) if (path !== '-') refuseFolder(path);
+  // The validation code is loaded on demand, so that other commands start without it.
+  const { checkJobFiles } = await import('./check-job-files.js');
+  const { files, problems, duplicates, notices } = await checkJobFiles(session.io, paths, flags);
+  const [first, second] = problems;
+  if (second !== undefined) {
+    for (const { message } of problems) session.note(message);
+    throw new CliError('fileMalformed', `found ${problems.length} problems; nothing was changed`, EXIT.usage);
+  }
+  if (first !== undefined) throw new CliError('fileMalformed', first.message, EXIT.usage);
+  for (const notice of notices) session.note(notice);
+  for (const { message } of duplicates) session.note(`${message}; the later definition replaces the earlier one`);
+  return files;
+}
