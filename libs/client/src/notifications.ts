@@ -93,7 +93,10 @@ export class Notifications {
   }
 }
 
-/** Builds the request that sets a notification. @throws SynodClientError `invalidArgument` */
+/**
+ * Builds the request that sets a notification. @throws SynodClientError `invalidArgument`
+ * @internal
+ */
 export function setNotificationRequest(name: string, spec: NotificationSpec) {
   return checked('SetNotificationRequest', { name, spec });
 }

@@ -88,7 +88,10 @@ function queueFromWire(wire: WireQueue | null): Queue {
   return { ...queue, settings };
 }
 
-/** Builds the request that sets a queue. @throws SynodClientError `invalidArgument` */
+/**
+ * Builds the request that sets a queue. @throws SynodClientError `invalidArgument`
+ * @internal
+ */
 export function setQueueRequest(queue: string, settings: QueueSettings, ifRevision?: number) {
   return writeSetQueueRequest({ queue, settings: checked('QueueSettings', settings), ifRevision });
 }

@@ -87,10 +87,11 @@ export function readWhen(given: Given, path: string, violations: Violations): Ti
 
 /**
  * Reads only the timing of a schedule, so that it can be checked even if other fields are invalid. Returns undefined if
- * the schedule has no timing. Throws `invalidRequest`.
+ * the schedule has no cron expression and no interval. Throws `invalidRequest`.
  */
 export function scheduleTimingFromWire(spec: Given): TimingQuery | undefined {
-  if (!hasTiming(spec)) return undefined;
+  const { timing, cron, everyMs } = spec;
+  if (cron === undefined && everyMs === undefined && !timing?.cron && !timing?.interval) return undefined;
   const violations = new Violations();
   const when = readWhen(spec, 'spec', violations);
   violations.throwIfAny();
