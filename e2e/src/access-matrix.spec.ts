@@ -16,6 +16,7 @@ const READER = [
   previewSchedule getQueue listQueues showPlacement simulatePlacement
   planJobs countJobs getStats getJobLines getCalendar listNotifications`),
 ];
+const RUNNER = [...READER, 'triggerSchedule'];
 const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
@@ -121,6 +122,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it.each([
     ['reader', READER],
+    ['runner', RUNNER],
     ['worker', WORKER],
     ['submitter', SUBMITTER],
     ['operator', OPERATOR],

@@ -121,13 +121,15 @@ export type {
   ScheduleDefinition,
   ScheduleSpec,
   ScheduleTiming,
+  OnRequest,
+  TriggerResult,
 } from './schedule-types.js';
 export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
 export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';
 export type { JobProgress, ProgressOptions } from './progress.js';
 export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
-export type { RevisionOptions, Schedules, SetScheduleOptions } from './schedules.js';
+export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';
 export { readJsonResult } from './json-result.js';

@@ -28,18 +28,26 @@ export type ScheduleTiming =
       readonly offsetMs?: number;
     };
 
+/** Takes the place of the timing in a schedule that runs only when it is triggered. */
+export interface OnRequest {
+  readonly onRequest: true;
+}
+
 /**
  * A schedule's definition in the form that job files use: fields such as `cron` and `everyMs` are at the top level, not
- * nested under `timing`.
+ * nested under `timing`. A schedule with neither of the two runs only on request.
  */
-export type ScheduleDefinition = ScheduleTiming & Omit<ScheduleSpec, 'timing'>;
+export type ScheduleDefinition = (ScheduleTiming & Omit<ScheduleSpec, 'timing'>) | Omit<ScheduleSpec, 'timing'>;
 
 /** A schedule's definition as the cluster returns it. It can be passed back to `schedules.set` unchanged. */
 export interface ScheduleSpec {
-  readonly timing: ScheduleTiming;
+  readonly timing: ScheduleTiming | OnRequest;
   /** The job that is submitted each time the schedule fires. */
   readonly job: JobSpec;
-  /** What happens when the schedule fires while one of its earlier jobs is unfinished. Defaults to `skip`. */
+  /**
+   * What happens when the schedule fires while one of its earlier jobs is unfinished. Defaults to `skip`, or to
+   * `allowAll` if the schedule runs only on request.
+   */
   readonly overlap?: OverlapPolicy;
   /**
    * What happens to scheduled times that were missed by more than 10 seconds, as in an outage. Defaults to `latest`.
@@ -106,6 +114,16 @@ export interface CalendarRow {
   /** The next scheduled times, at most 200. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];
   readonly moreComing: boolean;
+}
+
+/** The outcome of a trigger. */
+export interface TriggerResult {
+  readonly outcome: FiringOutcome;
+  readonly reason: string;
+  /** Undefined if the run was skipped. */
+  readonly jobId: string | undefined;
+  /** True if an earlier call with the same idempotency key submitted the job. */
+  readonly replayed: boolean;
 }
 
 /** The period of a backfill. Give `from` or `fromMs`, and `through` or `toMs`. */

@@ -10,7 +10,7 @@ import { checked } from './convert/checks.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
-import type { CalendarQuery, FiringOutcome, OverlapPolicy } from './generated/api-types.js';
+import type { CalendarQuery, OverlapPolicy } from './generated/api-types.js';
 import type {
   BackfillResult,
   BackfillSpan,
@@ -19,7 +19,9 @@ import type {
   ScheduleDefinition,
   ScheduleSpec,
   ScheduleTiming,
+  TriggerResult,
 } from './schedule-types.js';
+import { submitUnderKey } from './own-keys.js';
 
 export interface SetScheduleOptions extends CallOptions {
   /**
@@ -33,12 +35,19 @@ export interface SetScheduleOptions extends CallOptions {
   readonly file?: string;
 }
 
+export interface TriggerOptions extends CallOptions {
+  /** Overrides the schedule's overlap policy for this run. A token with the role `runner` may not do that. */
+  readonly overlap?: OverlapPolicy;
+  /** For 24 hours after a call has submitted a job, calls with the same schedule and key return that job. */
+  readonly idempotencyKey?: string;
+}
+
 export interface RevisionOptions extends CallOptions {
   readonly ifRevision?: number;
 }
 
 /**
- * Manages schedules, which submit jobs at recurring times. Available as `client.schedules`. All errors are instances of
+ * Manages schedules, which submit jobs at recurring times or on request. Available as `client.schedules`. All errors are instances of
  * {@link SynodClientError}.
  */
 export class Schedules {
@@ -121,17 +130,24 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule now, even if it is paused. The call is never retried automatically. If it rejects with
-   * `unavailable` or `deadlineExceeded`, check the schedule's history (`Schedule.ledger`) to see whether it fired.
+   * Fires a schedule now, even if it is paused. The call is retried automatically only if it has an idempotency key.
+   * If a call without a key rejects with `unavailable` or `deadlineExceeded`, check the schedule's history
+   * (`Schedule.ledger`) to see whether it fired.
    */
   async trigger(
     scheduleId: string,
-    { overlap, ...options }: CallOptions & { readonly overlap?: OverlapPolicy } = {},
-  ): Promise<{ readonly outcome: FiringOutcome; readonly reason: string; readonly jobId: string | undefined }> {
-    const request = writeTriggerScheduleRequest(checked('TriggerScheduleRequest', { scheduleId, overlap }));
-    const response = await this.once(scheduleId, options, (schedules, once) =>
-      callUnary(schedules, 'triggerSchedule', request, once),
+    { overlap, idempotencyKey, ...options }: TriggerOptions = {},
+  ): Promise<TriggerResult> {
+    const request = writeTriggerScheduleRequest(
+      checked('TriggerScheduleRequest', { scheduleId, overlap, idempotencyKey }),
     );
+    const response = idempotencyKey
+      ? await submitUnderKey(this.calls, idempotencyKey, options, ({ schedules }, once) =>
+          callUnary(schedules, 'triggerSchedule', request, once),
+        )
+      : await this.once(scheduleId, options, (schedules, once) =>
+          callUnary(schedules, 'triggerSchedule', request, once),
+        );
     return readTriggerScheduleResponse(response);
   }
 

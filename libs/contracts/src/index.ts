@@ -83,6 +83,7 @@ export {
   triggerScheduleFromWire,
 } from './schedules.js';
 export type { BackfillQuery, CalendarQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
+export { isOnRequest } from './schedule-timing.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
 export { scheduleTimingFromWire } from './schedule-timing.js';
 export { isMaskViolation } from './secrets.js';

@@ -41,6 +41,35 @@ export function hasTiming({ timing, cron, everyMs, ...given }: Given): boolean {
   return timing !== null || cron !== undefined || everyMs !== undefined || detailOf(given) !== undefined;
 }
 
+/** Whether a schedule is to run only on request: it either says so, or has no cron expression and no interval. */
+export function isOnRequest({ timing, cron, everyMs }: Given): boolean {
+  if (cron !== undefined || everyMs !== undefined) return false;
+  return timing === null || (timing.onRequest === true && !timing.cron && !timing.interval);
+}
+
+/** Reports each setting that has no meaning in a schedule that runs only on request. */
+export function refuseTimedSettings(wire: WireScheduleSpec, violations: Violations): void {
+  const isSet = {
+    time_zone: wire.timeZone !== undefined,
+    dst: (wire.dst ?? UNSPECIFIED) !== UNSPECIFIED,
+    offset_ms: wire.offsetMs !== undefined,
+    // Responses contain the default policy, and must be accepted when they are sent back.
+    catch_up: !['CATCH_UP_POLICY_UNSPECIFIED', 'CATCH_UP_POLICY_LATEST', undefined].includes(wire.catchUp),
+    jitter_ms: Number(wire.jitterMs) > 0,
+    start_at_ms: wire.startAtMs !== undefined,
+    end_at_ms: wire.endAtMs !== undefined,
+    late_ms: wire.lateMs !== undefined,
+  };
+  for (const [field, given] of Object.entries(isSet)) {
+    if (!given) continue;
+    violations.add(
+      'spec',
+      field,
+      'needs a timing, but this schedule runs only on request: remove it, or give cron or every',
+    );
+  }
+}
+
 /**
  * Returns the name of the first of `time_zone`, `offset_ms` and `dst` that is set, or undefined if none is. These
  * fields only make sense together with `cron` or `every_ms`.
@@ -100,6 +129,9 @@ export function scheduleTimingFromWire(spec: Given): TimingQuery | undefined {
 
 function readTiming(wire: WireTiming | null, path: string, names: TimingNames, violations: Violations): TimingFields {
   if (wire?.cron && wire.interval) violations.add('', path, 'has both cron and interval: give one');
+  if (wire?.onRequest && (wire.cron || wire.interval)) {
+    violations.add('', path, 'has on_request together with cron or interval: give one');
+  }
   if (wire?.cron) {
     const dst = readDst(wire.cron.dst, violations, '', names.dst);
     const expression = violations.text('', names.expression, wire.cron.expression, {

@@ -9,7 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
-import { withoutSecrets } from '@synod/jobs';
+import { ON_REQUEST_TIMING, withoutSecrets } from '@synod/jobs';
 import { ENUM_NAMES, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
 import type {
   GivenTiming,
@@ -29,9 +29,9 @@ import { jobSpecToWire, readJobSpec } from './job-spec.js';
 import { PAGE_DEFAULT_JOBS, PAGE_MAX_JOBS } from '@synod/wire';
 import { readSource } from './job-source.js';
 import { enumValue } from './reader.js';
-import { readWhen, hasTiming } from './schedule-timing.js';
+import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
-import { REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
+import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
@@ -50,9 +50,10 @@ const PREVIEW_MAX = 1_000;
  * `when`, serialize it, and pass the text to `command`.
  */
 export interface SetScheduleQuery {
-  readonly when: TimingQuery;
-  /** Builds the command that sets the schedule. `timingText` is the serialized cron expression or interval. */
-  command(timingText: string): SetSchedule;
+  /** Undefined if the schedule runs only on request. */
+  readonly when: TimingQuery | undefined;
+  /** Builds the command that sets the schedule. `timingText` is the serialized form of `when`. */
+  command(timingText: string | undefined): SetSchedule;
 }
 
 export function setScheduleFromWire(request: WireSetScheduleRequest): SetScheduleQuery {
@@ -68,7 +69,7 @@ export function setScheduleFromWire(request: WireSetScheduleRequest): SetSchedul
   const { when, rest } = spec as NonNullable<typeof spec>;
   return {
     when,
-    command: (timingText) => ({
+    command: (timingText = ON_REQUEST_TIMING) => ({
       type: 'setSchedule',
       scheduleId,
       spec: { timing: timingText, ...rest },
@@ -82,8 +83,9 @@ export function setScheduleFromWire(request: WireSetScheduleRequest): SetSchedul
 function readSpec(
   wire: WireScheduleSpec,
   violations: Violations,
-): { readonly when: TimingQuery; readonly rest: Omit<ScheduleSpec, 'timing'> } {
-  const when = readWhen(wire, 'spec', violations);
+): { readonly when: TimingQuery | undefined; readonly rest: Omit<ScheduleSpec, 'timing'> } {
+  const when = isOnRequest(wire) ? undefined : readWhen(wire, 'spec', violations);
+  if (when === undefined) refuseTimedSettings(wire, violations);
   if (wire.job === null) violations.add('spec', 'job', 'is missing: say what to run');
   const job = readJobSpec(
     wire.job ?? ({} as WireJobSpec),
@@ -96,7 +98,7 @@ function readSpec(
   const catchUp = readCatchUp(wire.catchUp, violations, 'spec', 'catch_up');
   const rest = {
     job,
-    overlap: readOverlap(wire.overlap, violations, 'spec', 'overlap') ?? 'skip',
+    overlap: readOverlap(wire.overlap, violations, 'spec', 'overlap') ?? (when === undefined ? 'allowAll' : 'skip'),
     catchUp,
     catchUpWindowMs: readWindow(wire, catchUp, violations),
     jitterMs: readUpTo(violations, 'jitter_ms', wire.jitterMs, JITTER_MAX_MS),
@@ -162,8 +164,14 @@ export function triggerScheduleFromWire(request: WireTriggerScheduleRequest): Tr
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
   const overlap = readOverlap(request.overlap, violations, '', 'overlap');
+  const idempotencyKey = violations.text('', 'idempotency_key', request.idempotencyKey, IDEMPOTENCY_KEY_RULE);
   violations.throwIfAny();
-  return { type: 'triggerSchedule', scheduleId, ...(overlap === undefined ? {} : { overlap }) };
+  return {
+    type: 'triggerSchedule',
+    scheduleId,
+    ...(overlap === undefined ? {} : { overlap }),
+    ...(idempotencyKey === '' ? {} : { idempotencyKey }),
+  };
 }
 
 const MAX_TIME_CHARACTERS = 64;
@@ -289,7 +297,8 @@ export function scheduleToWire(
 }
 
 export function scheduleSpecToWire(spec: ScheduleSpec, timing: TimingFields | undefined): WireScheduleSpecInput {
-  const given = { ...spec, timing: timing && givenTiming(timing), job: undefined };
+  const when = spec.timing === ON_REQUEST_TIMING ? { onRequest: true } : timing && givenTiming(timing);
+  const given = { ...spec, timing: when, job: undefined };
   return { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(spec.job)) };
 }
 

@@ -111,6 +111,7 @@ export {
   MAX_KEPT_DECISIONS,
   MAX_WAITING_FIRINGS,
   ON_TIME_MS,
+  ON_REQUEST_TIMING,
 } from './features/schedules/schedule.js';
 export type {
   CatchUpPolicy,

@@ -1,13 +1,11 @@
-import { SynodClientError, type Job } from '@synod/client';
-import { formatDuration, option, type UsageCommand } from '@synod/config';
-import { TIMEOUT_MAX_MS } from '@synod/wire';
-import { CliError, describeFailure, EXIT } from '../errors/failure.js';
+import type { UsageCommand } from '@synod/config';
+import { describeFailure, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { failedChildText, jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
 import { failedChildOf } from '../waiting/failed-child.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
-import { jobEnd } from '../waiting/waiting.js';
+import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
@@ -16,8 +14,6 @@ import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
 import { latestProgress } from './job-progress.js';
 import { stepWarning } from './step-warning.js';
-
-const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
 export function addJobCommand(root: UsageCommand, session: CliSession): void {
   const job = root.command('job').summary('inspect, cancel, retry, change or wait for a job');
@@ -95,23 +91,13 @@ function addWait(job: UsageCommand, session: CliSession): void {
         'command. Exits with 124 if --timeout expires first.',
     )
     .argument('<id>', 'id of the job')
-    .option('--timeout <duration>', 'maximum time to wait, such as 30s', checked('--timeout', timeout));
+    .option('--timeout <duration>', 'maximum time to wait, such as 30s', checked('--timeout', waitTimeout));
   withExamples(command, [
     ['synod job wait ID --timeout 10m', 'wait up to ten minutes; the exit status gives the result'],
   ]);
   command.action(async (jobId: string, flags: { readonly timeout?: number }) => {
-    const found = await waited(session, jobId, flags.timeout);
+    const found = await waitForJob(session, jobId, flags.timeout);
     await session.show(found, () => `${found.state}\n`);
     session.exitStatus = await reportOutcomeAndTail(session, found);
   });
-}
-
-async function waited(session: CliSession, jobId: string, timeoutMs: number | undefined): Promise<Job> {
-  try {
-    return await jobEnd(session, jobId, session.client.wait(jobId, timeoutMs === undefined ? {} : { timeoutMs }));
-  } catch (error) {
-    if (!(error instanceof SynodClientError) || error.code !== 'waitTimedOut') throw error;
-    const message = `job ${jobId} has not ended within ${formatDuration(timeoutMs ?? 0)}; it goes on`;
-    throw new CliError('waitedTooLong', message, EXIT.timedOut);
-  }
 }

@@ -6,7 +6,7 @@ import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
-import { doubtfulBounds, noTiming, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
+import { doubtfulBounds, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
@@ -15,7 +15,8 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
     .command('create')
     .summary('create a schedule, or replace the one with this id')
     .description(
-      'Creates a schedule. If the id exists, the schedule is replaced by what the flags specify, and the settings ' +
+      'Creates a schedule. Without --cron or --every, it runs only when it is triggered. ' +
+        'If the id exists, the schedule is replaced by what the flags specify, and the settings ' +
         'that it loses are listed. It keeps its on-failure job, and stays paused if it was paused. To change ' +
         'individual settings, use synod schedule edit.',
     )
@@ -32,11 +33,11 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       'synod schedule create poll --every 30s --overlap bufferOne -- ./poll.sh',
       'run every 30 seconds, one job at a time',
     ],
+    ['synod schedule create deploy -- ./deploy.sh', 'store a job that runs only on request'],
   ]);
   command.action(
     async (id: string, words: string[], flags: DefinitionFlags & RevisionFlags & { readonly paused?: boolean }) => {
-      const timing = timingOf(flags);
-      if (timing === undefined) throw noTiming();
+      const timing = timingOf(flags) ?? { onRequest: true as const };
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
       for (const line of doubtfulBounds(timing, flags)) session.note(line);
@@ -56,6 +57,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
         spec,
         '; to change single things: synod schedule edit',
       );
+      if ('onRequest' in timing) session.note(`${id} runs only on request: synod schedule trigger ${id}`);
       if (before?.paused === true) session.note(`${id} is still paused: synod schedule resume ${id}`);
       else if (before !== undefined && paused) session.note(`${id} was there, and goes on: synod schedule pause ${id}`);
     },

@@ -151,7 +151,7 @@ describe('edit', () => {
     [['--http', 'http://h/', '--', 'true'], 'exclude each other'],
     [['--http', 'http://h/', '--env', 'A=1'], 'env goes with a command'],
     [['--unset', 'timout'], 'there is no flag --timout; did you mean --timeout?'],
-    [['--unset', 'cron'], 'say when'],
+    [['--unset', 'cron', '--time-zone', 'UTC'], '--time-zone belongs to --cron'],
     [['--retries', '0', '--backoff', 'linear'], 'give --retries, too'],
   ])('%j is refused, and says why', async (flags, why) => {
     await expect(run('edit', 'x', ...flags)).resolves.toBe(2);

@@ -47,6 +47,11 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             file: before.file,
           });
           for (const line of doubtfulBounds(spec.timing, given)) session.note(line);
+          const isOnRequest = 'onRequest' in spec.timing;
+          if (isOnRequest !== 'onRequest' in before.spec.timing && given.overlap === undefined && spec.overlap) {
+            const when = isOnRequest ? 'only on request' : 'at its own times';
+            session.note(`${id} now runs ${when}, and keeps --overlap ${spec.overlap}`);
+          }
           return await reportScheduleChange(session, id, set, left, spec);
         } catch (error) {
           // `aborted` means that someone else changed the schedule meanwhile. Read it again and reapply the edits.

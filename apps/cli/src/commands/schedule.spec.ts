@@ -54,7 +54,7 @@ describe('schedule', () => {
   });
 
   it.each([
-    [['--', 'true'], 'say when'],
+    [['--offset', '5m', '--', 'true'], '--offset belongs to --every'],
     [['--cron', '@daily', '--every', '1m', '--', 'true'], 'exclude each other'],
     [['--every', '1m', '--dst', 'skip', '--', 'true'], 'belongs to --cron'],
     [['--cron', '@daily', '--offset', '1m', '--', 'true'], 'belongs to --every'],
@@ -192,7 +192,13 @@ describe('a file with schedules', () => {
 
   it.each([
     ['schedules: { x: { cron: "@daily" } }', 'x has no job'],
-    ['schedules: { x: { job: { exec: a } } }', 'x needs one of the keys cron and every'],
+    ['schedules: { x: { corn: "@daily", job: { exec: a } } }', 'has the key corn'],
+    ['schedules: { x: { cron: null, job: { exec: a } } }', 'x: cron'],
+    ['schedules: { x: { timing: { corn: "@daily" }, job: { exec: a } } }', 'has the key corn'],
+    ['schedules: { x: { timing: { cron: { expresion: "@daily" } }, job: { exec: a } } }', 'has the key expresion'],
+    ['schedules: { x: { timing: {}, job: { exec: a } } }', 'needs one of the keys cron, every and onRequest'],
+    ['schedules: { x: { timeZone: UTC, job: { exec: a } } }', 'timeZone, which goes with cron'],
+    ['schedules: { x: { offset: 5m, job: { exec: a } } }', 'offset, which goes with every'],
     [
       'schedules: { x: { cron: "@daily", every: 1m, job: { exec: a } } }',
       'x has cron and every, which exclude each other',

@@ -1,11 +1,10 @@
-import type { FiringDecision, OverlapPolicy, Schedule } from '@synod/client';
+import type { FiringDecision, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
 import { taskText } from '../output/job-text.js';
 import { lastText, ledgerColumns, scheduleText, timingText } from '../output/schedule-text.js';
 import { localTime, shortLocalTime } from '../output/times.js';
-import { addOverlapFlag } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
@@ -15,6 +14,7 @@ import { addCreate } from './schedule-create.js';
 import { addEdit } from './schedule-edit.js';
 import { addScheduleLogs } from './schedule-logs.js';
 import { addPreview } from './schedule-preview.js';
+import { addTrigger } from './schedule-trigger.js';
 
 const revision = option.integer({ summary: '', min: 0, max: Number.MAX_SAFE_INTEGER, unit: 'count' });
 
@@ -28,7 +28,8 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
     .command('schedule')
     .summary('manage recurring jobs')
     .description(
-      'A schedule submits a job repeatedly, by a cron expression in a time zone or at a fixed interval. Each ' +
+      'A schedule submits a job repeatedly, by a cron expression in a time zone or at a fixed interval. ' +
+        'A schedule with neither runs only when it is triggered. Each ' +
         "scheduled time is handled exactly once, even if the leader changes, and the schedule's ledger records the " +
         'outcome. To define schedules in a file, use synod submit FILE.yaml; to import a crontab, use synod import ' +
         'crontab. See docs/using/schedules.md',
@@ -132,24 +133,6 @@ function addPause(schedule: UsageCommand, session: CliSession): void {
   resume.action(async (id: string, flags: RevisionFlags) => {
     await session.client.schedules.resume(id, condition(flags));
     await session.show({ scheduleId: id, paused: false }, () => `${id} goes on\n`);
-  });
-}
-
-function addTrigger(schedule: UsageCommand, session: CliSession): void {
-  const command = schedule
-    .command('trigger')
-    .summary('fire a schedule now, even if it is paused')
-    .argument('<id>', 'id of the schedule');
-  addOverlapFlag(command, "default: the schedule's own policy");
-  withExamples(command, [
-    ['synod schedule trigger backup', 'fire now and print the job id'],
-    ['synod schedule trigger backup --overlap allowAll', 'fire even if the previous job is still running'],
-  ]);
-  command.action(async (id: string, { overlap }: { readonly overlap?: OverlapPolicy }) => {
-    const fired = await session.client.schedules.trigger(id, overlap === undefined ? {} : { overlap });
-    if (fired.jobId === undefined) session.exitStatus = 1;
-    const text = fired.jobId ?? `it did not fire (${fired.reason}); --overlap allowAll fires beside what runs`;
-    await session.show({ scheduleId: id, ...fired, jobId: fired.jobId ?? null }, () => `${text}\n`);
   });
 }
 

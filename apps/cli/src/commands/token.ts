@@ -32,7 +32,8 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
     .command('create')
     .summary('create an access token and print it once')
     .description(
-      'Creates an access token. A reader has read-only access. A submitter can also submit and change jobs and ' +
+      'Creates an access token. A reader has read-only access. A runner can also trigger schedules. ' +
+        'A submitter can also submit and change jobs and ' +
         'schedules. An operator can also configure queues, drain workers and read the audit log. An admin can also ' +
         'manage tokens, members and backups. A worker can only run handlers.',
     )

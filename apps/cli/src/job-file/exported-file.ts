@@ -1,13 +1,4 @@
-import type {
-  JobSpec,
-  Queue,
-  QueueSettings,
-  RateLimit,
-  Schedule,
-  ScheduleSpec,
-  ScheduleTiming,
-  StepSpec,
-} from '@synod/client';
+import type { JobSpec, Queue, QueueSettings, RateLimit, Schedule, ScheduleSpec, StepSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { messageShape, type FieldShape } from '@synod/wire';
 import { yamlText } from '../output/json.js';
@@ -63,7 +54,7 @@ function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
   const { timing, job, overlap, catchUp, ...rules } = spec;
   return {
     ...timingFields(timing),
-    ...(overlap === 'skip' ? {} : { overlap }),
+    ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),
     ...(catchUp === 'latest' ? {} : { catchUp }),
     ...fieldsOf('ScheduleSpec', rules),
     ...pauseField(schedule),
@@ -71,7 +62,8 @@ function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
   };
 }
 
-function timingFields(timing: ScheduleTiming): Fields {
+function timingFields(timing: ScheduleSpec['timing']): Fields {
+  if ('onRequest' in timing) return {};
   if ('cron' in timing) {
     const { cron, timeZone, dst } = timing;
     return { cron, timeZone, ...(dst === 'cron' ? {} : { dst }) };

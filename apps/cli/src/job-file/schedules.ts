@@ -75,11 +75,22 @@ export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReade
   needsOne(fields, ['job', 'jobs'], at);
   const twice = timing === undefined ? undefined : WHEN.find((key) => rules[key] !== undefined);
   if (twice !== undefined) throw malformed(at.at(twice, ''), `has timing, and ${twice} beside it: give one of them`);
-  const spec = rulesOf({ ...rules, ...besideJob(timing ?? {}, at) }, at);
+  const spec = rulesOf({ ...rules, ...(timing === undefined ? {} : timingKeys(timing, at)) }, at);
   return {
     ...spec,
     job: inOwnEnvironment(job === undefined ? parseJob({ jobs }, at) : parseJob(job, at.at('job')), fields, at),
-  } as ScheduleDefinition;
+  };
+}
+
+/** Reads a `timing` key strictly, so that a mistake in it never gives a schedule that runs only on request. */
+function timingKeys(timing: unknown, at: FilePlace): Fields {
+  const place = at.at('timing');
+  const { onRequest, ...keys } = besideJob(timing, at);
+  refuseUnknown(keys, WHEN, place);
+  const isOnRequest = onRequest !== undefined && flag(onRequest, place.at('onRequest'));
+  const kinds = { cron: keys['cron'], every: keys['every'] ?? keys['everyMs'], onRequest: isOnRequest || undefined };
+  needsOne(kinds, Object.keys(kinds), place);
+  return keys;
 }
 
 /**
@@ -105,11 +116,14 @@ function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'>
     endAtMs: bound,
   });
   const { cron, everyMs: every, offsetMs: offset, dst, catchUpWindowMs } = rules;
-  needsOne({ cron, every }, ['cron', 'every'], at);
-  const stray = Object.entries(cron === undefined ? { timeZone, dst } : { offset }).find(
-    ([, value]) => value !== undefined,
-  );
-  if (stray !== undefined)
-    throw malformed(at, `has the key ${stray[0]}, which goes with ${cron === undefined ? 'cron' : 'every'}`);
+  if (cron !== undefined || every !== undefined) needsOne({ cron, every }, ['cron', 'every'], at);
+  if (cron === undefined) refuseStray({ timeZone, dst }, 'cron', at);
+  if (every === undefined) refuseStray({ offset }, 'every', at);
   return { ...(catchUpWindowMs === undefined ? {} : { catchUp: 'window' }), ...rules };
+}
+
+/** Refuses keys that only make sense together with `owner`, which the schedule doesn't have. */
+function refuseStray(fields: Fields, owner: string, at: FilePlace): void {
+  const stray = Object.keys(fields).find((key) => fields[key] !== undefined);
+  if (stray !== undefined) throw malformed(at, `has the key ${stray}, which goes with ${owner}`);
 }

@@ -1,4 +1,4 @@
-import type { FiringDecision, JobSpec, Schedule, ScheduleTiming } from '@synod/client';
+import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
 import { counted } from '../text/counted.js';
 import { sourceLines, taskText } from './job-text.js';
@@ -6,7 +6,8 @@ import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
 /** Formats a schedule's cron expression or interval in one line. */
-export function timingText(timing: ScheduleTiming): string {
+export function timingText(timing: ScheduleSpec['timing']): string {
+  if ('onRequest' in timing) return 'on request';
   if (!('cron' in timing)) {
     const { everyMs, offsetMs = 0 } = timing;
     return `every ${exactly(everyMs)}${offsetMs === 0 ? '' : `, ${exactly(offsetMs)} after`}`;
@@ -72,6 +73,7 @@ function reasonOf({ pauseReason }: Schedule): string {
 }
 
 function catchUpText({ spec }: Schedule): string {
+  if ('onRequest' in spec.timing) return '-';
   const { catchUp = 'latest', catchUpWindowMs } = spec;
   return catchUpWindowMs === undefined ? catchUp : `${catchUp} of ${exactly(catchUpWindowMs)}`;
 }

@@ -13,9 +13,20 @@ type Fields = Readonly<Record<string, unknown>>;
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
 /**
  * The schedule fields that say when the schedule is due and what it runs. The CLI warns about settings that an update
- * of a schedule removed. It never warns about these fields, because every update replaces them.
+ * of a schedule removed. It doesn't warn about these fields, because every update replaces them. The exception is a
+ * timing that is replaced by none.
  */
-const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'script', 'args', 'url', 'method', 'handler']);
+const ALWAYS_REPLACED = new Set([
+  'cron',
+  'everyMs',
+  'onRequest',
+  'command',
+  'script',
+  'args',
+  'url',
+  'method',
+  'handler',
+]);
 /**
  * Maps a schedule field to the flags that set it. `--unset FLAG` uses this to find the field to remove. A field is
  * listed only if it has several flags, or if its flag has a different name.
@@ -80,10 +91,12 @@ function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fiel
  * entries are listed without their values, which may be secrets.
  */
 export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
+  const lostTiming = 'onRequest' in after.timing;
+  const isReplaced = (path: string, key: string) => ALWAYS_REPLACED.has(key) && !(lostTiming && path === 'timing.');
   const lost = (had: Fields, given: unknown, has: unknown, path: string, isMap = false): string[] =>
     Object.entries(had).flatMap(([key, value]) => {
       const [givenValue, now] = [given, has].map((it) => (isMapping(it) ? it[key] : undefined));
-      if (isDeepStrictEqual(value, now) || (ALWAYS_REPLACED.has(key) && !isMapping(value))) return [];
+      if (isDeepStrictEqual(value, now) || (isReplaced(path, key) && !isMapping(value))) return [];
       const isMessage = MESSAGES.has(key) && key !== 'retry';
       if (isMapping(value) && (isMessage || isMapping(givenValue)))
         return lost(value, givenValue, now, `${path}${key}.`, !MESSAGES.has(key));

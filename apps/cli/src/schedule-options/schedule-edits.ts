@@ -1,4 +1,4 @@
-import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
+import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { execFields } from '../job-options/exec-options.js';
 import { httpFields, methodFor, type HttpFlags } from '../job-options/http-options.js';
@@ -7,7 +7,7 @@ import { handlerSecrets, secretFiles } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
 import { plainName } from '../text/field-names.js';
 import { isMapping, SECRET_NAMES } from './removed-settings.js';
-import { noTiming, rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
+import { rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
 
 /** Flags that define a schedule. */
 export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags {
@@ -53,8 +53,7 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
  * @throws UsageError if a flag conflicts with a setting that isn't being edited
  */
 export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
-  const timing = timingOf(timingFlags(before.timing, edits.flags));
-  if (timing === undefined) throw noTiming();
+  const timing = timingOf(timingFlags(before.timing, edits.flags)) ?? { onRequest: true as const };
   const rules = rulesOf(edits.flags);
   const { catchUpWindowMs: _, ...others } = before;
   const kept = (rules.catchUp ?? 'window') === 'window' ? before : others;
@@ -65,11 +64,13 @@ export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
  * Combines the schedule's existing cron expression or interval (`before`) with the flags that edit it. Switching from
  * cron to an interval, or back, discards the settings of the old kind, such as the cron time zone.
  */
-function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offset }: TimingFlags): TimingFlags {
+function timingFlags(before: ScheduleSpec['timing'], { cron, every, timeZone, dst, offset }: TimingFlags): TimingFlags {
   const given = Object.fromEntries(
     Object.entries({ cron, every, timeZone, dst, offset }).filter(([, value]) => value !== undefined),
   );
   if ('cron' in before) return every === undefined ? { ...before, ...given } : given;
+  // The schedule has no interval either if it runs on request, or if `--unset` has removed its timing.
+  if (!('everyMs' in before)) return given;
   return cron === undefined ? { every: before.everyMs, offset: before.offsetMs ?? 0, ...given } : given;
 }
 

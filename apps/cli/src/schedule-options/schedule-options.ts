@@ -1,4 +1,4 @@
-import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleTiming } from '@synod/client';
+import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { CronError } from '@synod/cron';
 import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES } from '@synod/wire';
@@ -68,7 +68,10 @@ export function addTimingFlags(command: Command): void {
 
 export function addRulesFlags(command: Command): void {
   command.addOption(
-    new Option('--overlap <policy>', 'what to do if an earlier job is still running (default skip)')
+    new Option(
+      '--overlap <policy>',
+      'what to do if an earlier job is still running (default skip; allowAll without --cron or --every)',
+    )
       .choices(Object.keys(ENUM_NAMES.OverlapPolicy))
       .helpGroup(GROUP),
   );
@@ -109,7 +112,7 @@ export function addOverlapFlag(command: Command, defaultText: string): void {
 }
 
 /** Returns a schedule's time zone. Intervals are counted in UTC. */
-export function zoneOf(timing: ScheduleTiming): string {
+export function zoneOf(timing: ScheduleSpec['timing']): string {
   return 'cron' in timing ? (timing.timeZone ?? 'UTC') : 'UTC';
 }
 
@@ -131,6 +134,7 @@ export function timingOf({
   }
   if (timeZone !== undefined) throw conflict('--time-zone', 'belongs to --cron');
   if (dst !== undefined) throw conflict('--dst', 'belongs to --cron');
+  if (everyMs === undefined && offsetMs !== undefined) throw conflict('--offset', 'belongs to --every');
   return everyMs === undefined ? undefined : { everyMs, ...(offsetMs === undefined ? {} : { offsetMs }) };
 }
 
@@ -152,7 +156,7 @@ export function rulesOf(flags: RulesFlags) {
  * this machine's time zone, but the user may have meant the schedule's time zone. A value gets a warning only if the
  * two zones give different times.
  */
-export function doubtfulBounds(timing: ScheduleTiming, { from, until }: RulesFlags): readonly string[] {
+export function doubtfulBounds(timing: ScheduleSpec['timing'], { from, until }: RulesFlags): readonly string[] {
   if (!('cron' in timing)) return [];
   const timeZone = zoneOf(timing);
   return [from, until].flatMap((bound) => {
@@ -182,7 +186,7 @@ function conflict(flag: string, what: string): UsageError {
   return new UsageError({ code: 'invalidCombination', option: flag }, `${flag} ${what}`);
 }
 
-/** Creates the error for a schedule that has neither `--cron` nor `--every`. */
+/** Creates the error for a preview that has neither `--cron` nor `--every`. */
 export function noTiming(): UsageError {
   return new UsageError(
     { code: 'missingValue', option: '--cron' },

@@ -22,6 +22,7 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   const { scheduleId, paused, revision } = schedule;
   const at = path`/v1/schedules/${scheduleId}`;
   const can = (verb: string) => may(`${verb}Schedule`, schedule.spec?.job?.queue);
+  const isTimed = !schedule.spec?.timing?.onRequest;
   const trigger = async () => {
     const { jobId, reason } = await change<Triggered>('POST', `${at}:trigger`, {});
     if (jobId === '') throw new Error(`It was skipped: ${reasonOf(reason)}.`);
@@ -34,7 +35,7 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   };
   const triggerDialog = (
     <Dialog title={`Run ${scheduleId} now`} confirm="Run it" run={trigger}>
-      <p>It runs once more, beside its usual times.</p>
+      <p>{isTimed ? 'It runs once more, beside its usual times.' : 'It runs once.'}</p>
     </Dialog>
   );
   const pauseDialog = (
@@ -59,8 +60,10 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
         </DialogButton>
       )}
       {paused && can('resume') && <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>}
-      {!paused && can('pause') && <DialogButton dialog={pauseDialog}>Pause</DialogButton>}
-      {can('backfill') && <DialogButton dialog={<Backfill scheduleId={scheduleId} />}>Backfill</DialogButton>}
+      {isTimed && !paused && can('pause') && <DialogButton dialog={pauseDialog}>Pause</DialogButton>}
+      {isTimed && can('backfill') && (
+        <DialogButton dialog={<Backfill scheduleId={scheduleId} />}>Backfill</DialogButton>
+      )}
       {can('set') && <DialogButton dialog={<ScheduleEditor schedule={schedule} />}>Edit</DialogButton>}
       <JobFileButton name={scheduleId} write={() => scheduleFile(schedule)} />
       {can('delete') && (

@@ -8,11 +8,12 @@ import { Dialog } from '../components/dialog.js';
 import { Choice, Field, Select, useFields, useDebounced, type Bound } from '../components/fields.js';
 import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
-import { formOf, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
+import { formOf, overlapOfForm, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
 import { CATCH_UPS, DST_RULES, OVERLAPS } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 
 const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };
+const TIMINGS = { cron: 'By the clock', interval: 'At intervals', request: 'On request' };
 
 /**
  * A dialog that edits a schedule, or creates one if `schedule` is absent. Saving fails if someone else changed the
@@ -31,6 +32,7 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
     return `${form.name} is saved.`;
   };
   const taskLabel = KINDS[form.kind];
+  const isTimed = form.by !== 'request';
   return (
     <Dialog title={schedule ? `Edit ${schedule.scheduleId}` : 'New schedule'} confirm="Save" run={save}>
       {schedule?.file && (
@@ -45,14 +47,17 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
       {taskLabel && (
         <Field label={taskLabel} type={form.kind === 'exec' ? 'lines' : 'text'} required {...bind('task')} />
       )}
-      <When form={form} bind={bind} />
+      <Choice label="When" options={TIMINGS} {...bind('by')} />
+      {isTimed && <When form={form} bind={bind} />}
       <div class="fields">
         <Field label="Queue" placeholder="default" {...bind('queue')} />
         <Field label="Timeout" placeholder="none" hint="Such as 30m." {...bind('timeout')} />
-        <Field label="Late after" placeholder="never" hint="Without a success by then." {...bind('late')} />
-        <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
-        <Select label="After an outage" options={CATCH_UPS} {...bind('catchUp')} />
-        {form.catchUp === 'window' && <Field label="Window" required {...bind('window')} />}
+        {isTimed && (
+          <Field label="Late after" placeholder="never" hint="Without a success by then." {...bind('late')} />
+        )}
+        <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} value={overlapOfForm(form)} />
+        {isTimed && <Select label="After an outage" options={CATCH_UPS} {...bind('catchUp')} />}
+        {isTimed && form.catchUp === 'window' && <Field label="Window" required {...bind('window')} />}
       </div>
       {schedule && <p class="muted">What is not shown here, such as environment and retries, stays as it is.</p>}
     </Dialog>
@@ -63,7 +68,6 @@ function When({ form, bind }: { form: ScheduleForm; bind: (name: keyof ScheduleF
   const zones = useMemo(() => Intl.supportedValuesOf('timeZone'), []);
   return (
     <>
-      <Choice label="When" options={{ cron: 'By the clock', interval: 'At intervals' }} {...bind('by')} />
       {form.by === 'cron' ? (
         <div class="fields">
           <Field label="Cron expression" required hint="minute hour day month weekday" {...bind('expression')} />

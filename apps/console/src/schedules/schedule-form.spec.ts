@@ -16,6 +16,17 @@ describe('the editor of a schedule', () => {
     expect(saved('#!/bin/bash\na', { command: 'sh', args: ['-c', 'a\nb'] })).toMatchObject({ command: '', args: [] });
   });
 
+  it('keeps a schedule on request, and lets a new one overlap unless another policy is chosen', () => {
+    const before = {
+      ...scheduleOf({ command: 'a', args: [] }),
+      timing: { onRequest: true },
+      overlap: 'skip',
+    } as ScheduleSpec;
+    expect(specOf(formOf(before), before)).toMatchObject({ timing: { onRequest: true }, overlap: 'skip' });
+    expect(specOf({ ...formOf(undefined), by: 'request' }, undefined)).toMatchObject({ overlap: 'allowAll' });
+    expect(specOf(formOf(undefined), undefined)).toMatchObject({ overlap: 'skip' });
+  });
+
   it('keeps a script a script, and a shell command of several lines a shell command', () => {
     const script = { command: '', script: 'a\nb', args: ['eu'] };
     expect(formOf(scheduleOf(script)).task).toBe('a\nb');

@@ -7,10 +7,10 @@ export type ScheduleForm = Readonly<Record<keyof ReturnType<typeof formOf>, stri
 
 /** The editor's field values for a schedule. Without a spec, returns the defaults for a new schedule. */
 export function formOf(spec: ScheduleSpec | undefined) {
-  const { cron, interval } = spec?.timing ?? {};
+  const { cron, interval, onRequest } = spec?.timing ?? {};
   const job = spec?.job;
   return {
-    by: interval ? 'interval' : 'cron',
+    by: onRequest ? 'request' : interval ? 'interval' : 'cron',
     expression: cron?.expression ?? '30 2 * * *',
     timeZone: cron?.timeZone ?? ownZone(),
     dst: cron?.dst ?? 'cron',
@@ -21,10 +21,15 @@ export function formOf(spec: ScheduleSpec | undefined) {
     queue: job?.queue ?? '',
     timeout: durationField(job?.startToCloseTimeoutMs),
     late: durationField(spec?.lateMs),
-    overlap: spec?.overlap ?? 'skip',
+    overlap: spec?.overlap ?? '',
     catchUp: spec?.catchUp ?? 'latest',
     window: durationField(spec?.catchUpWindowMs),
   };
+}
+
+/** The chosen overlap policy. Until one is chosen, it is the default for the form's kind of timing. */
+export function overlapOfForm({ overlap, by }: ScheduleForm): string {
+  return overlap || (by === 'request' ? 'allowAll' : 'skip');
 }
 
 /** Builds a schedule's timing from the form. @throws Error if a duration is invalid */
@@ -38,8 +43,12 @@ export function timingOfForm({ by, expression, timeZone, dst, every, offset }: S
  * @throws Error if a duration is invalid
  */
 export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): object {
-  const { queue, overlap, catchUp } = form;
+  const { queue, catchUp } = form;
+  const overlap = overlapOfForm(form);
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
+  const job = { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') };
+  // All other settings of a schedule need a timing.
+  if (form.by === 'request') return { timing: { onRequest: true }, overlap, job };
   return {
     ...before,
     timing: timingOfForm(form),
@@ -47,7 +56,7 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
     catchUp,
     catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,
     lateMs: parseDuration(form.late, 'Late after'),
-    job: { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') },
+    job,
   };
 }
 

@@ -75,12 +75,12 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
                   rows={it.ledger.toReversed()}
                   columns={LEDGER}
                   keyOf={(_, index) => index}
-                  empty="No time has come yet."
+                  empty={it.spec?.timing?.onRequest ? 'It has not run yet.' : 'No time has come yet.'}
                 />
               </Card>
               <div class="stack">
                 <Definition {...it} />
-                {it.spec?.timing && (
+                {it.spec?.timing && !it.spec.timing.onRequest && (
                   <Card title="Preview">
                     <TimesPreview timing={it.spec.timing} />
                   </Card>
@@ -107,7 +107,7 @@ function Definition({ spec, ...it }: Schedule) {
           'Late after': durationField(spec?.lateMs),
           Queue: <LinkTo section="queues" id={spec?.job?.queue || 'default'} />,
           'If one still runs': OVERLAPS[spec?.overlap ?? 'skip'],
-          'After an outage': CATCH_UPS[spec?.catchUp ?? 'latest'],
+          'After an outage': spec?.timing?.onRequest ? undefined : CATCH_UPS[spec?.catchUp ?? 'latest'],
           'So far': `${number(it.fired)} fired, ${number(it.caughtUp)} caught up, ${number(it.skipped)} skipped, ${number(it.missed)} missed`,
           Changed: timeOf(it.changedAtMs),
           By: it.submitter || it.principal,

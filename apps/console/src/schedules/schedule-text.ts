@@ -42,14 +42,16 @@ export function reasonOf(reason: string): string {
 }
 
 export function timingOf(spec: ScheduleSpec | undefined): string {
-  const { cron, interval } = spec?.timing ?? {};
+  const { cron, interval, onRequest } = spec?.timing ?? {};
+  if (onRequest) return 'on request';
   if (interval === undefined) return cron ? `${cron.expression} (${cron.timeZone || 'UTC'})` : '';
   return `every ${exactly(interval.everyMs)}${interval.offsetMs === '0' ? '' : `, offset ${exactly(interval.offsetMs)}`}`;
 }
 
-export function statusOf({ lateSinceMs, paused, nextNominalMs }: Schedule): string {
+export function statusOf({ lateSinceMs, paused, nextNominalMs, spec }: Schedule): string {
   if (lateSinceMs !== undefined) return 'late';
-  return paused ? 'paused' : nextNominalMs === undefined ? 'ended' : 'active';
+  if (paused) return 'paused';
+  return nextNominalMs === undefined && !spec?.timing?.onRequest ? 'ended' : 'active';
 }
 
 /**

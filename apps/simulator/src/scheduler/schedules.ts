@@ -86,7 +86,7 @@ export function answerSchedules(
     case 'setSchedule':
       return unary(end, METHODS.setSchedule, async (request) => {
         const query = setScheduleFromWire(request);
-        const { revision, change: what } = await change(query.command(formatTiming(query.when.timing)));
+        const { revision, change: what } = await change(query.command(query.when && formatTiming(query.when.timing)));
         return { revision, change: what };
       });
     case 'deleteSchedule':

@@ -8,7 +8,7 @@ import type {
   WireScheduleSpecInput,
   WireTimingInput,
 } from '@synod/wire';
-import type { Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
+import type { OnRequest, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenSpec, withTask } from './spec.js';
 
@@ -29,9 +29,14 @@ function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpe
   const timingFields = Object.entries({ cron, timeZone, dst, everyMs, offsetMs }).filter(
     ([, value]) => value !== undefined,
   );
-  if (timingFields.length === 0) return spec;
+  if (timingFields.length === 0) return spec.timing === undefined ? { ...spec, timing: { onRequest: true } } : spec;
   if (spec.timing !== undefined)
     throw invalid(timingFields[0]?.[0] ?? '', "can't be combined with `timing`: give only one of them");
+  if (cron === undefined && everyMs === undefined)
+    throw invalid(
+      timingFields[0]?.[0] ?? '',
+      'needs `cron` or `everyMs`: a schedule without them runs only on request',
+    );
   return { ...spec, timing: Object.fromEntries(timingFields) as unknown as ScheduleTiming };
 }
 
@@ -42,8 +47,9 @@ export function timingToWire(timing: ScheduleTiming): WireTimingInput {
   return writeTiming(givenTiming(timing));
 }
 
-function givenTiming(given: ScheduleTiming): GivenTiming {
+function givenTiming(given: ScheduleTiming | OnRequest): GivenTiming {
   const timing = required(given, 'timing');
+  if ('onRequest' in timing) return checked('Timing', timing, 'timing.');
   if (!('cron' in timing)) return { interval: checked('IntervalTiming', timing, 'timing.') };
   const { cron: expression, ...rest } = timing;
   return { cron: checked('CronTiming', { timeZone: 'UTC', dst: 'cron' as const, ...rest, expression }, 'timing.') };
@@ -68,7 +74,8 @@ export function scheduleSpecOf(spec: ReadScheduleSpec | undefined): Schedule['sp
   };
 }
 
-function timingOf({ cron, interval }: ReadTiming = { cron: undefined, interval: undefined }): ScheduleTiming {
+function timingOf({ cron, interval, onRequest }: Partial<ReadTiming> = {}): ScheduleTiming | OnRequest {
+  if (onRequest) return { onRequest };
   if (cron === undefined) return interval ?? { everyMs: 0, offsetMs: 0 };
   const { expression, ...rest } = cron;
   return { cron: expression, ...rest };

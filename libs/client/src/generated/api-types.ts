@@ -199,8 +199,9 @@ export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfi
  * - `operator`: May do what a submitter may, and also configure queues, drain workers, transfer leadership and
  * read the audit log.
  * - `admin`: May do everything, including managing tokens, members and backups.
+ * - `runner`: May read, and also trigger schedules as they are defined. Needs feature level 10.
  */
-export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin';
+export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin' | 'runner';
 
 /**
  * Whether a worker may receive new attempts.

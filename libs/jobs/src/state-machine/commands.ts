@@ -3,7 +3,7 @@ import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../feat
 import { NOTIFICATION_COMMANDS } from '../features/notifications/commands.js';
 import { workerChoice } from '../features/placement/placement.js';
 import { queueSettings } from '../features/queues/queue.js';
-import { count, flag, integer, only, optional, orUndefined, text, word } from '../record-declarations/cells.js';
+import { added, count, flag, integer, only, optional, orUndefined, text, word } from '../record-declarations/cells.js';
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
@@ -313,6 +313,8 @@ const triggerSchedule = record({
    * of the schedule is unfinished.
    */
   overlap: optional(overlapPolicy),
+  /** If the schedule has already submitted a job for this key, none is submitted. Available since feature level 10. */
+  idempotencyKey: added(text),
 });
 /** Submits a schedule's job right now, in addition to the schedule's regular runs. */
 export type TriggerSchedule = ValueOf<typeof triggerSchedule>;

@@ -3,6 +3,7 @@ import { isNotificationCommand } from '../features/notifications/commands.js';
 import type { JobSpec, Step } from '../features/jobs/job.js';
 import { isParent } from '../features/workflows/children-entry.js';
 import { isSimpleCondition } from '../features/workflows/conditions.js';
+import { ON_REQUEST_TIMING } from '../features/schedules/schedule.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
 
 /**
@@ -120,6 +121,13 @@ function stepNeedsCorrectionsLevel({ job, needs, always, when }: Step): boolean 
   return always === true || Object.values(needs).includes('ran') || needsCorrectionsLevel(job);
 }
 
+/** Whether the command defines a schedule without a timing, triggers with a key, or creates a runner's token. */
+function usesRunsOnRequest(command: Command): boolean {
+  if (command.type === 'setSchedule') return command.spec.timing === ON_REQUEST_TIMING;
+  if (command.type === 'triggerSchedule') return command.idempotencyKey !== undefined;
+  return command.type === 'createToken' && command.token.role === 'runner';
+}
+
 /**
  * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
  * proposed, because an older member cannot decode it.
@@ -135,6 +143,7 @@ export function neededFeatureLevel(command: Command): number {
   if (command.type === 'assignJobs' && command.assignments.some(({ prefetch }) => prefetch)) {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
+  if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;

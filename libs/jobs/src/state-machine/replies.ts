@@ -1,6 +1,6 @@
 import { jobState } from '../features/jobs/job.js';
 import type { JobId } from '../features/jobs/job.js';
-import { count, flag, integer, only, orUndefined, text, word } from '../record-declarations/cells.js';
+import { added, count, flag, integer, only, orUndefined, text, word } from '../record-declarations/cells.js';
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../features/schedules/schedule.js';
@@ -132,6 +132,8 @@ export const storedReply = choice('type', {
     outcome: firingOutcome,
     reason: firingReason,
     jobId: orUndefined(text),
+    /** True if an earlier command with the same idempotency key submitted the job. */
+    replayed: added(flag),
   }),
   scheduleBackfilled: record({ type: only('scheduleBackfilled'), fired: count, skipped: count }),
   /**

@@ -1260,12 +1260,14 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
 export interface ReadTiming {
   readonly cron: ReadCronTiming | undefined;
   readonly interval: ReadIntervalTiming | undefined;
+  readonly onRequest: boolean | undefined;
 }
 
 export function readTiming(wire: WireTiming): ReadTiming {
   return {
     cron: wire.cron ? readCronTiming(wire.cron) : undefined,
     interval: wire.interval ? readIntervalTiming(wire.interval) : undefined,
+    onRequest: wire.onRequest,
   };
 }
 
@@ -1313,6 +1315,7 @@ export interface ReadTriggerScheduleResponse {
   readonly outcome: Word<'FiringOutcome'> | 'skipped';
   readonly reason: string;
   readonly jobId: string | undefined;
+  readonly replayed: boolean;
 }
 
 export function readTriggerScheduleResponse(wire: WireTriggerScheduleResponse): ReadTriggerScheduleResponse {
@@ -1320,6 +1323,7 @@ export function readTriggerScheduleResponse(wire: WireTriggerScheduleResponse): 
     outcome: FIRING_OUTCOME[wire.outcome] ?? 'skipped',
     reason: wire.reason,
     jobId: wire.jobId || undefined,
+    replayed: wire.replayed,
   };
 }
 
@@ -2336,12 +2340,14 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
 export interface GivenTiming {
   readonly cron?: GivenCronTiming | null | undefined;
   readonly interval?: GivenIntervalTiming | null | undefined;
+  readonly onRequest?: boolean | undefined;
 }
 
 export function writeTiming(given: GivenTiming): WireTimingInput {
   return {
     cron: given.cron && writeCronTiming(given.cron),
     interval: given.interval && writeIntervalTiming(given.interval),
+    onRequest: given.onRequest,
   };
 }
 
@@ -2377,12 +2383,14 @@ export function writeIntervalTiming(given: GivenIntervalTiming): WireIntervalTim
 export interface GivenTriggerScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly overlap?: Word<'OverlapPolicy'> | undefined;
+  readonly idempotencyKey?: string | undefined;
 }
 
 export function writeTriggerScheduleRequest(given: GivenTriggerScheduleRequest): WireTriggerScheduleRequestInput {
   return {
     scheduleId: given.scheduleId,
     overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
+    idempotencyKey: given.idempotencyKey,
   };
 }
 

@@ -368,7 +368,8 @@ const schema: unknown = {
                 "TOKEN_ROLE_SUBMITTER": 2,
                 "TOKEN_ROLE_WORKER": 3,
                 "TOKEN_ROLE_OPERATOR": 4,
-                "TOKEN_ROLE_ADMIN": 5
+                "TOKEN_ROLE_ADMIN": 5,
+                "TOKEN_ROLE_RUNNER": 6
               }
             },
             "TokenState": {
@@ -2167,7 +2168,8 @@ const schema: unknown = {
                 "timing": {
                   "oneof": [
                     "cron",
-                    "interval"
+                    "interval",
+                    "onRequest"
                   ]
                 }
               },
@@ -2179,6 +2181,10 @@ const schema: unknown = {
                 "interval": {
                   "type": "IntervalTiming",
                   "id": 2
+                },
+                "onRequest": {
+                  "type": "bool",
+                  "id": 30
                 }
               }
             },
@@ -2680,6 +2686,10 @@ const schema: unknown = {
                 "overlap": {
                   "type": "OverlapPolicy",
                   "id": 2
+                },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 30
                 }
               }
             },
@@ -2696,6 +2706,10 @@ const schema: unknown = {
                 "jobId": {
                   "type": "string",
                   "id": 3
+                },
+                "replayed": {
+                  "type": "bool",
+                  "id": 30
                 }
               }
             },

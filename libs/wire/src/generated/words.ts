@@ -12,6 +12,7 @@ export const ENUM_NAMES = {
     worker: 'TOKEN_ROLE_WORKER',
     operator: 'TOKEN_ROLE_OPERATOR',
     admin: 'TOKEN_ROLE_ADMIN',
+    runner: 'TOKEN_ROLE_RUNNER',
   },
   TokenState: {
     valid: 'TOKEN_STATE_VALID',

@@ -1,6 +1,7 @@
 import { CommandRefusedError } from '@synod/contracts';
 import { coversQueue, queuesOfSpec } from '@synod/jobs';
-import type { CommandCaller, JobSpec, TokenRecord } from '@synod/jobs';
+import type { CommandCaller, JobSpec, TokenRecord, TokenRole } from '@synod/jobs';
+import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
@@ -34,6 +35,14 @@ export function setCaller(call: CallContext, caller: Caller): void {
 /** Returns who made the call, or undefined if the call didn't go through the authorization check. */
 export function callerOf(call: CallContext): Caller | undefined {
   return callers.get(call);
+}
+
+/** Throws `WRONG_ROLE` if the caller's token has none of the roles that one option of a method needs. */
+export function checkRole(call: CallContext, roles: readonly TokenRole[], action: string): void {
+  const role = callers.get(call)?.token?.role;
+  if (role === undefined || roles.includes(role)) return;
+  const message = `${action} is for the role ${roles.join(' or ')}, and the caller has the role ${role}.`;
+  throw rpcError('PERMISSION_DENIED', 'WRONG_ROLE', message);
 }
 
 export function queuesOf(call: CallContext): readonly string[] {

@@ -34,9 +34,10 @@ export interface Permission {
 export type Permissions = ReadonlyMap<string, Permission>;
 
 export const PUBLIC = { roles: [], public: true } as const;
-export const READ = { roles: ['reader', 'submitter', 'operator', 'admin'], byQueue: true } as const;
+export const READ = { roles: ['reader', 'runner', 'submitter', 'operator', 'admin'], byQueue: true } as const;
 export const ANY_TOKEN = { ...READ, roles: [...READ.roles, 'worker'] } as const;
 export const SUBMIT = { roles: ['submitter', 'operator', 'admin'], byQueue: true, isChange: true } as const;
+export const TRIGGER = { ...SUBMIT, roles: ['runner', ...SUBMIT.roles] } as const;
 export const SUBMIT_MANY = { roles: SUBMIT.roles, byQueue: true } as const;
 export const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const;
 export const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;

@@ -28,6 +28,8 @@ export interface UnaryRoute {
    */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];
+  /** Maps HTTP headers to the request fields that they fill. A header takes precedence over the field in the body. */
+  readonly inHeaders?: Readonly<Record<string, string>>;
   /**
    * Names a request field that holds a nested message. The nested fields listed in `names` are read from the URL's
    * query string, like the fields in `inQuery`.
@@ -82,6 +84,7 @@ export class UnaryRoutes {
         ...this.parameters(shape.request, spec.inQuery, spec.required),
         ...(rest && this.parameters(rest.message, rest.names)),
       },
+      ...(spec.inHeaders && { headers: this.headers(shape.request, spec.inHeaders) }),
       ...(body === undefined
         ? {}
         : { body: { schema: body, example: spec.example ?? {}, required: spec.bodyRequired ?? false, maxBytes } }),
@@ -91,7 +94,10 @@ export class UnaryRoutes {
       problems: [429, ...(spec.problems ?? [])],
       ...(spec.fieldNames === undefined ? {} : { fieldNames: spec.fieldNames }),
       handle: async (input) => {
-        const given = requestOf(spec, withMaps(rest?.message ?? shape.request, input));
+        const given = {
+          ...requestOf(spec, withMaps(rest?.message ?? shape.request, input)),
+          ...fieldsInHeaders(spec, input),
+        };
         const response = await this.call(rpc, await wireFromJsonInSlices(shape.request, given), input);
         const json = await jsonFromWireInSlices(shape.response, response);
         return { status: 200, json: spec.responseField === undefined ? json : json[spec.responseField] };
@@ -118,6 +124,13 @@ export class UnaryRoutes {
     return responseField === undefined
       ? this.schemas.inResponse(response)
       : this.schemas.property(response, responseField, false);
+  }
+
+  private headers(request: string, fields: Readonly<Record<string, string>>): Record<string, Parameter> {
+    const parameters = this.parameters(request, Object.values(fields));
+    return Object.fromEntries(
+      Object.entries(fields).map(([header, field]) => [header, parameters[field] as Parameter]),
+    );
   }
 
   private parameters(
@@ -155,6 +168,11 @@ function withMaps(request: string, input: RouteInput): RouteInput {
     texts.map((text) => [text.slice(0, text.indexOf('=')), text.slice(text.indexOf('=') + 1)] as const);
   const read = maps.map(({ name }) => [name, Object.fromEntries(entriesOf(input.query[name] as string[]))] as const);
   return { ...input, query: { ...input.query, ...Object.fromEntries(read) } };
+}
+
+function fieldsInHeaders({ inHeaders = {} }: UnaryRoute, { headers }: RouteInput): Record<string, unknown> {
+  const given = Object.entries(inHeaders).filter(([header]) => headers[header] !== undefined);
+  return Object.fromEntries(given.map(([header, field]) => [field, headers[header]]));
 }
 
 function requestOf(

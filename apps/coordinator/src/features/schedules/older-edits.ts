@@ -1,4 +1,4 @@
-import { scheduleSpecToWire } from '@synod/contracts';
+import { isOnRequest, scheduleSpecToWire } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
 import { droppedFields, failedPrecondition, fieldsUnknownTo, KNOWN_FIELDS_HEADER } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -27,7 +27,9 @@ export async function refuseDroppedFields(
   const spec = view.schedule(scheduleId)?.spec;
   if (spec === undefined) return;
   const stored = scheduleSpecToWire(spec, timingOfRecord(spec.timing));
-  const dropped = droppedFields(unknown, 'ScheduleSpec', { stored, replacement });
+  // A request may leave out the timing instead of setting `onRequest`.
+  const explicit = isOnRequest(replacement) ? { ...replacement, timing: { onRequest: true } } : replacement;
+  const dropped = droppedFields(unknown, 'ScheduleSpec', { stored, replacement: explicit });
   if (dropped.length === 0) return;
   // The message describes the stored schedule, so the caller must be allowed to see that schedule.
   checkSpec(call, spec.job);

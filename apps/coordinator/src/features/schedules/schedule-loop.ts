@@ -1,6 +1,6 @@
 import type { Clock, Logger, NominalTimes, Timers } from '@synod/base';
 import { CronError, KeptTimes } from '@synod/cron';
-import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
+import { MAX_FIRINGS_PER_COMMAND, ON_REQUEST_TIMING } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs';
 import { DueSchedules } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
@@ -114,6 +114,7 @@ export class ScheduleLoop implements LeaderTask {
    * before it was stored, so that happens only if the storing coordinator had a newer version or other time zone data.
    */
   private timesOf(timing: string): NominalTimes | undefined {
+    if (timing === ON_REQUEST_TIMING) return undefined;
     try {
       return this.times.of(timing);
     } catch (error) {

@@ -99,8 +99,17 @@ describe('the schedule service', () => {
     [{ ...every(SECOND), catchUpWindowMs: 5_000 }, 'spec.catch_up_window_ms'],
     [{ ...every(SECOND), startAtMs: 2, endAtMs: 1 }, 'spec.end_at_ms'],
     [{ ...every(SECOND), jitterMs: 86_400_001 }, 'spec.jitter_ms'],
-    [{}, 'spec.timing'],
-    [{ timeZone: 'UTC' }, 'spec.timing'],
+    [{ timing: {} }, 'spec.timing'],
+    [{ timing: { onRequest: false } }, 'spec.timing'],
+    [{ timing: { onRequest: true }, cron: '@daily' }, 'spec.timing'],
+    [{ timeZone: 'UTC' }, 'spec.time_zone'],
+    [{ dst: 'DST_RULE_ONCE' as const }, 'spec.dst'],
+    [{ offsetMs: SECOND }, 'spec.offset_ms'],
+    [{ jitterMs: SECOND }, 'spec.jitter_ms'],
+    [{ lateMs: SECOND }, 'spec.late_ms'],
+    [{ startAtMs: 1 }, 'spec.start_at_ms'],
+    [{ endAtMs: 1 }, 'spec.end_at_ms'],
+    [{ catchUp: 'CATCH_UP_POLICY_ALL' as const }, 'spec.catch_up'],
     [{ cron: '61 * * * *' }, 'spec.cron'],
     [{ cron: '' }, 'spec.cron'],
     [{ cron: '@daily', timeZone: 'Europe/Atlantis' }, 'spec.time_zone'],
@@ -114,6 +123,28 @@ describe('the schedule service', () => {
   ])('refuses %j: its field is %s, and nothing reaches the log', async (spec, field) => {
     expect(await refused(set('bad', spec))).toEqual(['INVALID_REQUEST', field]);
     expect(commands).toEqual([]);
+  });
+
+  it('stores a schedule without a timing, which is never due and has no times to preview or backfill', async () => {
+    state.apply({ type: 'setFeatureLevel', level: 10 });
+    await set('deploy', {});
+    const schedule = await get('deploy');
+    expect(schedule?.spec).toMatchObject({ timing: { onRequest: true }, overlap: 'OVERLAP_POLICY_ALLOW_ALL' });
+    expect(schedule?.nextNominalMs).toBeUndefined();
+    expect(await set('deploy', schedule?.spec ?? {})).toMatchObject({ change: 'unchanged' });
+    const preview = callPatiently(pool.get(address), 'previewSchedule', { scheduleId: 'deploy' });
+    expect(await refused(preview)).toEqual(['NO_TIMING']);
+    expect(await refused(call('backfillSchedule', { scheduleId: 'deploy', fromMs: 1, toMs: 2 }))).toEqual([
+      'NO_TIMING',
+    ]);
+  });
+
+  it('does not let an older client turn a schedule that runs on request into a timed one', async () => {
+    state.apply({ type: 'setFeatureLevel', level: 10 });
+    await set('deploy', {});
+    // Version 0.2 reads the unknown timing as an interval of 0, and sends that back when it edits the schedule.
+    expect(await refused(set('deploy', every(0)))).toEqual(['CLIENT_TOO_OLD']);
+    expect(await refused(set('deploy', cron('@daily')))).toEqual(['CLIENT_TOO_OLD']);
   });
 
   it('refuses an unknown schedule, and a change at an outdated revision', async () => {

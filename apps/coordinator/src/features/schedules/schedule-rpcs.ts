@@ -18,8 +18,8 @@ import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireScheduleInput } from '@synod/wire';
-import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
-import { READ, SUBMIT } from '../../api/access/permissions.js';
+import { checkRole, checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { READ, SUBMIT, TRIGGER } from '../../api/access/permissions.js';
 import { time } from '../../api/http/query-time.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -28,7 +28,7 @@ import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
-import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
+import { requireTiming, timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { setSchedule } from './set-schedule.js';
 
 interface Modules extends ScheduleRpcModules {
@@ -168,19 +168,22 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
     },
 
     triggerSchedule: {
-      permission: SUBMIT,
+      permission: TRIGGER,
       http: {
         method: 'POST',
         path: '/v1/schedules/{scheduleId}:trigger',
         tag: 'schedules',
         summary: 'Fire a schedule now',
         inPath: ['scheduleId'],
+        inHeaders: { 'Idempotency-Key': 'idempotencyKey' },
         problems: [404, 409],
       },
       handler: unary(async (request, call) => {
-        const reply = expectReply(await propose(triggerScheduleFromWire(request), call), 'scheduleTriggered');
-        const { outcome, reason, jobId = '' } = reply;
-        return { outcome: firingOutcomes.toWire[outcome], reason, jobId };
+        const command = triggerScheduleFromWire(request);
+        if (command.overlap !== undefined) checkRole(call, SUBMIT.roles, 'Overriding the overlap policy');
+        const reply = expectReply(await propose(command, call), 'scheduleTriggered');
+        const { outcome, reason, jobId = '', replayed = false } = reply;
+        return { outcome: firingOutcomes.toWire[outcome], reason, jobId, replayed };
       }),
     },
 
@@ -201,6 +204,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         await reads.pass(leaderWaitMs(call.remainingMs));
         const record = requireSchedule(modules, query.scheduleId);
         checkSpec(call, record.spec.job);
+        requireTiming(record, 'backfill');
         const times = modules.times.of(record);
         return backfill({ times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
       }),
@@ -287,5 +291,7 @@ async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): 
 function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
-  return previewTimes(modules.times.of(requireSchedule(modules, of.scheduleId)), after, count);
+  const record = requireSchedule(modules, of.scheduleId);
+  requireTiming(record, 'preview');
+  return previewTimes(modules.times.of(record), after, count);
 }

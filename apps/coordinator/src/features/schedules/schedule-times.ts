@@ -1,6 +1,6 @@
 import type { NominalTimes } from '@synod/base';
 import { CronError, KeptTimes } from '@synod/cron';
-import { successOwedAfterMs } from '@synod/jobs';
+import { ON_REQUEST_TIMING, successOwedAfterMs } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 
 const NO_TIMES: NominalTimes = { next: () => undefined };
@@ -20,6 +20,7 @@ export class ScheduleTimes {
    * timing can't be parsed, which happens if a newer version of Synod wrote it.
    */
   of({ spec: { timing, startAtMs = 0, endAtMs = Infinity } }: ScheduleRecord): NominalTimes {
+    if (timing === ON_REQUEST_TIMING) return NO_TIMES;
     try {
       const times = this.kept.of(timing);
       return {

@@ -2,6 +2,9 @@ import { ContractError } from '@synod/contracts';
 import type { TimingFields, TimingQuery } from '@synod/contracts';
 import { CronError, nominalTimes, parseTiming, timingFieldOf } from '@synod/cron';
 import type { NominalTimes } from '@synod/base';
+import { ON_REQUEST_TIMING } from '@synod/jobs';
+import type { ScheduleRecord } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
 
 /**
  * Parses a request's cron expression or interval into the times at which it fires. Throws `invalidRequest`, naming the
@@ -17,12 +20,25 @@ export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
   }
 }
 
-/** Parses a schedule's stored timing. Returns undefined if it can't be parsed because a newer version wrote it. */
+/**
+ * Parses a schedule's stored timing. Returns undefined if the schedule runs only on request, or if the timing can't be
+ * parsed because a newer version wrote it.
+ */
 export function timingOfRecord(text: string): TimingFields | undefined {
+  if (text === ON_REQUEST_TIMING) return undefined;
   try {
     return parseTiming(text);
   } catch (error) {
     if (error instanceof CronError) return undefined;
     throw error;
   }
+}
+
+/** Throws `NO_TIMING` if the schedule runs only on request, and so has no times for the action. */
+export function requireTiming({ scheduleId, spec }: ScheduleRecord, action: 'preview' | 'backfill'): void {
+  if (spec.timing !== ON_REQUEST_TIMING) return;
+  throw failedPrecondition(
+    'NO_TIMING',
+    `Schedule ${scheduleId} runs only on request, so it has no times to ${action}: trigger it, or give it cron or every.`,
+  );
 }

@@ -35,6 +35,6 @@ export async function setSchedule(
 async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promise<SetSchedule> {
   if (request.spec?.job?.workflow) await checkStepsInSlices(request.spec.job);
   const query = setScheduleFromWire(request);
-  timesOfRequest(query.when);
-  return readableBy(view, query.command(formatTiming(query.when.timing)));
+  if (query.when !== undefined) timesOfRequest(query.when);
+  return readableBy(view, query.command(query.when && formatTiming(query.when.timing)));
 }

@@ -31,6 +31,7 @@ export function recordAuditEvent(
 
 function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'submittedRange') return reply.replayed;
+  if (reply.type === 'scheduleTriggered') return reply.replayed === true;
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;

@@ -6,7 +6,7 @@ export const accessMode = word('open', 'tokens');
 /** With `open`, anyone who can connect may do everything. With `tokens`, users and programs need an access token. */
 export type AccessMode = ValueOf<typeof accessMode>;
 
-const tokenRole = word('reader', 'submitter', 'worker', 'operator', 'admin');
+const tokenRole = word('reader', 'submitter', 'worker', 'operator', 'admin', 'runner');
 export type TokenRole = ValueOf<typeof tokenRole>;
 
 export const newToken = record({

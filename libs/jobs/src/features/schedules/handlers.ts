@@ -11,6 +11,7 @@ import { DecisionWriter, fire } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
+import { jobOfTriggerKey, rememberTriggerKey } from './trigger-keys.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -95,15 +96,19 @@ export function pauseSchedule(
 
 /**
  * Submits a schedule's job immediately, even if the schedule is paused. The job's scheduled time is now. The schedule's
- * regular runs are unaffected.
+ * regular runs are unaffected. If the idempotency key is already known, returns the original job.
  */
 export function triggerSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, overlap }: TriggerSchedule,
+  { scheduleId, overlap, idempotencyKey }: TriggerSchedule,
 ): StoredReply {
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
+  const earlierJobId = jobOfTriggerKey(state, entry, scheduleId, idempotencyKey);
+  if (earlierJobId !== undefined) {
+    return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId: earlierJobId, replayed: true };
+  }
   const decision = fire(state, entry, schedule, {
     origin: 'trigger',
     nominalMs: entry.timeMs,
@@ -114,6 +119,9 @@ export function triggerSchedule(
   writer.add(decision);
   writer.flush();
   const { outcome, reason, jobId } = decision;
+  if (idempotencyKey !== undefined && jobId !== undefined) {
+    rememberTriggerKey(state, entry, scheduleId, idempotencyKey, jobId);
+  }
   return { type: 'scheduleTriggered', outcome, reason, jobId };
 }
 

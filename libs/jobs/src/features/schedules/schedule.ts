@@ -41,6 +41,9 @@ const catchUpPolicy = word(
 /** What happens to scheduled runs that are overdue because the cluster had no leader when they were due. */
 export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
+/** The `timing` of a schedule that is never due, and runs only when it is triggered. Available since feature level 10. */
+export const ON_REQUEST_TIMING = 'onRequest';
+
 const firingRules = record({
   /**
    * The text that says when the schedule is due, such as a cron expression. The state machine never parses this text.

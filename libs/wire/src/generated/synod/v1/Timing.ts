@@ -6,11 +6,13 @@ import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output
 export interface Timing {
   'cron'?: (_synod_v1_CronTiming | null) | undefined;
   'interval'?: (_synod_v1_IntervalTiming | null) | undefined;
-  'timing'?: "cron"|"interval" | undefined;
+  'onRequest'?: (boolean) | undefined;
+  'timing'?: "cron"|"interval"|"onRequest" | undefined;
 }
 
 export interface Timing__Output {
   'cron'?: (_synod_v1_CronTiming__Output | null);
   'interval'?: (_synod_v1_IntervalTiming__Output | null);
-  'timing'?: "cron"|"interval";
+  'onRequest'?: (boolean);
+  'timing'?: "cron"|"interval"|"onRequest";
 }

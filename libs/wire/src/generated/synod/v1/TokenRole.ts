@@ -7,6 +7,7 @@ export const TokenRole = {
   TOKEN_ROLE_WORKER: 'TOKEN_ROLE_WORKER',
   TOKEN_ROLE_OPERATOR: 'TOKEN_ROLE_OPERATOR',
   TOKEN_ROLE_ADMIN: 'TOKEN_ROLE_ADMIN',
+  TOKEN_ROLE_RUNNER: 'TOKEN_ROLE_RUNNER',
 } as const;
 
 export type TokenRole =
@@ -22,5 +23,7 @@ export type TokenRole =
   | 4
   | 'TOKEN_ROLE_ADMIN'
   | 5
+  | 'TOKEN_ROLE_RUNNER'
+  | 6
 
 export type TokenRole__Output = typeof TokenRole[keyof typeof TokenRole]

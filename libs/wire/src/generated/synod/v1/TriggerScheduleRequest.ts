@@ -5,9 +5,11 @@ import type { OverlapPolicy as _synod_v1_OverlapPolicy, OverlapPolicy__Output as
 export interface TriggerScheduleRequest {
   'scheduleId'?: (string) | undefined;
   'overlap'?: (_synod_v1_OverlapPolicy) | undefined;
+  'idempotencyKey'?: (string) | undefined;
 }
 
 export interface TriggerScheduleRequest__Output {
   'scheduleId': (string);
   'overlap': (_synod_v1_OverlapPolicy__Output);
+  'idempotencyKey': (string);
 }

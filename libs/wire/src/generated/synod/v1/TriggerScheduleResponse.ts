@@ -6,10 +6,12 @@ export interface TriggerScheduleResponse {
   'outcome'?: (_synod_v1_FiringOutcome) | undefined;
   'reason'?: (string) | undefined;
   'jobId'?: (string) | undefined;
+  'replayed'?: (boolean) | undefined;
 }
 
 export interface TriggerScheduleResponse__Output {
   'outcome': (_synod_v1_FiringOutcome__Output);
   'reason': (string);
   'jobId': (string);
+  'replayed': (boolean);
 }

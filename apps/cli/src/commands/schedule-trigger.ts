@@ -1,0 +1,56 @@
+import type { OverlapPolicy } from '@synod/client';
+import { UsageError, type UsageCommand } from '@synod/config';
+import { checked, withExamples } from '../flags/flags.js';
+import { addOverlapFlag } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
+import { reportOutcomeAndTail } from '../waiting/outcome.js';
+import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
+
+interface TriggerFlags {
+  readonly overlap?: OverlapPolicy;
+  readonly idempotencyKey?: string;
+  readonly wait?: boolean;
+  readonly timeout?: number;
+}
+
+export function addTrigger(schedule: UsageCommand, session: CliSession): void {
+  const command = schedule
+    .command('trigger')
+    .summary('fire a schedule now, even if it is paused')
+    .description(
+      "Fires a schedule now, even if it is paused, and prints the job's id. Exits with 1 if the run is skipped. " +
+        'With --wait, exits with the same status as synod job wait.',
+    )
+    .argument('<id>', 'id of the schedule')
+    .option('--wait', 'wait for the job to finish')
+    .option('--timeout <duration>', 'with --wait: maximum time to wait, such as 30s', checked('--timeout', waitTimeout))
+    .option('--idempotency-key <key>', 'triggering again with the same key within 24h returns the first job');
+  addOverlapFlag(command, "default: the schedule's own policy");
+  withExamples(command, [
+    ['synod schedule trigger backup', 'fire now and print the job id'],
+    ['synod schedule trigger backup --overlap allowAll', 'fire even if the previous job is still running'],
+    ['synod schedule trigger deploy --wait --idempotency-key v1.4.2', 'run once for this key, and wait for the result'],
+  ]);
+  command.action((id: string, flags: TriggerFlags) => trigger(session, id, flags));
+}
+
+async function trigger(session: CliSession, scheduleId: string, flags: TriggerFlags): Promise<void> {
+  const { overlap, idempotencyKey, wait = false, timeout } = flags;
+  if (timeout !== undefined && !wait) {
+    throw new UsageError({ code: 'invalidCombination', option: '--timeout' }, '--timeout needs --wait');
+  }
+  const fired = await session.client.schedules.trigger(scheduleId, {
+    ...(overlap === undefined ? {} : { overlap }),
+    ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
+  });
+  const { jobId } = fired;
+  const text = jobId ?? `it did not fire (${fired.reason}); --overlap allowAll fires beside what runs`;
+  // The id is printed before the wait, so that a script has it even if the wait is interrupted.
+  await session.show({ scheduleId, ...fired, jobId: jobId ?? null }, () => `${text}\n`);
+  if (fired.replayed) session.note('this idempotency key was used before: no new job was started');
+  if (jobId === undefined) {
+    session.exitStatus = 1;
+  } else if (wait) {
+    session.exitStatus = await reportOutcomeAndTail(session, await waitForJob(session, jobId, timeout));
+  }
+}
