@@ -8,7 +8,7 @@ import { Authority, until } from './index.js';
 const names = (text: string): string[] => text.trim().split(/\s+/);
 const PUBLIC = names('health readiness openapi logOut');
 const OF_NO_QUEUE = names(
-  'logIn getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes',
+  'logIn getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes getWorkdays listWorkdays',
 );
 const READER = [
   ...OF_NO_QUEUE,
@@ -21,6 +21,7 @@ const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
+  ...names('setWorkdays deleteWorkdays'),
 ];
 const OPERATOR = [
   ...SUBMITTER,

@@ -14,6 +14,7 @@ import { addJobCommand } from './commands/job.js';
 import { addJobsCommand } from './commands/jobs.js';
 import { addLoginCommands } from './commands/login.js';
 import { addNotifyCommand } from './commands/notify.js';
+import { addWorkdaysCommand } from './commands/workdays.js';
 import { addPlacementCommand } from './commands/placement.js';
 import { addPlanCommand } from './commands/plan.js';
 import { addQueueCommand } from './commands/queue.js';
@@ -75,6 +76,7 @@ export function buildCommands(
   addQueueCommand(root, session);
   addScheduleCommand(root, session);
   addImportCommand(root, session);
+  addWorkdaysCommand(root, session);
   addNotifyCommand(root, session);
   addWorkerCommand(root, session);
   addPlacementCommand(root, session);

@@ -58,6 +58,7 @@ import { readStream } from './read-stream.js';
 import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
 import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
+import { Workdays } from './workdays.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
 import { systemTime } from './system-time.js';
@@ -169,6 +170,8 @@ const INVITATION_TRY_MS = 20_000;
 export class SynodClient {
   /** Manages schedules, which submit jobs at recurring times. */
   readonly schedules: Schedules;
+  /** Manages the sets of working days that schedules refer to. */
+  readonly workdays: Workdays;
   private readonly calls: Calls;
   private readonly waits: JobWaits;
   private readonly singleJobs: SingleJobs;
@@ -201,6 +204,7 @@ export class SynodClient {
     this.singleJobs = new SingleJobs(this.calls);
     this.waits = new JobWaits(this.calls);
     this.schedules = new Schedules(this.calls, this.submittedBy);
+    this.workdays = new Workdays(this.calls);
     this.bulk = new JobSets(this.calls);
     this.notifications = new Notifications(this.calls);
     this.queues = new QueuesClient(this.calls);

@@ -130,6 +130,7 @@ export type { JobProgress, ProgressOptions } from './progress.js';
 export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
+export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';
 export { readJsonResult } from './json-result.js';

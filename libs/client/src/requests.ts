@@ -4,3 +4,4 @@ export { scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';
 export { setNotificationRequest } from './notifications.js';
 export { setQueueRequest } from './queues.js';
+export { setWorkdaysRequest } from './workdays.js';

@@ -64,6 +64,8 @@ export interface ScheduleSpec {
    * late. By default, a schedule is never late.
    */
   readonly lateMs?: number;
+  /** The name of a set of working days (see `client.workdays`). Scheduled times on other days are skipped. */
+  readonly workdays?: string;
 }
 
 export interface Schedule {

@@ -171,14 +171,19 @@ export class Schedules {
 
   /**
    * Returns the next times at which a schedule will fire. The parameter `of` is either the id of an existing schedule,
-   * or a cron expression or interval to try out.
+   * or a cron expression or interval to try out. With the latter, `workdays` may name a set of working days.
    */
   async preview(
     of: string | ScheduleTiming,
-    { count = 10, afterMs, ...options }: CallOptions & { readonly count?: number; readonly afterMs?: number } = {},
+    {
+      count = 10,
+      afterMs,
+      workdays,
+      ...options
+    }: CallOptions & { readonly count?: number; readonly afterMs?: number; readonly workdays?: string } = {},
   ): Promise<readonly number[]> {
     const what = typeof of === 'string' ? { scheduleId: of } : { timing: timingToWire(of) };
-    const request = { ...what, ...checked('PreviewScheduleRequest', { count, afterMs }) };
+    const request = { ...what, ...checked('PreviewScheduleRequest', { count, afterMs, workdays }) };
     const { nominalMs } = await this.calls.withFailover(
       ({ schedules }, once) => callUnary(schedules, 'previewSchedule', request, once),
       options,

@@ -82,6 +82,10 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `There is no schedule ${refusal.scheduleId}; \`synod schedule list\` shows them.`,
         { metadata: { scheduleId: refusal.scheduleId } },
       );
+    case 'workdaysUnknown':
+    case 'workdaysInUse':
+    case 'tooManyWorkdays':
+      return describeWorkdays(refusal);
     case 'tooManySchedules':
       return tooMany(
         'TOO_MANY_SCHEDULES',
@@ -211,6 +215,43 @@ function describeNotification(
     refusal.limit,
     `There are ${refusal.limit} notifications, the limit: delete some, or let one choose its jobs by a label.`,
   );
+}
+
+function describeWorkdays(
+  refusal: Extract<CommandRefusal, { readonly code: 'workdaysUnknown' | 'workdaysInUse' | 'tooManyWorkdays' }>,
+): StatusDescription {
+  switch (refusal.code) {
+    case 'workdaysUnknown': {
+      const advice =
+        refusal.known.length === 0
+          ? 'define it under `workdays:` at the top of a job file, or with `synod workdays set`'
+          : `known are ${someNames(refusal.known, refusal.known.length)}`;
+      return status('NOT_FOUND', 'WORKDAYS_UNKNOWN', `There is no set of working days ${refusal.name}; ${advice}.`);
+    }
+    case 'workdaysInUse':
+      return status(
+        'FAILED_PRECONDITION',
+        'WORKDAYS_IN_USE',
+        `The set of working days ${refusal.name} is used by these schedules: ${someNames(refusal.scheduleIds, refusal.count)}. Change or delete them first.`,
+      );
+    case 'tooManyWorkdays':
+      return tooMany(
+        'TOO_MANY_WORKDAYS',
+        refusal.limit,
+        `There are ${refusal.limit} sets of working days, the limit: delete some.`,
+      );
+    default:
+      return unreachable(refusal);
+  }
+}
+
+/** The most names in one message. The message travels in a gRPC header, whose size is limited. */
+const MAX_LISTED_NAMES = 20;
+
+/** Lists the first of `total` names, and says how many more there are. */
+function someNames(names: readonly string[], total: number): string {
+  const listed = names.slice(0, MAX_LISTED_NAMES);
+  return total > listed.length ? `${listed.join(', ')} and ${total - listed.length} more` : listed.join(', ');
 }
 
 function levelTooLow(needed: number, level: number): StatusDescription {

@@ -132,9 +132,10 @@ function ofSchedule(
     wire.message = `${event.scheduleId}: ${event.change}`;
     return wire;
   }
-  const { outcome, reason, fromMs, count, jobId } = event.decision;
+  const { outcome, reason, fromMs, count, jobId, workdays } = event.decision;
   if (jobId !== undefined) wire.jobId = jobId;
-  wire.message = `${event.scheduleId}: ${outcome} (${reason}), ${count} from ${fromMs}`;
+  const why = workdays === undefined ? reason : `${reason} in ${workdays}`;
+  wire.message = `${event.scheduleId}: ${outcome} (${why}), ${count} from ${fromMs}`;
   return wire;
 }
 

@@ -59,6 +59,7 @@ export function refuseTimedSettings(wire: WireScheduleSpec, violations: Violatio
     start_at_ms: wire.startAtMs !== undefined,
     end_at_ms: wire.endAtMs !== undefined,
     late_ms: wire.lateMs !== undefined,
+    workdays: wire.workdays !== undefined,
   };
   for (const [field, given] of Object.entries(isSet)) {
     if (!given) continue;

@@ -33,6 +33,7 @@ import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedul
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
+import { readWorkdays } from './workdays.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
 // listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
@@ -104,6 +105,7 @@ function readSpec(
     jitterMs: readUpTo(violations, 'jitter_ms', wire.jitterMs, JITTER_MAX_MS),
     ...readBounds(wire, violations),
     ...readLate(wire, violations),
+    ...readWorkdays(wire.workdays, 'spec', violations),
   };
   return { when, rest };
 }
@@ -200,7 +202,7 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest): 
 }
 
 export interface PreviewQuery {
-  readonly of: { readonly scheduleId: string } | { readonly when: TimingQuery };
+  readonly of: { readonly scheduleId: string } | { readonly when: TimingQuery; readonly workdays?: string };
   readonly count: number;
   /** The preview lists scheduled times after this time. Undefined means now. */
   readonly afterMs: number | undefined;
@@ -216,9 +218,12 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
     violations.add('', 'timing', 'or schedule_id has to be given, one of the two');
     violations.throwIfAny();
   }
+  if (hasId && request.workdays !== undefined) {
+    violations.add('', 'workdays', 'does not go with schedule_id: a schedule is previewed with its own working days');
+  }
   const of = hasId
     ? { scheduleId: readId(violations, request.scheduleId) }
-    : { when: readWhen(request, '', violations) };
+    : { when: readWhen(request, '', violations), ...readWorkdays(request.workdays, '', violations) };
   violations.throwIfAny();
   return { of, count, afterMs };
 }

@@ -6,3 +6,4 @@ export type { Period } from './time-text.js';
 export { momentsAt, offsetMsAt } from './zone-clock.js';
 export { DST_RULES } from './timing.js';
 export type { CronTiming, DstRule, IntervalTiming, Timing } from './timing.js';
+export { WorkingDays } from './working-days.js';

@@ -102,7 +102,7 @@ export function parseTiming(text: string): Timing {
 /**
  * Returns the one shared `ZoneClock` for a time zone, so that all schedules in the zone share its cached UTC offsets.
  */
-function clockOf(timeZone: string): ZoneClock {
+export function clockOf(timeZone: string): ZoneClock {
   const known = clocks.get(timeZone);
   if (known !== undefined) return known;
   const clock = new ZoneClock(timeZone);

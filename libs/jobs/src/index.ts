@@ -123,6 +123,8 @@ export type {
   ScheduleRecord,
   ScheduleSpec,
 } from './features/schedules/schedule.js';
+export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
+export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './features/workdays/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './state-machine/state-hash.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';

@@ -36,7 +36,7 @@ export const SCHEDULE_MUTANTS = [
     id: 'p23-latest-in-each-portion',
     title: 'after a long outage, catch-up fires the newest time of each batch instead of only the newest of all',
     quietBecause: 'no outage is long enough to need two batches',
-    edits: [edit(FIRE, 'at === due.nominalMs.length - 1 && !due.more', 'at === due.nominalMs.length - 1')],
+    edits: [edit(FIRE, 'nominalMs === newestMs && !due.more', 'nominalMs === newestMs')],
     ...IN_JOBS,
   }),
   mutant({

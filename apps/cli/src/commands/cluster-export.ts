@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { ClusterStatus, Schedule } from '@synod/client';
+import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
 import { VERSION } from '@synod/base';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
@@ -17,7 +17,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .command('export')
     .summary('export queues and schedules as a job file')
     .description(
-      'Writes schedules and queue settings as YAML that `synod submit` accepts, for review or for moving them to ' +
+      'Writes schedules, working days and queue settings as YAML that `synod submit` accepts, for review or for moving them to ' +
         'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
         'as secret. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
         'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
@@ -43,8 +43,9 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.exitStatus = 1;
       }
     }
+    const workdays = await listWorkdays(session);
     const isPrinted = file === undefined || file === '-';
-    const text = exportedFile(queues, schedules, isPrinted && session.writesJson ? 'json' : 'yaml');
+    const text = exportedFile(queues, schedules, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
     if (text === undefined) {
       const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';
       throw new UsageError({ code: 'invalidCombination', option: '--output' }, message);
@@ -68,6 +69,16 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });
+}
+
+/** Lists the sets of working days. An older cluster doesn't know the call, and has no sets. */
+async function listWorkdays({ client }: CliSession): Promise<readonly WorkdaySet[]> {
+  try {
+    return await client.workdays.list();
+  } catch (error) {
+    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
+    throw error;
+  }
 }
 
 function noteReason(session: CliSession, what: string, reason: string): void {

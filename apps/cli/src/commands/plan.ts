@@ -8,6 +8,7 @@ import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
+import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
 import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { placed } from './submit-files.js';
 import { filesOf, specOf } from './submit.js';
@@ -57,7 +58,9 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
 
 async function planFiles(session: CliSession, names: readonly string[]): Promise<readonly PlannedJob[]> {
   const files = await readValidJobFiles(session, names);
-  for (const { queues, schedules } of files) {
+  await refuseUnknownWorkdays(session.client, files);
+  for (const { queues, schedules, workdays } of files) {
+    for (const { name } of workdays) session.note(`workdays ${name} would be set`);
     for (const { queue } of queues) session.note(`queue ${queue} would be set; this plan goes by what it is now`);
     for (const { scheduleId } of schedules) session.note(`schedule ${scheduleId} would be set`);
   }

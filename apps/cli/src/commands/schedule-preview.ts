@@ -3,7 +3,14 @@ import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
 import { timeInZone } from '../output/schedule-text.js';
-import { addTimingFlags, noTiming, timingOf, zoneOf, type TimingFlags } from '../schedule-options/schedule-options.js';
+import {
+  addTimingFlags,
+  addWorkdaysFlag,
+  noTiming,
+  timingOf,
+  zoneOf,
+  type TimingFlags,
+} from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 
 const previewCount = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
@@ -11,6 +18,7 @@ const previewCount = option.integer({ summary: '', min: 1, max: 1_000, unit: 'co
 interface PreviewFlags extends TimingFlags {
   readonly count?: number;
   readonly after?: string;
+  readonly workdays?: string;
 }
 
 export function addPreview(schedule: UsageCommand, session: CliSession): void {
@@ -27,6 +35,7 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
     ),
   );
   addTimingFlags(command);
+  addWorkdaysFlag(command);
   withExamples(command, [
     [
       'synod schedule preview --cron "30 2 * * *" --time-zone Europe/Berlin --after 2027-03-26',
@@ -40,10 +49,11 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
     if (id !== undefined && timing !== undefined) {
       throw new UsageError({ code: 'invalidCombination', option: '--cron' }, 'give an id, or say when; not both');
     }
-    const { count = 10, after } = flags;
+    const { count = 10, after, workdays } = flags;
     const zone = zoneOf(timing ?? (await session.client.schedules.get(id ?? '')).spec.timing);
     const times = await session.client.schedules.preview(of, {
       count,
+      ...(workdays === undefined ? {} : { workdays }),
       ...(after === undefined ? {} : { afterMs: zonedTimeFlag('--after', zone)(after) }),
     });
     const rows = times.map((nominalMs) => ({ nominalMs, time: new Date(nominalMs).toISOString() }));

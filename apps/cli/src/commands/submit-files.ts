@@ -8,6 +8,7 @@ import { keyOptions } from '../job-options/job-options.js';
 import { toJson } from '../output/json.js';
 import type { CliSession } from '../session/session.js';
 import { plainName, violationsText } from '../text/field-names.js';
+import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
 import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
@@ -30,6 +31,13 @@ const MOST_QUOTED = 3;
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
   const files = await readValidJobFiles(session, names, flags);
   const key = keyOf(files, names, flags);
+  await refuseUnknownWorkdays(session.client, files);
+  // Set the working days of all files first, because a schedule may use a set from a later file.
+  for (const { place, name, spec } of files.flatMap((file) => file.workdays)) {
+    const set = session.client.workdays.set(name, spec);
+    const { change } = await placed(set, (field) => String(place.field(plainName(field))));
+    session.note(`workdays ${name} is ${change}`);
+  }
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   const jobs = files.flatMap((file) => file.jobs);
   const placeOf = placesOf(files);

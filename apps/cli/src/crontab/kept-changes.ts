@@ -5,7 +5,16 @@ import type { ImportOptions } from './import-options.js';
 import { MAIL_LABEL } from './mail-to.js';
 
 /** Schedule settings that a crontab can't express. A re-import preserves them. */
-const RULES = ['overlap', 'catchUp', 'catchUpWindowMs', 'jitterMs', 'startAtMs', 'endAtMs', 'lateMs'] as const;
+const RULES = [
+  'overlap',
+  'catchUp',
+  'catchUpWindowMs',
+  'jitterMs',
+  'startAtMs',
+  'endAtMs',
+  'lateMs',
+  'workdays',
+] as const;
 /** Job fields that the import derives from the crontab line. */
 const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];
 

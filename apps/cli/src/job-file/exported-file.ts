@@ -1,4 +1,13 @@
-import type { JobSpec, Queue, QueueSettings, RateLimit, Schedule, ScheduleSpec, StepSpec } from '@synod/client';
+import type {
+  JobSpec,
+  Queue,
+  QueueSettings,
+  RateLimit,
+  Schedule,
+  ScheduleSpec,
+  StepSpec,
+  WorkdaySet,
+} from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { messageShape, type FieldShape } from '@synod/wire';
 import { yamlText } from '../output/json.js';
@@ -11,19 +20,22 @@ interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
 }
 
 /**
- * Serializes queues and schedules as a job file that `parseJobFile` reads back unchanged. Queues without settings are
+ * Serializes queues, schedules and sets of working days as a job file that `parseJobFile` reads back unchanged. Queues without settings are
  * omitted. Returns undefined if the format is JSON and a job contains binary data.
  */
 export function exportedFile(
   queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],
   schedules: readonly ExportedSchedule[],
   format: 'yaml' | 'json' = 'yaml',
+  workdays: readonly WorkdaySet[] = [],
 ): string | undefined {
   const ofQueues = queues
     .map((queue) => [queue.queue, { ...pauseField(queue), ...queueFields(queue.settings) }] as const)
     .filter(([, fields]) => Object.keys(fields).length > 0);
+  const ofWorkdays = workdays.map(({ name, spec }) => [name, fieldsOf('WorkdaysSpec', spec)] as const);
   const document = {
     queues: Object.fromEntries(ofQueues),
+    ...(ofWorkdays.length === 0 ? {} : { workdays: Object.fromEntries(ofWorkdays) }),
     schedules: Object.fromEntries(schedules.map((schedule) => [schedule.scheduleId, scheduleFields(schedule)])),
   };
   if (format === 'json') return hasBytes(document) ? undefined : `${JSON.stringify(document, null, 2)}\n`;

@@ -31,6 +31,8 @@ import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
 import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './steps.js';
 import type { ListedJob } from './steps.js';
 import { parseExec, parseHttp, parseScript, PROCESS_KEYS } from './tasks.js';
+import { parseWorkdays } from './workdays.js';
+import type { WorkdaysOfFile } from './workdays.js';
 
 /** A first argument that matches this pattern is treated as a job file, not as a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
@@ -67,13 +69,14 @@ const WORKFLOW_KEYS: readonly string[] = [
 ];
 
 /** The top-level keys that introduce a section of a job file. A document with none of them is read as a single job. */
-const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
+const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'workdays', 'jobs'] as const;
 
 /** The parsed contents of a job file. */
 export interface JobFile {
   readonly queues: readonly QueueOfFile[];
   readonly schedules: readonly ScheduleOfFile[];
   readonly notifications: readonly NotificationOfFile[];
+  readonly workdays: readonly WorkdaysOfFile[];
   readonly jobs: readonly JobSpec[];
   /** Where each job is defined in the file, for error messages. An example is `jobs.yaml:7: job 2`. */
   readonly places: readonly FilePlace[];
@@ -88,14 +91,15 @@ const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 
 /**
  * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
- * `schedules`, `notifications`, `jobs` and an `idempotencyKey` for the whole file. The output of `schedule show` is
- * accepted too. Files that are submitted together share `notices`. `recovery` decides whether parsing goes on after
- * a malformed entry. @throws CliError `fileMalformed`
+ * `schedules`, `notifications`, `workdays`, `jobs` and an `idempotencyKey` for the whole file. The output of
+ * `schedule show` is accepted too. Files that are submitted together share `notices`. `recovery` decides whether
+ * parsing goes on after a malformed entry. @throws CliError `fileMalformed`
  */
 export function parseJobFile(text: string, name: string, notices = new Notices(), recovery = new Recovery()): JobFile {
   const queues: QueueOfFile[] = [];
   const schedules: ScheduleOfFile[] = [];
   const notifications: NotificationOfFile[] = [];
+  const workdays: WorkdaysOfFile[] = [];
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
   let malformedJobs = 0;
@@ -126,6 +130,8 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
       queues.push(...recovery.section(value['queues'], place.at('queues'), parseQueues));
     if (isWhole && value['notifications'] !== undefined)
       notifications.push(...recovery.section(value['notifications'], place.at('notifications'), parseNotifications));
+    if (isWhole && value['workdays'] !== undefined)
+      workdays.push(...recovery.section(value['workdays'], place.at('workdays'), parseWorkdays));
     if (isWhole && value['schedules'] !== undefined)
       schedules.push(
         ...recovery.section(value['schedules'], place.at('schedules'), (entries, at) =>
@@ -152,12 +158,16 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
       else malformedJobs += 1;
     }
   }
-  if (jobs.length + queues.length + schedules.length + notifications.length === 0 && !recovery.hasSkipped)
+  if (
+    jobs.length + queues.length + schedules.length + notifications.length + workdays.length === 0 &&
+    !recovery.hasSkipped
+  )
     throw malformed(name, 'holds no job, no schedule and no queue');
   return {
     queues,
     schedules,
     notifications,
+    workdays,
     jobs,
     places,
     notices: notices.lines(),

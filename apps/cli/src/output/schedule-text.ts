@@ -29,6 +29,7 @@ export function scheduleText(schedule: Schedule): string {
   const lines: [string, string][] = [
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing)],
+    ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
     ...secretLines(spec.job),
@@ -85,7 +86,7 @@ export function ledgerColumns() {
     { title: 'through', value: through(localTime), narrow: through(shortLocalTime) },
     { title: 'times', value: (it: FiringDecision) => `${it.count}`, align: 'right' as const },
     { title: 'outcome', value: (it: FiringDecision) => it.outcome },
-    { title: 'reason', value: (it: FiringDecision) => it.reason },
+    { title: 'reason', value: (it: FiringDecision) => (it.workdays ? `${it.reason} (${it.workdays})` : it.reason) },
     { title: 'origin', value: (it: FiringDecision) => it.origin, dispensable: 1 },
     { title: 'job', value: (it: FiringDecision) => it.jobId ?? '-' },
   ];

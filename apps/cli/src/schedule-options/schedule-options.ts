@@ -30,6 +30,7 @@ export interface RulesFlags {
   readonly catchUp?: CatchUpPolicy;
   readonly window?: number;
   readonly late?: number;
+  readonly workdays?: string;
   readonly jitter?: number;
   readonly from?: GivenTime;
   readonly until?: GivenTime;
@@ -101,8 +102,13 @@ export function addRulesFlags(command: Command): void {
     'delay each firing by up to this long, spread evenly',
     checked('--jitter', jitter),
   );
+  addWorkdaysFlag(command);
   add(command, '--from <time>', 'do not fire before this time, such as 2026-12-01T00:00Z', boundFlag('--from'));
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
+}
+
+export function addWorkdaysFlag(command: Command): void {
+  add(command, '--workdays <name>', 'fire only on the working days of this set; see synod workdays');
 }
 
 /** Adds `--overlap` to a command that fires a schedule. `defaultText` describes the policy without the flag. */
@@ -139,12 +145,13 @@ export function timingOf({
 }
 
 export function rulesOf(flags: RulesFlags) {
-  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until } = flags;
+  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until, workdays } = flags;
   return {
     ...(overlap === undefined ? {} : { overlap }),
     ...(catchUp === undefined && window === undefined ? {} : { catchUp: catchUp ?? ('window' as const) }),
     ...(window === undefined ? {} : { catchUpWindowMs: window }),
     ...(lateMs === undefined ? {} : { lateMs }),
+    ...(workdays === undefined ? {} : { workdays }),
     ...(jitterMs === undefined ? {} : { jitterMs }),
     ...(from === undefined ? {} : { startAtMs: from.timeMs }),
     ...(until === undefined ? {} : { endAtMs: until.timeMs }),

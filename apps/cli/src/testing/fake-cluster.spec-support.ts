@@ -209,6 +209,10 @@ export class FakeCluster {
       backfillSchedule: unimplemented,
       previewSchedule: unimplemented,
       getCalendar: unimplemented,
+      setWorkdays: unimplemented,
+      getWorkdays: unimplemented,
+      listWorkdays: unimplemented,
+      deleteWorkdays: unimplemented,
       listSchedules: unary(async () => ({ schedules: this.schedules })),
     });
     server.addService(services.AccessService, FAKE_ACCESS);

@@ -6,6 +6,7 @@ import {
   type WireNotificationInput,
   type WireScheduleInput,
   type WireSetScheduleRequest,
+  type WireWorkdaySet,
 } from '@synod/wire';
 import { fakeNotifications } from './fake-insights.spec-support.js';
 
@@ -15,6 +16,7 @@ export class FakeSchedules {
   /** The calls received, in order, each with its method and request. */
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
+  readonly workdays = new Map<string, WireWorkdaySet>();
   readonly notifications: WireNotificationInput[] = [];
   readonly warnings = ['no mail server is set'];
   backfilled: WireBackfillScheduleResponseInput = { fired: 2, skipped: 1 };
@@ -68,6 +70,16 @@ export class FakeSchedules {
         return this.backfilled;
       }),
       getCalendar: unimplemented,
+      setWorkdays: unary(async (set) => {
+        this.workdays.set(set.name, set);
+        return { change: 'created' };
+      }),
+      getWorkdays: unary(async ({ name }) => ({ workdays: this.workdays.get(name) ?? null })),
+      listWorkdays: unary(async () => ({ workdays: [...this.workdays.values()] })),
+      deleteWorkdays: unary(async ({ name }) => {
+        this.workdays.delete(name);
+        return {};
+      }),
       previewSchedule: unary(async (request) => {
         this.asked.push(['preview', request]);
         return { nominalMs: [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 2, 30, 0, 30)] };

@@ -10,7 +10,13 @@ import { Recovery } from '../job-file/recovery.js';
 import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { plainName } from '../text/field-names.js';
 import { inOrder, problemIn, type Problem } from './problems.js';
-import { notificationViolations, queueViolations, scheduleViolations, submissionViolations } from './violations.js';
+import {
+  notificationViolations,
+  queueViolations,
+  scheduleViolations,
+  submissionViolations,
+  workdaysViolations,
+} from './violations.js';
 
 export interface CheckedJobFiles {
   /** The contents of the files. They are complete only if there are no problems. */
@@ -68,12 +74,13 @@ export async function checkJobFiles(
   };
 }
 
-function definitionProblems({ queues, notifications, schedules }: JobFile): string[] {
+function definitionProblems({ queues, notifications, workdays, schedules }: JobFile): string[] {
   return [
     ...queues.flatMap((queue) => messagesOf(queueViolations(queue), fieldsAt(queue.place))),
     ...notifications.flatMap((notification) =>
       messagesOf(notificationViolations(notification), fieldsAt(notification.place)),
     ),
+    ...workdays.flatMap((set) => messagesOf(workdaysViolations(set), fieldsAt(set.place))),
     ...schedules.flatMap((schedule) =>
       messagesOf(scheduleViolations(schedule), (field) => placeInSchedule(schedule, field)),
     ),
@@ -117,10 +124,11 @@ function duplicatesIn(files: readonly NamedFile[]): Problem[] {
   return duplicates;
 }
 
-function definitionsOf({ queues, notifications, schedules }: JobFile): { what: string; place: FilePlace }[] {
+function definitionsOf({ queues, notifications, workdays, schedules }: JobFile): { what: string; place: FilePlace }[] {
   return [
     ...queues.map(({ queue, place }) => ({ what: `queue ${queue}`, place })),
     ...notifications.map(({ name, place }) => ({ what: `notification ${name}`, place })),
+    ...workdays.map(({ name, place }) => ({ what: `workdays ${name}`, place })),
     ...schedules.map(({ scheduleId, place }) => ({ what: `schedule ${scheduleId}`, place })),
   ];
 }

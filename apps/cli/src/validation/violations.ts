@@ -1,5 +1,11 @@
 import { SynodClientError, type FieldViolation, type JobSpec } from '@synod/client';
-import { scheduleSpecToWire, setNotificationRequest, setQueueRequest, specsToWire } from '@synod/client/requests';
+import {
+  scheduleSpecToWire,
+  setNotificationRequest,
+  setQueueRequest,
+  setWorkdaysRequest,
+  specsToWire,
+} from '@synod/client/requests';
 import {
   ContractError,
   isMaskViolation,
@@ -9,6 +15,7 @@ import {
   scheduleTimingFromWire,
   setQueueFromWire,
   setScheduleFromWire,
+  setWorkdaysFromWire,
   submitJobsFromWire,
   type TimingQuery,
 } from '@synod/contracts';
@@ -18,6 +25,7 @@ import type { JobFile } from '../job-file/job-file.js';
 import type { NotificationOfFile } from '../job-file/notifications.js';
 import type { QueueOfFile } from '../job-file/queues.js';
 import type { ScheduleOfFile } from '../job-file/schedules.js';
+import type { WorkdaysOfFile } from '../job-file/workdays.js';
 
 // Finds the violations that the cluster would report. Each definition takes the path of a real request: the client
 // builds it, it is encoded and decoded, and the coordinator's functions validate it. No rule is repeated here.
@@ -36,6 +44,12 @@ export function notificationViolations({ name, spec }: NotificationOfFile): read
     ...violationsOf(() => notificationNameFromWire({ name })),
     ...violationsOf(() => notificationSpecFromWire(received(SetNotification, setNotificationRequest(name, spec)))),
   ];
+}
+
+export function workdaysViolations({ name, spec }: WorkdaysOfFile): readonly FieldViolation[] {
+  return violationsOf(() => {
+    setWorkdaysFromWire(received(services.ScheduleService.service.SetWorkdays, setWorkdaysRequest(name, spec)));
+  });
 }
 
 /** A masked secret is not a violation here, because the cluster replaces it with the stored schedule's secret. */

@@ -48,7 +48,7 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
         <Field label={taskLabel} type={form.kind === 'exec' ? 'lines' : 'text'} required {...bind('task')} />
       )}
       <Choice label="When" options={TIMINGS} {...bind('by')} />
-      {isTimed && <When form={form} bind={bind} />}
+      {isTimed && <When form={form} bind={bind} workdays={schedule?.spec?.workdays} />}
       <div class="fields">
         <Field label="Queue" placeholder="default" {...bind('queue')} />
         <Field label="Timeout" placeholder="none" hint="Such as 30m." {...bind('timeout')} />
@@ -64,7 +64,15 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
   );
 }
 
-function When({ form, bind }: { form: ScheduleForm; bind: (name: keyof ScheduleForm) => Bound }) {
+function When({
+  form,
+  bind,
+  workdays,
+}: {
+  form: ScheduleForm;
+  bind: (name: keyof ScheduleForm) => Bound;
+  workdays: string | undefined;
+}) {
   const zones = useMemo(() => Intl.supportedValuesOf('timeZone'), []);
   return (
     <>
@@ -80,14 +88,14 @@ function When({ form, bind }: { form: ScheduleForm; bind: (name: keyof ScheduleF
           <Field label="Offset" placeholder="none" {...bind('offset')} />
         </div>
       )}
-      <div class="preview">{previewOf(useDebounced(form))}</div>
+      <div class="preview">{previewOf(useDebounced(form), workdays)}</div>
     </>
   );
 }
 
-function previewOf(form: ScheduleForm) {
+function previewOf(form: ScheduleForm, workdays: string | undefined) {
   try {
-    return <TimesPreview timing={timingOfForm(form)} />;
+    return <TimesPreview timing={timingOfForm(form)} workdays={workdays} />;
   } catch (error) {
     return <Failure text={messageOf(error)} />;
   }

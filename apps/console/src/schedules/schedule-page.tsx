@@ -34,8 +34,10 @@ const LEDGER: readonly Column<Decision>[] = [
   {
     title: 'Why',
     variant: 'bare',
-    cell: ({ origin = 'timer', reason }) =>
-      [ORIGINS[origin], origin !== 'timer' && reason === 'due' ? '' : reasonOf(reason)].filter(Boolean).join('; '),
+    cell: ({ origin = 'timer', reason, workdays }) =>
+      [ORIGINS[origin], origin !== 'timer' && reason === 'due' ? '' : reasonOf(reason, workdays)]
+        .filter(Boolean)
+        .join('; '),
   },
   {
     title: 'Job',
@@ -82,7 +84,7 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
                 <Definition {...it} />
                 {it.spec?.timing && !it.spec.timing.onRequest && (
                   <Card title="Preview">
-                    <TimesPreview timing={it.spec.timing} />
+                    <TimesPreview timing={it.spec.timing} workdays={it.spec.workdays} />
                   </Card>
                 )}
               </div>
@@ -100,6 +102,7 @@ function Definition({ spec, ...it }: Schedule) {
       <Facts
         of={{
           When: <code>{timingOf(spec)}</code>,
+          'Working days': spec?.workdays,
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
           Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,

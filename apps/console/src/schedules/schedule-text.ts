@@ -37,7 +37,9 @@ const REASONS: Readonly<Record<string, string>> = {
   redefined: 'the schedule was changed',
 };
 
-export function reasonOf(reason: string): string {
+/** Explains the reason of a ledger line. `workdays` names the set of working days that made it a day off. */
+export function reasonOf(reason: string, workdays?: string): string {
+  if (workdays) return `it was a day off in ${workdays}`;
   return REASONS[reason] ?? spaced(reason);
 }
 

@@ -22,8 +22,11 @@ interface Timing {
  * Shows a schedule's next run times, and its run times around upcoming daylight saving changes. The coordinator
  * computes the times.
  */
-export function TimesPreview({ timing }: { timing: Timing }) {
-  const live = useLive(JSON.stringify(timing), [], { idleMs: 60_000, load: (stop) => loadGroups(timing, stop) });
+export function TimesPreview({ timing, workdays }: { timing: Timing; workdays?: string | undefined }) {
+  const live = useLive(JSON.stringify([timing, workdays]), [], {
+    idleMs: 60_000,
+    load: (stop) => loadGroups(timing, workdays, stop),
+  });
   return (
     <Loaded from={live}>
       {(groups) => (
@@ -44,11 +47,11 @@ export function TimesPreview({ timing }: { timing: Timing }) {
   );
 }
 
-async function loadGroups(timing: Timing, stop: AbortSignal) {
+async function loadGroups(timing: Timing, workdays: string | undefined, stop: AbortSignal) {
   const ask = async (count: number, afterMs?: number) =>
-    (await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, count, afterMs })).nominalMs.map(
-      Number,
-    );
+    (
+      await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, workdays, count, afterMs })
+    ).nominalMs.map(Number);
   // Ask the coordinator before using the time zone here. If the zone is invalid, the user then sees the coordinator's
   // error message instead of a browser exception.
   const groups = [{ title: 'Next times', times: await ask(4) }];

@@ -84,8 +84,8 @@ export type ExecutionMode = 'oneLiveHolder' | 'atLeastOnce' | 'atMostOnce';
  * What happened at one scheduled time.
  * - `caughtUp`: The job was submitted after its scheduled time had been missed. The schedule's catch-up policy
  * allowed this.
- * - `skipped`: No job was submitted, either because an earlier job of the schedule was unfinished (see
- * OverlapPolicy) or because a limit on the number of jobs was reached.
+ * - `skipped`: No job was submitted, because an earlier job of the schedule was unfinished (see OverlapPolicy),
+ * a limit on the number of jobs was reached, or the day is not one of the schedule's working days.
  * - `missed`: No job was submitted, because the cluster missed the scheduled time and the schedule's catch-up
  * policy didn't allow a late run.
  * - `notTaken`: The schedule ignored all scheduled times in the record's period, because it was paused or its
@@ -1102,6 +1102,8 @@ export interface FiringDecision {
   /** The job that was submitted for the scheduled time. Unset if no job was submitted. */
   readonly jobId: string | undefined;
   readonly decidedAtMs: number;
+  /** If the reason is `dayOff`, the name of the set of working days that left these times out. */
+  readonly workdays: string | undefined;
 }
 
 /** One reason why a job can't start yet. */

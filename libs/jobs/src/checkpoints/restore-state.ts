@@ -60,7 +60,7 @@ export class StateRestore {
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
     this.finishChildren();
-    for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged])
+    for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
@@ -127,6 +127,8 @@ export class StateRestore {
           return rows.notifications.restore(number, value, (row) =>
             requireRestored(this.state.notifications.restore(row)),
           );
+        case 'd':
+          return rows.workdays.restore(number, value, (row) => requireRestored(this.state.workdays.restore(row)));
         case 'x':
           return rows.access.restore(number, value, (row) => requireRestored(this.state.access.restoreMode(row)));
         case 'y':

@@ -27,6 +27,7 @@ import {
   setSchedule,
   triggerSchedule,
 } from '../features/schedules/handlers.js';
+import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
 import { setFeatureLevel } from './set-feature-level.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
 import { stageJobs } from '../features/jobs/handlers/staged-jobs.js';
@@ -109,6 +110,10 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return backfillSchedule(state, entry, body);
     case 'fireSchedules':
       return fireSchedules(state, entry, body);
+    case 'setWorkdays':
+      return setWorkdays(state, entry, body);
+    case 'deleteWorkdays':
+      return deleteWorkdays(state, body);
     case 'setAccess':
       return setAccess(state, body);
     case 'createToken':

@@ -7,6 +7,7 @@ import { added, count, flag, integer, only, optional, orUndefined, text, word } 
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
+import { deleteWorkdaysCommand, setWorkdaysCommand } from '../features/workdays/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
 
 // All commands, as they are stored in the log. A new field must be optional and go at the end of its record.
@@ -327,6 +328,8 @@ const backfillSchedule = record({
   /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
   overlap: overlapPolicy,
+  /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
+  dayOffMs: optional(list(integer)),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
@@ -341,8 +344,10 @@ const dueSchedule = record({
   afterMs: integer,
   /** The scheduled times that are due, in ascending order and with none left out. */
   nominalMs: list(integer),
-  /** True if more scheduled times are due than fit into this command. */
+  /** True if more scheduled times are due than fit into this command. Times on days off don't count. */
   more: flag,
+  /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
+  dayOffMs: optional(list(integer)),
 });
 /** The runs of one schedule that are due, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;
@@ -421,6 +426,8 @@ export const COMMANDS = {
   revokeToken,
   noteRequest,
   ...NOTIFICATION_COMMANDS,
+  setWorkdays: setWorkdaysCommand,
+  deleteWorkdays: deleteWorkdaysCommand,
 };
 
 export const command = choice('type', COMMANDS);

@@ -128,6 +128,13 @@ function usesRunsOnRequest(command: Command): boolean {
   return command.type === 'createToken' && command.token.role === 'runner';
 }
 
+function usesWorkdays(command: Command): boolean {
+  if (command.type === 'setSchedule') return command.spec.workdays !== undefined;
+  if (command.type === 'backfillSchedule') return command.dayOffMs !== undefined;
+  if (command.type === 'fireSchedules') return command.due.some(({ dayOffMs }) => dayOffMs !== undefined);
+  return command.type === 'setWorkdays' || command.type === 'deleteWorkdays';
+}
+
 /**
  * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
  * proposed, because an older member cannot decode it.
@@ -144,6 +151,7 @@ export function neededFeatureLevel(command: Command): number {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (usesWorkdays(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;

@@ -42,6 +42,7 @@ import { SharedSpecs } from '../features/jobs/state/shared-specs.js';
 import { SpecPacker } from '../features/jobs/state/spec-packer.js';
 import { STAGED_ROWS, StagedJobs } from '../features/jobs/state/staged-jobs.js';
 import { TimerIndex } from '../collections/timer-index.js';
+import { workdaySet } from '../features/workdays/workdays.js';
 import { WORKER_ROWS } from '../features/workers/worker-entry.js';
 import { WorkerTable } from '../features/workers/worker-table.js';
 
@@ -69,6 +70,7 @@ export class JobsState {
   private readonly hash = new HashSum();
   private readonly packer = new SpecPacker();
   readonly rows = {
+    workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
     keys: new RowTable(KEY_ROWS, this.hash),
@@ -109,6 +111,7 @@ export class JobsState {
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);
   readonly audit = new AuditTable(this.rows.audit);
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
+  readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
   readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 

@@ -80,7 +80,16 @@ describe('the log of all basic commands', () => {
   it('holds commands of every type that a running group has, at level 3 and at level 4', () => {
     const rise = entries.findIndex((commands) => commands.some(({ body }) => body.type === 'setFeatureLevel'));
     const typesOf = (part: typeof entries): string[] => [...new Set(part.flat().map(({ body }) => body.type))].sort();
-    const later = ['stageJobs', 'release', 'setAccess', 'createToken', 'revokeToken', 'noteRequest'];
+    const later = [
+      'stageJobs',
+      'release',
+      'setAccess',
+      'createToken',
+      'revokeToken',
+      'noteRequest',
+      'setWorkdays',
+      'deleteWorkdays',
+    ];
     const others = Object.keys(COMMANDS)
       .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))
       .sort();

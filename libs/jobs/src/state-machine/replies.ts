@@ -1,6 +1,6 @@
 import { jobState } from '../features/jobs/job.js';
 import type { JobId } from '../features/jobs/job.js';
-import { added, count, flag, integer, only, orUndefined, text, word } from '../record-declarations/cells.js';
+import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../record-declarations/cells.js';
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../features/schedules/schedule.js';
@@ -75,6 +75,11 @@ const commandRefusal = choice('code', {
   notificationUnknown: record({ code: only('notificationUnknown'), name: text }),
   tooManyNotifications: record({ code: only('tooManyNotifications'), limit: count }),
   tooManyTokens: record({ code: only('tooManyTokens'), limit: count }),
+  /** There is no set of working days with this name. `known` names the sets that exist. */
+  workdaysUnknown: record({ code: only('workdaysUnknown'), name: text, known: texts }),
+  /** A set of working days can't be deleted, because `count` schedules use it. `scheduleIds` names the first few. */
+  workdaysInUse: record({ code: only('workdaysInUse'), name: text, scheduleIds: texts, count }),
+  tooManyWorkdays: record({ code: only('tooManyWorkdays'), limit: count }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -150,6 +155,7 @@ export const storedReply = choice('type', {
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
+  workdaysChanged: record({ type: only('workdaysChanged'), change: scheduleChange }),
   requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });

@@ -13,6 +13,7 @@ import type { QueueRecord } from '../features/queues/queue.js';
 import type { Resources } from '../features/placement/resources.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 
 /**
@@ -80,6 +81,9 @@ export interface JobsView {
   readonly hold: Hold | undefined;
   readonly access: AccessView;
   readonly notifications: NotificationsView;
+  workdaySet(name: string): WorkdaySet | undefined;
+  /** All sets of working days, oldest first. */
+  workdaySets(): readonly WorkdaySet[];
   /**
    * The time at which the state machine's earliest timer is due, or undefined if no timer is set. At that time, the
    * leader must propose the command `advanceTime`, which fires the timer.

@@ -25,6 +25,7 @@ import { mayPrefetch } from '../features/placement/prefetch.js';
 import type { Placement } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
   ActiveAttempt,
   AppliedEntry,
@@ -334,6 +335,14 @@ class StateMachine implements CheckedJobsStateMachine {
 
   scheduleJobs(scheduleId: string): ScheduleJobs {
     return this.state.schedules.jobsOf(scheduleId);
+  }
+
+  workdaySet(name: string): WorkdaySet | undefined {
+    return this.state.workdays.get(name);
+  }
+
+  workdaySets(): readonly WorkdaySet[] {
+    return this.state.workdays.all();
   }
 
   nodes(): readonly NodeRecord[] {

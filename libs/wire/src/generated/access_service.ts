@@ -16,6 +16,8 @@ import type { CreateTokenResponse as _synod_v1_CreateTokenResponse, CreateTokenR
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
 import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from './synod/v1/DeleteScheduleRequest.js';
 import type { DeleteScheduleResponse as _synod_v1_DeleteScheduleResponse, DeleteScheduleResponse__Output as _synod_v1_DeleteScheduleResponse__Output } from './synod/v1/DeleteScheduleResponse.js';
+import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWorkdaysRequest__Output as _synod_v1_DeleteWorkdaysRequest__Output } from './synod/v1/DeleteWorkdaysRequest.js';
+import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from './synod/v1/DeleteWorkdaysResponse.js';
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
 import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_ExecTask__Output } from './synod/v1/ExecTask.js';
@@ -30,6 +32,8 @@ import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Out
 import type { GetQueueResponse as _synod_v1_GetQueueResponse, GetQueueResponse__Output as _synod_v1_GetQueueResponse__Output } from './synod/v1/GetQueueResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from './synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from './synod/v1/GetScheduleResponse.js';
+import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from './synod/v1/GetWorkdaysRequest.js';
+import type { GetWorkdaysResponse as _synod_v1_GetWorkdaysResponse, GetWorkdaysResponse__Output as _synod_v1_GetWorkdaysResponse__Output } from './synod/v1/GetWorkdaysResponse.js';
 import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _synod_v1_HandlerTask__Output } from './synod/v1/HandlerTask.js';
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
@@ -43,6 +47,8 @@ import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedu
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListTokensRequest as _synod_v1_ListTokensRequest, ListTokensRequest__Output as _synod_v1_ListTokensRequest__Output } from './synod/v1/ListTokensRequest.js';
 import type { ListTokensResponse as _synod_v1_ListTokensResponse, ListTokensResponse__Output as _synod_v1_ListTokensResponse__Output } from './synod/v1/ListTokensResponse.js';
+import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
+import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
 import type { PauseQueueRequest as _synod_v1_PauseQueueRequest, PauseQueueRequest__Output as _synod_v1_PauseQueueRequest__Output } from './synod/v1/PauseQueueRequest.js';
@@ -78,6 +84,8 @@ import type { SetQueueRequest as _synod_v1_SetQueueRequest, SetQueueRequest__Out
 import type { SetQueueResponse as _synod_v1_SetQueueResponse, SetQueueResponse__Output as _synod_v1_SetQueueResponse__Output } from './synod/v1/SetQueueResponse.js';
 import type { SetScheduleRequest as _synod_v1_SetScheduleRequest, SetScheduleRequest__Output as _synod_v1_SetScheduleRequest__Output } from './synod/v1/SetScheduleRequest.js';
 import type { SetScheduleResponse as _synod_v1_SetScheduleResponse, SetScheduleResponse__Output as _synod_v1_SetScheduleResponse__Output } from './synod/v1/SetScheduleResponse.js';
+import type { SetWorkdaysRequest as _synod_v1_SetWorkdaysRequest, SetWorkdaysRequest__Output as _synod_v1_SetWorkdaysRequest__Output } from './synod/v1/SetWorkdaysRequest.js';
+import type { SetWorkdaysResponse as _synod_v1_SetWorkdaysResponse, SetWorkdaysResponse__Output as _synod_v1_SetWorkdaysResponse__Output } from './synod/v1/SetWorkdaysResponse.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
@@ -85,6 +93,8 @@ import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Ou
 import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, TriggerScheduleRequest__Output as _synod_v1_TriggerScheduleRequest__Output } from './synod/v1/TriggerScheduleRequest.js';
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { WorkdaySet as _synod_v1_WorkdaySet, WorkdaySet__Output as _synod_v1_WorkdaySet__Output } from './synod/v1/WorkdaySet.js';
+import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _synod_v1_WorkdaysSpec__Output } from './synod/v1/WorkdaysSpec.js';
 import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -114,6 +124,8 @@ export interface ProtoGrpcType {
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       DeleteScheduleRequest: MessageTypeDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleRequest__Output>
       DeleteScheduleResponse: MessageTypeDefinition<_synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleResponse__Output>
+      DeleteWorkdaysRequest: MessageTypeDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysRequest__Output>
+      DeleteWorkdaysResponse: MessageTypeDefinition<_synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysResponse__Output>
       DstRule: EnumTypeDefinition
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
@@ -132,6 +144,8 @@ export interface ProtoGrpcType {
       GetQueueResponse: MessageTypeDefinition<_synod_v1_GetQueueResponse, _synod_v1_GetQueueResponse__Output>
       GetScheduleRequest: MessageTypeDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleRequest__Output>
       GetScheduleResponse: MessageTypeDefinition<_synod_v1_GetScheduleResponse, _synod_v1_GetScheduleResponse__Output>
+      GetWorkdaysRequest: MessageTypeDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysRequest__Output>
+      GetWorkdaysResponse: MessageTypeDefinition<_synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysResponse__Output>
       HandlerTask: MessageTypeDefinition<_synod_v1_HandlerTask, _synod_v1_HandlerTask__Output>
       HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
       IntervalTiming: MessageTypeDefinition<_synod_v1_IntervalTiming, _synod_v1_IntervalTiming__Output>
@@ -147,6 +161,8 @@ export interface ProtoGrpcType {
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
       ListTokensRequest: MessageTypeDefinition<_synod_v1_ListTokensRequest, _synod_v1_ListTokensRequest__Output>
       ListTokensResponse: MessageTypeDefinition<_synod_v1_ListTokensResponse, _synod_v1_ListTokensResponse__Output>
+      ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
+      ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
       OverlapPolicy: EnumTypeDefinition
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
@@ -185,6 +201,8 @@ export interface ProtoGrpcType {
       SetQueueResponse: MessageTypeDefinition<_synod_v1_SetQueueResponse, _synod_v1_SetQueueResponse__Output>
       SetScheduleRequest: MessageTypeDefinition<_synod_v1_SetScheduleRequest, _synod_v1_SetScheduleRequest__Output>
       SetScheduleResponse: MessageTypeDefinition<_synod_v1_SetScheduleResponse, _synod_v1_SetScheduleResponse__Output>
+      SetWorkdaysRequest: MessageTypeDefinition<_synod_v1_SetWorkdaysRequest, _synod_v1_SetWorkdaysRequest__Output>
+      SetWorkdaysResponse: MessageTypeDefinition<_synod_v1_SetWorkdaysResponse, _synod_v1_SetWorkdaysResponse__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
@@ -195,6 +213,8 @@ export interface ProtoGrpcType {
       TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       WaitReason: EnumTypeDefinition
+      WorkdaySet: MessageTypeDefinition<_synod_v1_WorkdaySet, _synod_v1_WorkdaySet__Output>
+      WorkdaysSpec: MessageTypeDefinition<_synod_v1_WorkdaysSpec, _synod_v1_WorkdaysSpec__Output>
       WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
     }
   }

@@ -355,6 +355,7 @@ export interface ReadFiringDecision {
   readonly count: number;
   readonly jobId: string | undefined;
   readonly decidedAtMs: number;
+  readonly workdays: string | undefined;
 }
 
 export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision {
@@ -367,6 +368,7 @@ export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision
     count: Number(wire.count),
     jobId: wire.jobId || undefined,
     decidedAtMs: Number(wire.decidedAtMs),
+    workdays: wire.workdays,
   };
 }
 
@@ -1239,6 +1241,7 @@ export interface ReadScheduleSpec {
   readonly everyMs?: number;
   readonly offsetMs?: number;
   readonly lateMs?: number;
+  readonly workdays?: string;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -1254,6 +1257,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.everyMs !== undefined) read.everyMs = Number(wire.everyMs);
   if (wire.offsetMs !== undefined) read.offsetMs = Number(wire.offsetMs);
   if (wire.lateMs !== undefined) read.lateMs = Number(wire.lateMs);
+  if (wire.workdays !== undefined) read.workdays = wire.workdays;
   return read;
 }
 
@@ -2315,6 +2319,7 @@ export interface GivenScheduleSpec {
   readonly everyMs?: number | string | undefined;
   readonly offsetMs?: number | string | undefined;
   readonly lateMs?: number | string | undefined;
+  readonly workdays?: string | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -2333,6 +2338,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
     lateMs: given.lateMs,
+    workdays: given.workdays,
   };
 }
 
@@ -2426,6 +2432,7 @@ export interface GivenPreviewScheduleRequest {
   readonly dst?: Word<'DstRule'> | undefined;
   readonly everyMs?: number | string | undefined;
   readonly offsetMs?: number | string | undefined;
+  readonly workdays?: string | undefined;
 }
 
 export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest): WirePreviewScheduleRequestInput {
@@ -2439,6 +2446,7 @@ export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest):
     dst: given.dst && ENUM_NAMES.DstRule[given.dst],
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
+    workdays: given.workdays,
   };
 }
 
@@ -2863,6 +2871,7 @@ export interface GivenFiringDecision {
   readonly count?: number | string | undefined;
   readonly jobId?: string | undefined;
   readonly decidedAtMs?: number | string | undefined;
+  readonly workdays?: string | undefined;
 }
 
 export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecisionInput {
@@ -2875,6 +2884,7 @@ export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecis
     count: given.count,
     jobId: given.jobId,
     decidedAtMs: given.decidedAtMs,
+    workdays: given.workdays,
   };
 }
 

@@ -2103,6 +2103,22 @@ const schema: unknown = {
                 "GetCalendar": {
                   "requestType": "GetCalendarRequest",
                   "responseType": "GetCalendarResponse"
+                },
+                "SetWorkdays": {
+                  "requestType": "SetWorkdaysRequest",
+                  "responseType": "SetWorkdaysResponse"
+                },
+                "GetWorkdays": {
+                  "requestType": "GetWorkdaysRequest",
+                  "responseType": "GetWorkdaysResponse"
+                },
+                "ListWorkdays": {
+                  "requestType": "ListWorkdaysRequest",
+                  "responseType": "ListWorkdaysResponse"
+                },
+                "DeleteWorkdays": {
+                  "requestType": "DeleteWorkdaysRequest",
+                  "responseType": "DeleteWorkdaysResponse"
                 }
               }
             },
@@ -2224,6 +2240,11 @@ const schema: unknown = {
                   "oneof": [
                     "lateMs"
                   ]
+                },
+                "_workdays": {
+                  "oneof": [
+                    "workdays"
+                  ]
                 }
               },
               "fields": {
@@ -2303,6 +2324,13 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "workdays": {
+                  "type": "string",
+                  "id": 40,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2325,6 +2353,13 @@ const schema: unknown = {
               }
             },
             "FiringDecision": {
+              "oneofs": {
+                "_workdays": {
+                  "oneof": [
+                    "workdays"
+                  ]
+                }
+              },
               "fields": {
                 "origin": {
                   "type": "FiringOrigin",
@@ -2357,6 +2392,13 @@ const schema: unknown = {
                 "decidedAtMs": {
                   "type": "int64",
                   "id": 8
+                },
+                "workdays": {
+                  "type": "string",
+                  "id": 40,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2805,6 +2847,11 @@ const schema: unknown = {
                   "oneof": [
                     "offsetMs"
                   ]
+                },
+                "_workdays": {
+                  "oneof": [
+                    "workdays"
+                  ]
                 }
               },
               "fields": {
@@ -2855,6 +2902,13 @@ const schema: unknown = {
                 "offsetMs": {
                   "type": "uint64",
                   "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "workdays": {
+                  "type": "string",
+                  "id": 40,
                   "options": {
                     "proto3_optional": true
                   }
@@ -2968,6 +3022,96 @@ const schema: unknown = {
                   "id": 2
                 }
               }
+            },
+            "WorkdaysSpec": {
+              "fields": {
+                "weekdays": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "except": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "also": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "WorkdaySet": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "WorkdaysSpec",
+                  "id": 2
+                }
+              }
+            },
+            "SetWorkdaysRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "WorkdaysSpec",
+                  "id": 2
+                }
+              }
+            },
+            "SetWorkdaysResponse": {
+              "fields": {
+                "change": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetWorkdaysRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetWorkdaysResponse": {
+              "fields": {
+                "workdays": {
+                  "type": "WorkdaySet",
+                  "id": 1
+                }
+              }
+            },
+            "ListWorkdaysRequest": {
+              "fields": {}
+            },
+            "ListWorkdaysResponse": {
+              "fields": {
+                "workdays": {
+                  "rule": "repeated",
+                  "type": "WorkdaySet",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteWorkdaysRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteWorkdaysResponse": {
+              "fields": {}
             },
             "AgentService": {
               "methods": {

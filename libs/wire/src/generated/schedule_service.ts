@@ -9,6 +9,8 @@ import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _syno
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
 import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from './synod/v1/DeleteScheduleRequest.js';
 import type { DeleteScheduleResponse as _synod_v1_DeleteScheduleResponse, DeleteScheduleResponse__Output as _synod_v1_DeleteScheduleResponse__Output } from './synod/v1/DeleteScheduleResponse.js';
+import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWorkdaysRequest__Output as _synod_v1_DeleteWorkdaysRequest__Output } from './synod/v1/DeleteWorkdaysRequest.js';
+import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from './synod/v1/DeleteWorkdaysResponse.js';
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
 import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_ExecTask__Output } from './synod/v1/ExecTask.js';
@@ -17,6 +19,8 @@ import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarReq
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from './synod/v1/GetCalendarResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from './synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from './synod/v1/GetScheduleResponse.js';
+import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from './synod/v1/GetWorkdaysRequest.js';
+import type { GetWorkdaysResponse as _synod_v1_GetWorkdaysResponse, GetWorkdaysResponse__Output as _synod_v1_GetWorkdaysResponse__Output } from './synod/v1/GetWorkdaysResponse.js';
 import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _synod_v1_HandlerTask__Output } from './synod/v1/HandlerTask.js';
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
@@ -24,6 +28,8 @@ import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from 
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from './synod/v1/ListSchedulesRequest.js';
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
+import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
+import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
 import type { PauseScheduleRequest as _synod_v1_PauseScheduleRequest, PauseScheduleRequest__Output as _synod_v1_PauseScheduleRequest__Output } from './synod/v1/PauseScheduleRequest.js';
@@ -40,6 +46,8 @@ import type { ScheduleServiceClient as _synod_v1_ScheduleServiceClient, Schedule
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from './synod/v1/ScheduleSpec.js';
 import type { SetScheduleRequest as _synod_v1_SetScheduleRequest, SetScheduleRequest__Output as _synod_v1_SetScheduleRequest__Output } from './synod/v1/SetScheduleRequest.js';
 import type { SetScheduleResponse as _synod_v1_SetScheduleResponse, SetScheduleResponse__Output as _synod_v1_SetScheduleResponse__Output } from './synod/v1/SetScheduleResponse.js';
+import type { SetWorkdaysRequest as _synod_v1_SetWorkdaysRequest, SetWorkdaysRequest__Output as _synod_v1_SetWorkdaysRequest__Output } from './synod/v1/SetWorkdaysRequest.js';
+import type { SetWorkdaysResponse as _synod_v1_SetWorkdaysResponse, SetWorkdaysResponse__Output as _synod_v1_SetWorkdaysResponse__Output } from './synod/v1/SetWorkdaysResponse.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
@@ -47,6 +55,8 @@ import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Ou
 import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, TriggerScheduleRequest__Output as _synod_v1_TriggerScheduleRequest__Output } from './synod/v1/TriggerScheduleRequest.js';
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { WorkdaySet as _synod_v1_WorkdaySet, WorkdaySet__Output as _synod_v1_WorkdaySet__Output } from './synod/v1/WorkdaySet.js';
+import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _synod_v1_WorkdaysSpec__Output } from './synod/v1/WorkdaysSpec.js';
 import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -67,6 +77,8 @@ export interface ProtoGrpcType {
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       DeleteScheduleRequest: MessageTypeDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleRequest__Output>
       DeleteScheduleResponse: MessageTypeDefinition<_synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleResponse__Output>
+      DeleteWorkdaysRequest: MessageTypeDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysRequest__Output>
+      DeleteWorkdaysResponse: MessageTypeDefinition<_synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysResponse__Output>
       DstRule: EnumTypeDefinition
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
@@ -79,6 +91,8 @@ export interface ProtoGrpcType {
       GetCalendarResponse: MessageTypeDefinition<_synod_v1_GetCalendarResponse, _synod_v1_GetCalendarResponse__Output>
       GetScheduleRequest: MessageTypeDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleRequest__Output>
       GetScheduleResponse: MessageTypeDefinition<_synod_v1_GetScheduleResponse, _synod_v1_GetScheduleResponse__Output>
+      GetWorkdaysRequest: MessageTypeDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysRequest__Output>
+      GetWorkdaysResponse: MessageTypeDefinition<_synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysResponse__Output>
       HandlerTask: MessageTypeDefinition<_synod_v1_HandlerTask, _synod_v1_HandlerTask__Output>
       HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
       IntervalTiming: MessageTypeDefinition<_synod_v1_IntervalTiming, _synod_v1_IntervalTiming__Output>
@@ -88,6 +102,8 @@ export interface ProtoGrpcType {
       LimitsPolicy: EnumTypeDefinition
       ListSchedulesRequest: MessageTypeDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesRequest__Output>
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
+      ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
+      ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
       OverlapPolicy: EnumTypeDefinition
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
@@ -107,6 +123,8 @@ export interface ProtoGrpcType {
       ScheduleSpec: MessageTypeDefinition<_synod_v1_ScheduleSpec, _synod_v1_ScheduleSpec__Output>
       SetScheduleRequest: MessageTypeDefinition<_synod_v1_SetScheduleRequest, _synod_v1_SetScheduleRequest__Output>
       SetScheduleResponse: MessageTypeDefinition<_synod_v1_SetScheduleResponse, _synod_v1_SetScheduleResponse__Output>
+      SetWorkdaysRequest: MessageTypeDefinition<_synod_v1_SetWorkdaysRequest, _synod_v1_SetWorkdaysRequest__Output>
+      SetWorkdaysResponse: MessageTypeDefinition<_synod_v1_SetWorkdaysResponse, _synod_v1_SetWorkdaysResponse__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
@@ -115,6 +133,8 @@ export interface ProtoGrpcType {
       TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       WaitReason: EnumTypeDefinition
+      WorkdaySet: MessageTypeDefinition<_synod_v1_WorkdaySet, _synod_v1_WorkdaySet__Output>
+      WorkdaysSpec: MessageTypeDefinition<_synod_v1_WorkdaysSpec, _synod_v1_WorkdaysSpec__Output>
       WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
     }
   }

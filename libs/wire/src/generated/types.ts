@@ -102,6 +102,16 @@ export type { GetCalendarRequest as WireGetCalendarRequestInput, GetCalendarRequ
 export type { GetCalendarResponse as WireGetCalendarResponseInput, GetCalendarResponse__Output as WireGetCalendarResponse } from './synod/v1/GetCalendarResponse.js';
 export type { CalendarRow as WireCalendarRowInput, CalendarRow__Output as WireCalendarRow } from './synod/v1/CalendarRow.js';
 export type { PastTime as WirePastTimeInput, PastTime__Output as WirePastTime } from './synod/v1/PastTime.js';
+export type { WorkdaysSpec as WireWorkdaysSpecInput, WorkdaysSpec__Output as WireWorkdaysSpec } from './synod/v1/WorkdaysSpec.js';
+export type { WorkdaySet as WireWorkdaySetInput, WorkdaySet__Output as WireWorkdaySet } from './synod/v1/WorkdaySet.js';
+export type { SetWorkdaysRequest as WireSetWorkdaysRequestInput, SetWorkdaysRequest__Output as WireSetWorkdaysRequest } from './synod/v1/SetWorkdaysRequest.js';
+export type { SetWorkdaysResponse as WireSetWorkdaysResponseInput, SetWorkdaysResponse__Output as WireSetWorkdaysResponse } from './synod/v1/SetWorkdaysResponse.js';
+export type { GetWorkdaysRequest as WireGetWorkdaysRequestInput, GetWorkdaysRequest__Output as WireGetWorkdaysRequest } from './synod/v1/GetWorkdaysRequest.js';
+export type { GetWorkdaysResponse as WireGetWorkdaysResponseInput, GetWorkdaysResponse__Output as WireGetWorkdaysResponse } from './synod/v1/GetWorkdaysResponse.js';
+export type { ListWorkdaysRequest as WireListWorkdaysRequestInput, ListWorkdaysRequest__Output as WireListWorkdaysRequest } from './synod/v1/ListWorkdaysRequest.js';
+export type { ListWorkdaysResponse as WireListWorkdaysResponseInput, ListWorkdaysResponse__Output as WireListWorkdaysResponse } from './synod/v1/ListWorkdaysResponse.js';
+export type { DeleteWorkdaysRequest as WireDeleteWorkdaysRequestInput, DeleteWorkdaysRequest__Output as WireDeleteWorkdaysRequest } from './synod/v1/DeleteWorkdaysRequest.js';
+export type { DeleteWorkdaysResponse as WireDeleteWorkdaysResponseInput, DeleteWorkdaysResponse__Output as WireDeleteWorkdaysResponse } from './synod/v1/DeleteWorkdaysResponse.js';
 export type { AgentServiceClient, AgentServiceDefinition } from './synod/v1/AgentService.js';
 export type { Ballot as WireBallotInput, Ballot__Output as WireBallot } from './synod/v1/Ballot.js';
 export type { AttemptRef as WireAttemptRefInput, AttemptRef__Output as WireAttemptRef } from './synod/v1/AttemptRef.js';

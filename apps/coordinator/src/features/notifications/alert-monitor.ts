@@ -10,7 +10,7 @@ import type { OwedSuccess } from '../schedules/index.js';
 
 export interface AlertMonitorModules {
   readonly coordinatorId: string;
-  readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs'>;
+  readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
   readonly peers: () => readonly PeerStatus[];
   /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
   readonly propose: (command: Command) => Promise<unknown>;
@@ -31,7 +31,7 @@ const SCHEDULES_PER_PASS = 200;
  */
 export class AlertMonitor implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
-  private readonly times = new ScheduleTimes();
+  private readonly times: ScheduleTimes;
   /**
    * The ids of the schedules that have changed, so that their deadlines for a "schedule is late" alert must be
    * recomputed. Undefined means all schedules.
@@ -46,6 +46,7 @@ export class AlertMonitor implements LeaderTask {
   private leaderSinceMs = 0;
 
   constructor(private readonly modules: AlertMonitorModules) {
+    this.times = new ScheduleTimes(modules.view);
     this.loops = [new LeaderLoop(() => this.check(), modules)];
   }
 

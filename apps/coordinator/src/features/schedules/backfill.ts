@@ -1,4 +1,3 @@
-import type { NominalTimes } from '@synod/base';
 import { ContractError } from '@synod/contracts';
 import type { BackfillQuery } from '@synod/contracts';
 import { readPeriod, TimeError } from '@synod/cron';
@@ -6,11 +5,11 @@ import type { Period } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
-import { timingOfRecord } from './schedule-timing.js';
+import type { ScheduleTimes } from './schedule-times.js';
+import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 export interface BackfillModules {
-  /** The times at which the schedule is due. */
-  readonly times: NominalTimes;
+  readonly times: ScheduleTimes;
   readonly nowMs: number;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
@@ -23,33 +22,37 @@ interface BackfillResult {
 }
 
 /**
- * Starts a job for each time in the query's period at which the schedule was due. The overlap policy decides whether
+ * Starts a job for each time in the query's period at which the schedule was due, except on days off. The overlap policy decides whether
  * these jobs may run at the same time. A long period is split into several log commands, each of which is applied
  * atomically.
  */
 export async function backfill(
   { times, nowMs, propose }: BackfillModules,
-  { scheduleId, revision, spec }: ScheduleRecord,
+  record: ScheduleRecord,
   query: BackfillQuery,
 ): Promise<BackfillResult> {
-  const timing = timingOfRecord(spec.timing);
-  const { firstMs, lastMs } = periodOf(query, timing?.kind === 'cron' ? timing.timeZone : 'UTC', nowMs);
+  const { scheduleId, revision, spec } = record;
+  const dueTimes = times.withDaysOff(record);
+  const { firstMs, lastMs } = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
   const result: BackfillResult = { fired: 0, skipped: 0 };
-  let next = times.next(firstMs - 1);
+  let next = dueTimes.next(firstMs - 1);
   while (next !== undefined && next <= lastMs) {
     const nominalMs: number[] = [];
     while (next !== undefined && next <= lastMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND) {
       nominalMs.push(next);
-      next = times.next(next);
+      next = dueTimes.next(next);
     }
     const command = { type: 'backfillSchedule', scheduleId, revision, nominalMs, overlap: query.overlap } as const;
-    const { fired, skipped } = expectReply(await propose(command), 'scheduleBackfilled');
+    const dayOffMs = times.daysOffAmong(record, nominalMs);
+    const reply = await propose(dayOffMs.length === 0 ? command : { ...command, dayOffMs });
+    const { fired, skipped } = expectReply(reply, 'scheduleBackfilled');
     result.fired += fired;
     result.skipped += skipped;
-    // No job finishes in the middle of a command. So once a time is skipped, the command's later times are too.
+    // No job finishes in the middle of a command. So once a time on a working day is skipped, the command's later times are too.
     if (fired > 0) {
-      result.firstFiredMs ??= nominalMs[0];
-      result.lastFiredMs = nominalMs[fired - 1];
+      const workingMs = nominalMs.filter((timeMs) => !dayOffMs.includes(timeMs));
+      result.firstFiredMs ??= workingMs[0];
+      result.lastFiredMs = workingMs[fired - 1];
     }
   }
   return result;

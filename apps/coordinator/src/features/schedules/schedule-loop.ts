@@ -5,9 +5,10 @@ import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs'
 import { DueSchedules } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import { ScheduleTimes } from './schedule-times.js';
 
 export interface ScheduleLoopModules {
-  readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs'>;
+  readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
   /**
    * The clock that decides when schedules are due. It must be the clock that also timestamps log entries. Otherwise the
    * state machine might see a timestamp at which the schedule isn't due yet.
@@ -43,6 +44,7 @@ export class ScheduleLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly due: DueSchedules;
   private readonly times = new KeptTimes();
+  private readonly scheduleTimes: ScheduleTimes;
   /**
    * The background loop that computes the next run time of each changed schedule. It works in batches, so as not to
    * block the event loop.
@@ -51,6 +53,7 @@ export class ScheduleLoop implements LeaderTask {
   private readonly deciding: LeaderLoop;
 
   constructor(private readonly modules: ScheduleLoopModules) {
+    this.scheduleTimes = new ScheduleTimes(modules.view);
     this.due = new DueSchedules((timing) => this.timesOf(timing));
     this.settling = new LeaderLoop(() => {
       const isMore = this.due.settle(modules.view, SETTLE_BATCH_SIZE);
@@ -88,7 +91,10 @@ export class ScheduleLoop implements LeaderTask {
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const waitMs = (this.due.nextFireMs ?? Infinity) - nowMs;
     if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
-    const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND);
+    const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND).map((runs) => {
+      const record = view.schedule(runs.scheduleId);
+      return record === undefined ? runs : this.scheduleTimes.markDaysOff(record, runs, nowMs);
+    });
     return due.length > 0 ? this.propose({ type: 'fireSchedules', due }) : 0;
   }
 

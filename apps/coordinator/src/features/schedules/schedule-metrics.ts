@@ -8,10 +8,10 @@ const MAX_SCHEDULES = 1_000;
 
 export function addScheduleMetrics(
   metrics: ExposedMetrics,
-  view: Pick<JobsView, 'listSchedules'>,
+  view: Pick<JobsView, 'listSchedules' | 'workdaySet'>,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
-  const times = new ScheduleTimes();
+  const times = new ScheduleTimes(view);
   const addScheduleGauge = (
     name: string,
     help: string,
@@ -45,7 +45,7 @@ export function addScheduleMetrics(
   );
   addScheduleGauge(
     'synod_schedule_skipped_times',
-    'Nominal times that were skipped because of the overlap policy or a limit',
+    'Nominal times that were skipped because of the overlap policy, a limit or a day off',
     ({ counts }) => counts.skipped,
   );
 }

@@ -13,7 +13,7 @@ import {
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { PreviewQuery } from '@synod/contracts';
-import { previewTimes } from '@synod/cron';
+import { previewTimes, WorkingDays } from '@synod/cron';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -28,8 +28,9 @@ import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
-import { requireTiming, timesOfRequest, timingOfRecord } from './schedule-timing.js';
+import { requireTiming, timesOfRequest, timingOfRecord, zoneOf } from './schedule-timing.js';
 import { setSchedule } from './set-schedule.js';
+import { requireWorkdays, workdaysRpcs } from './workdays-rpcs.js';
 
 interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
@@ -44,7 +45,7 @@ const SCHEDULES_PER_TURN = 20;
 
 /** The RPCs of ScheduleService. */
 export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
-  const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes() };
+  const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes(view) };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
@@ -205,7 +206,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         const record = requireSchedule(modules, query.scheduleId);
         checkSpec(call, record.spec.job);
         requireTiming(record, 'backfill');
-        const times = modules.times.of(record);
+        const { times } = modules;
         return backfill({ times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
       }),
     },
@@ -249,6 +250,8 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         return { nominalMs: preview(modules, query) };
       }),
     },
+
+    ...workdaysRpcs(modules),
   });
 }
 
@@ -290,7 +293,12 @@ async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): 
 
 function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
   const after = afterMs ?? modules.wallMs();
-  if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
+  if ('when' in of) {
+    const times = timesOfRequest(of.when);
+    if (of.workdays === undefined) return previewTimes(times, after, count);
+    const days = new WorkingDays(requireWorkdays(modules.view, of.workdays).days);
+    return previewTimes(days.filter(times, zoneOf(of.when.timing)), after, count);
+  }
   const record = requireSchedule(modules, of.scheduleId);
   requireTiming(record, 'preview');
   return previewTimes(modules.times.of(record), after, count);

@@ -42,3 +42,8 @@ export function requireTiming({ scheduleId, spec }: ScheduleRecord, action: 'pre
     `Schedule ${scheduleId} runs only on request, so it has no times to ${action}: trigger it, or give it cron or every.`,
   );
 }
+
+/** Returns the time zone in which a schedule's days are judged. Intervals are counted in UTC. */
+export function zoneOf(timing: TimingFields | undefined): string {
+  return timing?.kind === 'cron' ? timing.timeZone : 'UTC';
+}

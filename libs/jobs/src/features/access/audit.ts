@@ -94,6 +94,10 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'deleteNotification':
     case 'redriveNotification':
       return auditEvent('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
+    case 'setWorkdays':
+      return auditEvent('cluster', `workdays ${command.name}`, 'set');
+    case 'deleteWorkdays':
+      return auditEvent('cluster', `workdays ${command.name}`, 'deleted');
     case 'reviewIncidents':
     case 'reportMessage':
     case 'openAgentSession':

@@ -34,6 +34,7 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'scheduleTriggered') return reply.replayed === true;
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
+  if (reply.type === 'workdaysChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
   return reply.type === 'refused' || reply.type === 'jobsStaged';
 }

@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import type { DueSchedule, FireSchedules } from '../../state-machine/commands.js';
 import type { FireRefusal, StoredReply } from '../../state-machine/replies.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { DecisionWriter, fire } from './firing.js';
+import { dayOff, DecisionWriter, fire } from './firing.js';
 import { firingTimeMs } from './schedule-times.js';
 import type { FiringReason } from './schedule.js';
 import { ON_TIME_MS } from './schedule.js';
@@ -25,9 +25,16 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   if (!isCurrent || schedule.paused) return 'scheduleChanged';
   if (!areDue(schedule, due, entry.timeMs)) return 'notDue';
   const writer = new DecisionWriter(state, entry, schedule);
-  for (const [at, nominalMs] of due.nominalMs.entries()) {
-    const isNewest = at === due.nominalMs.length - 1 && !due.more;
+  const daysOff = new Set(due.dayOffMs);
+  // A time on a day off doesn't run, so it doesn't supersede an earlier time either.
+  const newestMs = due.nominalMs.filter((time) => !daysOff.has(time)).at(-1);
+  for (const nominalMs of due.nominalMs) {
+    const isNewest = nominalMs === newestMs && !due.more;
     schedule.decidedThroughMs = nominalMs;
+    if (daysOff.has(nominalMs)) {
+      writer.add(dayOff(entry, schedule, 'timer', nominalMs));
+      continue;
+    }
     const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
     if (decision === 'fired' || decision === 'caughtUp') {
       const { overlap } = schedule.rules;

@@ -45,6 +45,26 @@ export function fire(
   return { ...base, outcome, jobId: job.jobId };
 }
 
+/** The decision for a run whose day is not one of the schedule's working days. */
+export function dayOff(
+  entry: EntryContext,
+  { rules: { workdays } }: ScheduleEntry,
+  origin: FiringOrigin,
+  nominalMs: number,
+): FiringDecision {
+  return {
+    origin,
+    outcome: 'skipped',
+    reason: 'dayOff',
+    fromMs: nominalMs,
+    throughMs: nominalMs,
+    count: 1,
+    jobId: undefined,
+    decidedAtMs: entry.timeMs,
+    ...(workdays === undefined ? {} : { workdays }),
+  };
+}
+
 /**
  * Decides whether a schedule's new run starts, waits or is skipped. With the policies `cancelOther` and
  * `terminateOther`, also cancels the schedule's unfinished jobs.

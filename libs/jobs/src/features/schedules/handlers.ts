@@ -7,11 +7,12 @@ import type {
   TriggerSchedule,
 } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { DecisionWriter, fire } from './firing.js';
+import { dayOff, DecisionWriter, fire } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { jobOfTriggerKey, rememberTriggerKey } from './trigger-keys.js';
+import { workdaysUnknown } from '../workdays/workdays-unknown.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -28,6 +29,9 @@ export function setSchedule(
   const { schedules, options, specs } = state;
   const known = schedules.get(scheduleId);
   if (ifRevision !== undefined && ifRevision !== (known?.revision ?? 0)) return revisionMismatch(known?.revision ?? 0);
+  if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
+    return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
+  }
   const { spec: job } = specs.share(spec.job);
   const rules = rulesOf(spec);
   if (known === undefined) {
@@ -47,16 +51,22 @@ export function setSchedule(
     return { type: 'scheduleChanged', revision: known.revision, change: 'unchanged' };
   }
   if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
-  if (changesLateness(known.rules, rules)) {
-    known.results = { ...known.results, measuredFromMs: entry.timeMs };
-    clearAlert(state, 'late', scheduleId);
-  }
+  if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
   known.rules = rules;
   known.job = job;
   known.principal = principal;
   known.source = source;
   if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(known);
   return changed(state, entry, known, 'updated');
+}
+
+/**
+ * Gives a schedule a new revision, because its set of working days has changed. Runs that the leader computed from the
+ * old days are then refused, and computed again.
+ */
+export function reviseForWorkdays(state: JobsState, entry: EntryContext, schedule: ScheduleEntry): void {
+  if (schedule.rules.lateMs !== undefined) measureLatenessFromNow(state, entry, schedule);
+  changed(state, entry, schedule, 'updated');
 }
 
 /** Deletes a schedule. Its jobs continue, including those that are waiting for an earlier job to finish. */
@@ -129,14 +139,19 @@ export function triggerSchedule(
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, revision, nominalMs, overlap }: BackfillSchedule,
+  { scheduleId, revision, nominalMs, overlap, dayOffMs }: BackfillSchedule,
 ): StoredReply {
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (schedule.revision !== revision) return revisionMismatch(schedule.revision);
   const writer = new DecisionWriter(state, entry, schedule);
   let fired = 0;
+  const daysOff = new Set(dayOffMs);
   for (const time of nominalMs) {
+    if (daysOff.has(time)) {
+      writer.add(dayOff(entry, schedule, 'backfill', time));
+      continue;
+    }
     const decision = fire(state, entry, schedule, { origin: 'backfill', nominalMs: time, outcome: 'fired', overlap });
     if (decision.outcome === 'fired') fired += 1;
     writer.add(decision);
@@ -175,9 +190,16 @@ export function passOver(state: JobsState, entry: EntryContext, schedule: Schedu
   writer.flush();
 }
 
+function measureLatenessFromNow(state: JobsState, entry: EntryContext, schedule: ScheduleEntry): void {
+  schedule.results = { ...schedule.results, measuredFromMs: entry.timeMs };
+  clearAlert(state, 'late', schedule.scheduleId);
+}
+
 function changesLateness(before: ScheduleRules, after: ScheduleRules): boolean {
   if (before.lateMs === undefined && after.lateMs === undefined) return false;
-  return (['lateMs', 'timing', 'startAtMs', 'endAtMs'] as const).some((field) => before[field] !== after[field]);
+  return (['lateMs', 'timing', 'startAtMs', 'endAtMs', 'workdays'] as const).some(
+    (field) => before[field] !== after[field],
+  );
 }
 
 function rulesOf({ job: _, ...rules }: ScheduleSpec): ScheduleRules {

@@ -10,12 +10,15 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
  * - S2: If a job waits for the other jobs of its schedule, at least one of them is active.
  * - S3: No schedule has handled a time that is later than the state machine's clock.
  * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
+ * - S5: The set of working days that a schedule names exists.
  */
 export function checkSchedules(state: JobsState): void {
   checkFiledJobs(state);
   const { schedules, options } = state;
   assert(schedules.size <= options.maxSchedules, 'J8 schedules are bounded');
-  for (const { scheduleId, decidedThroughMs, revision, ledger } of schedules.entries()) {
+  for (const { scheduleId, decidedThroughMs, revision, ledger, rules } of schedules.entries()) {
+    const hasDays = rules.workdays === undefined || state.workdays.get(rules.workdays) !== undefined;
+    assert(hasDays, 'S5 the working days of a schedule exist', () => scheduleId);
     assert(decidedThroughMs <= state.timeMs, 'S3 nothing ahead of applied time is decided', () => scheduleId);
     assert(revision > 0 && revision <= state.lastOrder, 'a revision was given out', () => scheduleId);
     assert(ledger.length <= MAX_KEPT_DECISIONS, 'S4 ledgers are bounded', () => scheduleId);

@@ -41,13 +41,18 @@ const INDEX = 2 ** 20;
 export class ScheduleLedger {
   static readonly EMPTY = new ScheduleLedger(new Float64Array(0));
 
-  private constructor(private readonly cells: Float64Array) {}
+  private constructor(
+    private readonly cells: Float64Array,
+    /** The `workdays` field of each decision. Undefined as long as no decision has had that field. */
+    private readonly workdays?: readonly (string | undefined)[],
+  ) {}
 
   static of(decisions: readonly FiringDecision[]): ScheduleLedger {
     assert(decisions.length <= MAX_KEPT_DECISIONS, 'S4 ledgers are bounded');
     const cells = new Float64Array(decisions.length * LINE);
     for (const [at, decision] of decisions.entries()) write(cells, at, decision);
-    return new ScheduleLedger(cells);
+    const workdays = decisions.map((decision) => decision.workdays);
+    return new ScheduleLedger(cells, workdays.some((name) => name !== undefined) ? workdays : undefined);
   }
 
   get length(): number {
@@ -73,19 +78,22 @@ export class ScheduleLedger {
       const cells = this.cells.slice();
       const { throughMs, decidedAtMs } = decision;
       write(cells, length - 1, { ...last, throughMs, decidedAtMs, count: last.count + decision.count });
-      return new ScheduleLedger(cells);
+      return new ScheduleLedger(cells, this.workdays);
     }
     const kept = Math.min(length, MAX_KEPT_DECISIONS - 1);
     const cells = new Float64Array((kept + 1) * LINE);
     cells.set(this.cells.subarray((length - kept) * LINE));
     write(cells, kept, decision);
-    return new ScheduleLedger(cells);
+    if (this.workdays === undefined && decision.workdays === undefined) return new ScheduleLedger(cells);
+    const keptWorkdays = Array.from({ length: kept }, (_, at) => this.workdays?.[length - kept + at]);
+    return new ScheduleLedger(cells, [...keptWorkdays, decision.workdays]);
   }
 
   private decision(at: number): FiringDecision {
     const words = this.cell(at, WORDS);
     const slot = this.cell(at, JOB_SLOT);
     const rest = this.cell(at, JOB_REST);
+    const workdays = this.workdays?.[at];
     return {
       origin: FIRING_ORIGINS[words % WORD] as FiringOrigin,
       outcome: FIRING_OUTCOMES[Math.floor(words / WORD) % WORD] as FiringOutcome,
@@ -95,6 +103,7 @@ export class ScheduleLedger {
       count: this.cell(at, COUNT),
       jobId: slot === 0 ? undefined : mintJobId(Math.floor(rest / INDEX), slot, rest % INDEX),
       decidedAtMs: this.cell(at, DECIDED_AT_MS),
+      ...(workdays === undefined ? {} : { workdays }),
     };
   }
 
@@ -126,6 +135,7 @@ function isContinued(last: FiringDecision, next: FiringDecision): boolean {
     last.outcome !== 'notTaken' &&
     last.reason === next.reason &&
     last.origin === next.origin &&
+    last.workdays === next.workdays &&
     next.fromMs > last.throughMs
   );
 }

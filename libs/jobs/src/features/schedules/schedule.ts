@@ -75,7 +75,10 @@ const firingRules = record({
  */
 const lateMs = added(count);
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs });
+/** The name of a set of working days. Runs on other days are skipped. Available since feature level 10. */
+const workdays = added(text);
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -84,6 +87,7 @@ export const scheduleSpec = record({
   /** The job to submit each time the schedule is due. */
   job: jobSpec,
   lateMs,
+  workdays,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
@@ -92,7 +96,7 @@ export const FIRING_OUTCOMES = ['fired', 'caughtUp', 'skipped', 'missed', 'notTa
 export const firingOutcome = word(...FIRING_OUTCOMES);
 /**
  * What happened to a scheduled run. `fired` and `caughtUp` (started late) created a job. `skipped` means that the
- * overlap policy or a limit prevented the run, and `missed` that it was too late. `notTaken` covers a period whose runs
+ * overlap policy, a limit or a day off prevented the run, and `missed` that it was too late. `notTaken` covers a period whose runs
  * were dropped because the schedule was paused, redefined or restored.
  */
 export type FiringOutcome = ValueOf<typeof firingOutcome>;
@@ -122,6 +126,8 @@ export const FIRING_REASONS = [
    * a backup.
    */
   'restored',
+  /** The run was skipped because its day is not one of the schedule's working days. */
+  'dayOff',
 ] as const;
 export const firingReason = word(...FIRING_REASONS);
 export type FiringReason = ValueOf<typeof firingReason>;
@@ -145,6 +151,8 @@ export const firingDecision = record({
   /** The id of the job that the run created. Set only if the outcome is `fired` or `caughtUp`. */
   jobId: orUndefined(text),
   decidedAtMs: count,
+  /** The set of working days that left these runs out. Set only if the reason is `dayOff`. */
+  workdays: added(text),
 });
 /**
  * One entry in a schedule's history: the outcome of one scheduled run, or of consecutive runs with the same outcome.

@@ -13,6 +13,8 @@ export interface FiringDecision {
   'count'?: (number | string | Long) | undefined;
   'jobId'?: (string) | undefined;
   'decidedAtMs'?: (number | string | Long) | undefined;
+  'workdays'?: (string) | undefined;
+  '_workdays'?: "workdays" | undefined;
 }
 
 export interface FiringDecision__Output {
@@ -24,4 +26,6 @@ export interface FiringDecision__Output {
   'count': (string);
   'jobId': (string);
   'decidedAtMs': (string);
+  'workdays'?: (string);
+  '_workdays'?: "workdays";
 }

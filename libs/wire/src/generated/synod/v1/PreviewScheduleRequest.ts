@@ -14,11 +14,13 @@ export interface PreviewScheduleRequest {
   'dst'?: (_synod_v1_DstRule) | undefined;
   'everyMs'?: (number | string | Long) | undefined;
   'offsetMs'?: (number | string | Long) | undefined;
+  'workdays'?: (string) | undefined;
   '_afterMs'?: "afterMs" | undefined;
   '_cron'?: "cron" | undefined;
   '_timeZone'?: "timeZone" | undefined;
   '_everyMs'?: "everyMs" | undefined;
   '_offsetMs'?: "offsetMs" | undefined;
+  '_workdays'?: "workdays" | undefined;
 }
 
 export interface PreviewScheduleRequest__Output {
@@ -31,9 +33,11 @@ export interface PreviewScheduleRequest__Output {
   'dst': (_synod_v1_DstRule__Output);
   'everyMs'?: (string);
   'offsetMs'?: (string);
+  'workdays'?: (string);
   '_afterMs'?: "afterMs";
   '_cron'?: "cron";
   '_timeZone'?: "timeZone";
   '_everyMs'?: "everyMs";
   '_offsetMs'?: "offsetMs";
+  '_workdays'?: "workdays";
 }

@@ -6,12 +6,18 @@ import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, Back
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from '../../synod/v1/BackfillScheduleResponse.js';
 import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from '../../synod/v1/DeleteScheduleRequest.js';
 import type { DeleteScheduleResponse as _synod_v1_DeleteScheduleResponse, DeleteScheduleResponse__Output as _synod_v1_DeleteScheduleResponse__Output } from '../../synod/v1/DeleteScheduleResponse.js';
+import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWorkdaysRequest__Output as _synod_v1_DeleteWorkdaysRequest__Output } from '../../synod/v1/DeleteWorkdaysRequest.js';
+import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from '../../synod/v1/DeleteWorkdaysResponse.js';
 import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from '../../synod/v1/GetCalendarRequest.js';
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from '../../synod/v1/GetCalendarResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from '../../synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from '../../synod/v1/GetScheduleResponse.js';
+import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from '../../synod/v1/GetWorkdaysRequest.js';
+import type { GetWorkdaysResponse as _synod_v1_GetWorkdaysResponse, GetWorkdaysResponse__Output as _synod_v1_GetWorkdaysResponse__Output } from '../../synod/v1/GetWorkdaysResponse.js';
 import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from '../../synod/v1/ListSchedulesRequest.js';
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from '../../synod/v1/ListSchedulesResponse.js';
+import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from '../../synod/v1/ListWorkdaysRequest.js';
+import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from '../../synod/v1/ListWorkdaysResponse.js';
 import type { PauseScheduleRequest as _synod_v1_PauseScheduleRequest, PauseScheduleRequest__Output as _synod_v1_PauseScheduleRequest__Output } from '../../synod/v1/PauseScheduleRequest.js';
 import type { PauseScheduleResponse as _synod_v1_PauseScheduleResponse, PauseScheduleResponse__Output as _synod_v1_PauseScheduleResponse__Output } from '../../synod/v1/PauseScheduleResponse.js';
 import type { PreviewScheduleRequest as _synod_v1_PreviewScheduleRequest, PreviewScheduleRequest__Output as _synod_v1_PreviewScheduleRequest__Output } from '../../synod/v1/PreviewScheduleRequest.js';
@@ -20,6 +26,8 @@ import type { ResumeScheduleRequest as _synod_v1_ResumeScheduleRequest, ResumeSc
 import type { ResumeScheduleResponse as _synod_v1_ResumeScheduleResponse, ResumeScheduleResponse__Output as _synod_v1_ResumeScheduleResponse__Output } from '../../synod/v1/ResumeScheduleResponse.js';
 import type { SetScheduleRequest as _synod_v1_SetScheduleRequest, SetScheduleRequest__Output as _synod_v1_SetScheduleRequest__Output } from '../../synod/v1/SetScheduleRequest.js';
 import type { SetScheduleResponse as _synod_v1_SetScheduleResponse, SetScheduleResponse__Output as _synod_v1_SetScheduleResponse__Output } from '../../synod/v1/SetScheduleResponse.js';
+import type { SetWorkdaysRequest as _synod_v1_SetWorkdaysRequest, SetWorkdaysRequest__Output as _synod_v1_SetWorkdaysRequest__Output } from '../../synod/v1/SetWorkdaysRequest.js';
+import type { SetWorkdaysResponse as _synod_v1_SetWorkdaysResponse, SetWorkdaysResponse__Output as _synod_v1_SetWorkdaysResponse__Output } from '../../synod/v1/SetWorkdaysResponse.js';
 import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, TriggerScheduleRequest__Output as _synod_v1_TriggerScheduleRequest__Output } from '../../synod/v1/TriggerScheduleRequest.js';
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from '../../synod/v1/TriggerScheduleResponse.js';
 
@@ -42,6 +50,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   deleteSchedule(argument: _synod_v1_DeleteScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteScheduleResponse__Output>): grpc.ClientUnaryCall;
   deleteSchedule(argument: _synod_v1_DeleteScheduleRequest, callback: grpc.requestCallback<_synod_v1_DeleteScheduleResponse__Output>): grpc.ClientUnaryCall;
   
+  DeleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  DeleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  DeleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  DeleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  deleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  deleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  deleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  deleteWorkdays(argument: _synod_v1_DeleteWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_DeleteWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  
   GetCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   GetCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   GetCalendar(argument: _synod_v1_GetCalendarRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
@@ -60,6 +77,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   getSchedule(argument: _synod_v1_GetScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
   getSchedule(argument: _synod_v1_GetScheduleRequest, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
   
+  GetWorkdays(argument: _synod_v1_GetWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  GetWorkdays(argument: _synod_v1_GetWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  GetWorkdays(argument: _synod_v1_GetWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  GetWorkdays(argument: _synod_v1_GetWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  getWorkdays(argument: _synod_v1_GetWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  getWorkdays(argument: _synod_v1_GetWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  getWorkdays(argument: _synod_v1_GetWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  getWorkdays(argument: _synod_v1_GetWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  
   ListSchedules(argument: _synod_v1_ListSchedulesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
   ListSchedules(argument: _synod_v1_ListSchedulesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
   ListSchedules(argument: _synod_v1_ListSchedulesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
@@ -68,6 +94,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   listSchedules(argument: _synod_v1_ListSchedulesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
   listSchedules(argument: _synod_v1_ListSchedulesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
   listSchedules(argument: _synod_v1_ListSchedulesRequest, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListWorkdays(argument: _synod_v1_ListWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  ListWorkdays(argument: _synod_v1_ListWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  ListWorkdays(argument: _synod_v1_ListWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  ListWorkdays(argument: _synod_v1_ListWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  listWorkdays(argument: _synod_v1_ListWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  listWorkdays(argument: _synod_v1_ListWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  listWorkdays(argument: _synod_v1_ListWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  listWorkdays(argument: _synod_v1_ListWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_ListWorkdaysResponse__Output>): grpc.ClientUnaryCall;
   
   PauseSchedule(argument: _synod_v1_PauseScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PauseScheduleResponse__Output>): grpc.ClientUnaryCall;
   PauseSchedule(argument: _synod_v1_PauseScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_PauseScheduleResponse__Output>): grpc.ClientUnaryCall;
@@ -105,6 +140,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   setSchedule(argument: _synod_v1_SetScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetScheduleResponse__Output>): grpc.ClientUnaryCall;
   setSchedule(argument: _synod_v1_SetScheduleRequest, callback: grpc.requestCallback<_synod_v1_SetScheduleResponse__Output>): grpc.ClientUnaryCall;
   
+  SetWorkdays(argument: _synod_v1_SetWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  SetWorkdays(argument: _synod_v1_SetWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  SetWorkdays(argument: _synod_v1_SetWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  SetWorkdays(argument: _synod_v1_SetWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  setWorkdays(argument: _synod_v1_SetWorkdaysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  setWorkdays(argument: _synod_v1_SetWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  setWorkdays(argument: _synod_v1_SetWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  setWorkdays(argument: _synod_v1_SetWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_SetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  
   TriggerSchedule(argument: _synod_v1_TriggerScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_TriggerScheduleResponse__Output>): grpc.ClientUnaryCall;
   TriggerSchedule(argument: _synod_v1_TriggerScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_TriggerScheduleResponse__Output>): grpc.ClientUnaryCall;
   TriggerSchedule(argument: _synod_v1_TriggerScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_TriggerScheduleResponse__Output>): grpc.ClientUnaryCall;
@@ -121,11 +165,17 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
   
   DeleteSchedule: grpc.handleUnaryCall<_synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse>;
   
+  DeleteWorkdays: grpc.handleUnaryCall<_synod_v1_DeleteWorkdaysRequest__Output, _synod_v1_DeleteWorkdaysResponse>;
+  
   GetCalendar: grpc.handleUnaryCall<_synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse>;
   
   GetSchedule: grpc.handleUnaryCall<_synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse>;
   
+  GetWorkdays: grpc.handleUnaryCall<_synod_v1_GetWorkdaysRequest__Output, _synod_v1_GetWorkdaysResponse>;
+  
   ListSchedules: grpc.handleUnaryCall<_synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse>;
+  
+  ListWorkdays: grpc.handleUnaryCall<_synod_v1_ListWorkdaysRequest__Output, _synod_v1_ListWorkdaysResponse>;
   
   PauseSchedule: grpc.handleUnaryCall<_synod_v1_PauseScheduleRequest__Output, _synod_v1_PauseScheduleResponse>;
   
@@ -135,6 +185,8 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
   
   SetSchedule: grpc.handleUnaryCall<_synod_v1_SetScheduleRequest__Output, _synod_v1_SetScheduleResponse>;
   
+  SetWorkdays: grpc.handleUnaryCall<_synod_v1_SetWorkdaysRequest__Output, _synod_v1_SetWorkdaysResponse>;
+  
   TriggerSchedule: grpc.handleUnaryCall<_synod_v1_TriggerScheduleRequest__Output, _synod_v1_TriggerScheduleResponse>;
   
 }
@@ -142,12 +194,16 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
 export interface ScheduleServiceDefinition extends grpc.ServiceDefinition {
   BackfillSchedule: MethodDefinition<_synod_v1_BackfillScheduleRequest, _synod_v1_BackfillScheduleResponse, _synod_v1_BackfillScheduleRequest__Output, _synod_v1_BackfillScheduleResponse__Output>
   DeleteSchedule: MethodDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse__Output>
+  DeleteWorkdays: MethodDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysRequest__Output, _synod_v1_DeleteWorkdaysResponse__Output>
   GetCalendar: MethodDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarResponse, _synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse__Output>
   GetSchedule: MethodDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleResponse, _synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse__Output>
+  GetWorkdays: MethodDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysRequest__Output, _synod_v1_GetWorkdaysResponse__Output>
   ListSchedules: MethodDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse__Output>
+  ListWorkdays: MethodDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysRequest__Output, _synod_v1_ListWorkdaysResponse__Output>
   PauseSchedule: MethodDefinition<_synod_v1_PauseScheduleRequest, _synod_v1_PauseScheduleResponse, _synod_v1_PauseScheduleRequest__Output, _synod_v1_PauseScheduleResponse__Output>
   PreviewSchedule: MethodDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleRequest__Output, _synod_v1_PreviewScheduleResponse__Output>
   ResumeSchedule: MethodDefinition<_synod_v1_ResumeScheduleRequest, _synod_v1_ResumeScheduleResponse, _synod_v1_ResumeScheduleRequest__Output, _synod_v1_ResumeScheduleResponse__Output>
   SetSchedule: MethodDefinition<_synod_v1_SetScheduleRequest, _synod_v1_SetScheduleResponse, _synod_v1_SetScheduleRequest__Output, _synod_v1_SetScheduleResponse__Output>
+  SetWorkdays: MethodDefinition<_synod_v1_SetWorkdaysRequest, _synod_v1_SetWorkdaysResponse, _synod_v1_SetWorkdaysRequest__Output, _synod_v1_SetWorkdaysResponse__Output>
   TriggerSchedule: MethodDefinition<_synod_v1_TriggerScheduleRequest, _synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleRequest__Output, _synod_v1_TriggerScheduleResponse__Output>
 }

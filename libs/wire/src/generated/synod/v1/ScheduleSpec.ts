@@ -22,6 +22,7 @@ export interface ScheduleSpec {
   'everyMs'?: (number | string | Long) | undefined;
   'offsetMs'?: (number | string | Long) | undefined;
   'lateMs'?: (number | string | Long) | undefined;
+  'workdays'?: (string) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -29,6 +30,7 @@ export interface ScheduleSpec {
   '_everyMs'?: "everyMs" | undefined;
   '_offsetMs'?: "offsetMs" | undefined;
   '_lateMs'?: "lateMs" | undefined;
+  '_workdays'?: "workdays" | undefined;
 }
 
 export interface ScheduleSpec__Output {
@@ -46,6 +48,7 @@ export interface ScheduleSpec__Output {
   'everyMs'?: (string);
   'offsetMs'?: (string);
   'lateMs'?: (string);
+  'workdays'?: (string);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
@@ -53,4 +56,5 @@ export interface ScheduleSpec__Output {
   '_everyMs'?: "everyMs";
   '_offsetMs'?: "offsetMs";
   '_lateMs'?: "lateMs";
+  '_workdays'?: "workdays";
 }

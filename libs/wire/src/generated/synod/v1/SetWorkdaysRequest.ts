@@ -1,0 +1,13 @@
+// Original file: synod/v1/schedule_service.proto
+
+import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _synod_v1_WorkdaysSpec__Output } from '../../synod/v1/WorkdaysSpec.js';
+
+export interface SetWorkdaysRequest {
+  'name'?: (string) | undefined;
+  'spec'?: (_synod_v1_WorkdaysSpec | null) | undefined;
+}
+
+export interface SetWorkdaysRequest__Output {
+  'name': (string);
+  'spec': (_synod_v1_WorkdaysSpec__Output | null);
+}

@@ -1,0 +1,10 @@
+// Original file: synod/v1/schedule_service.proto
+
+
+export interface SetWorkdaysResponse {
+  'change'?: (string) | undefined;
+}
+
+export interface SetWorkdaysResponse__Output {
+  'change': (string);
+}
