@@ -29,9 +29,11 @@ describe.each(['validate', 'plan', 'submit'])('%s refuses a file before it chang
     ['an unknown zone', schedule('cron: "0 2 * * *", timeZone: Europe/Atlantis'), 's: timeZone:'],
     ['an unknown zone beside a date', schedule('cron: "0 2 * * *", timeZone: Atlantis, from: 2027-01-01'), 'Atlantis'],
     ['an unknown rule for DST', schedule('cron: "0 2 * * *", dst: sometimes'), 's: dst:'],
+    ['jitter without a timing', schedule('jitter: 5s'), 's: jitter:'],
     ['an interval of zero', schedule('every: 0s'), 's: every'],
     ['an unknown policy', schedule('every: 1h, overlap: sometimes'), 'overlap:'],
     ['a scheduled job', 'schedules: {s: {every: 1h, job: {exec: ls, queue: "a b"}}}', 'job.queue:'],
+    ['a holiday that is no date', 'workdays: {de: {except: [2026-02-30]}}', 'workdays: de: except'],
     ['a queue name', 'queues: {"a b": {maxRunning: 1}}', 'queues: a b'],
     ['a receiver', 'notifications: {ops: {to: ops@example.org}}', 'notifications: ops: to[0]:'],
     ['a job', 'jobs: [{exec: ls, priority: 99999999}]', 'job 1: priority:'],
@@ -75,6 +77,7 @@ describe('validate', () => {
 
   it.each([
     ['queue q', 'queues: {q: {maxRunning: 1}}'],
+    ['workdays de', 'workdays: {de: {except: [2026-12-25]}}'],
     ['schedule s', schedule('every: 1h')],
     ['notification n', 'notifications: {n: {to: "mailto:ops@example.org"}}'],
   ])('refuses %s in two files, and names both', async (what, text) => {
@@ -102,6 +105,10 @@ describe('validate', () => {
     const job = '{exec: {command: ls, env: {KEY: "[synod:secret]"}, secretEnv: [KEY]}}';
     await expect(cli.run('validate', write('a.yaml', `schedules: {s: {every: 1h, job: ${job}}}`))).resolves.toBe(0);
     await expect(cli.run('validate', write('b.yaml', job))).resolves.toBe(2);
+  });
+
+  it('accepts a schedule without a timing', async () => {
+    await expect(cli.run('validate', write('a.yaml', 'schedules: {s: {job: {exec: ls}}}'))).resolves.toBe(0);
   });
 
   it('accepts each example', async () => {
