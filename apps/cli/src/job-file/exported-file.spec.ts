@@ -148,6 +148,7 @@ const RULES = {
   catchUp: 'window' as const,
   catchUpWindowMs: 3_600_000,
   lateMs: 7_200_000,
+  workdays: 'de',
   jitterMs: 5_000,
   startAtMs: 1_800_000_000_000,
   endAtMs: 1_900_000_000_000,
