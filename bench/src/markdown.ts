@@ -3,8 +3,8 @@ import type { Row } from './report.js';
 const FIGURE = new Intl.NumberFormat('en-US', { minimumSignificantDigits: 3, maximumSignificantDigits: 3 });
 
 /**
- * Formats the rows that compare contenders as Markdown. Each scenario becomes a table with a line for each contender and
- * a column for each metric.
+ * Formats the rows that compare contenders as Markdown. Each scenario becomes a table with a line for each contender
+ * and a column for each metric.
  */
 export function formatMarkdown(rows: readonly Row[]): string {
   const compared = rows.filter(({ contender }) => contender !== undefined);

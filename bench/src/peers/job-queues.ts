@@ -33,7 +33,9 @@ interface Contender {
   readonly serverPids: readonly number[];
 }
 
-/** Long enough for V8 to optimize the code that plain submissions use, as it has in any server that has run for a while. */
+/**
+ * Long enough for V8 to optimize the code that plain submissions use, as it has in any server that has run for a while.
+ */
 const WARM_UP_PLAIN_SECONDS = 5;
 const RATE = 'rate';
 const CPU = 'CPU';

@@ -47,8 +47,8 @@ export interface RevisionOptions extends CallOptions {
 }
 
 /**
- * Manages schedules, which submit jobs at recurring times or on request. Available as `client.schedules`. All errors are instances of
- * {@link SynodClientError}.
+ * Manages schedules, which submit jobs at recurring times or on request. Available as `client.schedules`. All errors
+ * are instances of {@link SynodClientError}.
  */
 export class Schedules {
   /** @internal Use `client.schedules`. */

@@ -20,8 +20,8 @@ interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
 }
 
 /**
- * Serializes queues, schedules and sets of working days as a job file that `parseJobFile` reads back unchanged. Queues without settings are
- * omitted. Returns undefined if the format is JSON and a job contains binary data.
+ * Serializes queues, schedules and sets of working days as a job file that `parseJobFile` reads back unchanged. Queues
+ * without settings are omitted. Returns undefined if the format is JSON and a job contains binary data.
  */
 export function exportedFile(
   queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],

@@ -1,6 +1,6 @@
 /**
- * Returns the V8 flags that keep the guard small. Node starts each command with fork(), whose cost grows with the memory
- * of the process, and a busy guard would otherwise triple in size.
+ * Returns the V8 flags that keep the guard small. Node starts each command with fork(), whose cost grows with the
+ * memory of the process, and a busy guard would otherwise triple in size.
  *
  * Much of that growth is memory that the optimizing compiler leaves behind. It therefore compiles only very hot code,
  * such as the loop that masks secrets in a large output.

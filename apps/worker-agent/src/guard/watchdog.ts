@@ -49,8 +49,8 @@ const TIDY_DELAY_MS = 100;
  * - the command's process group, unless the pid has been reused;
  * - every process that has the attempt's marker variable in its environment.
  *
- * An attempt that has an `ended.json` is spared, because its daemons may keep running. The file of deadlines still lists
- * such an attempt if the guard died or froze before it removed the line.
+ * An attempt that has an `ended.json` is spared, because its daemons may keep running. The file of deadlines still
+ * lists such an attempt if the guard died or froze before it removed the line.
  *
  * The script exits after a minute without valid leases. Times are in hundredths of a second since boot, as in
  * /proc/uptime.

@@ -6,8 +6,8 @@ export interface PipeEnds {
   readonly readFd: number;
   readonly writeFd: number;
   /**
-   * Call it once, after closing both descriptors. Pass true if the pipe was read to its end, which proves that no process
-   * has it open for writing. Only then may another command get the pipe.
+   * Call it once, after closing both descriptors. Pass true if the pipe was read to its end, which proves that no
+   * process has it open for writing. Only then may another command get the pipe.
    */
   release(wasReadToEnd: boolean): void;
 }
@@ -86,7 +86,9 @@ function openEnds(path: string, release: PipeEnds['release']): PipeEnds {
   }
 }
 
-/** Whether only this process's user can open the pipe. The pipe of a job that runs as another user belongs to that user. */
+/**
+ * Whether only this process's user can open the pipe. The pipe of a job that runs as another user belongs to that user.
+ */
 function isPrivate(handle: number): boolean {
   const { uid, mode } = fstatSync(handle);
   return uid === process.geteuid?.() && (mode & PERMISSION_BITS) === 0o600;

@@ -84,9 +84,9 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
 }
 
 /**
- * Writes an attempt's `started.json` or `ended.json`. Each is written once, so it needs no temporary file: if the writer
- * is killed halfway, {@link readJsonFile} treats the file as missing. The file is not flushed to disk, because a host
- * crash ends the attempt anyway.
+ * Writes an attempt's `started.json` or `ended.json`. Each is written once, so it needs no temporary file: if the
+ * writer is killed halfway, {@link readJsonFile} treats the file as missing. The file is not flushed to disk, because a
+ * host crash ends the attempt anyway.
  */
 export function writeAttemptRecord(path: string, value: unknown): void {
   writeFileSync(path, JSON.stringify(value), { mode: 0o600 });

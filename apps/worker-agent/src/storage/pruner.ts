@@ -133,7 +133,9 @@ export class Pruner {
   }
 }
 
-/** Calls `action` for each item, a batch at a time. If a call fails, rejects after the rest of its batch has finished. */
+/**
+ * Calls `action` for each item, a batch at a time. If a call fails, rejects after the rest of its batch has finished.
+ */
 async function inBatches<Item>(items: readonly Item[], action: (item: Item) => Promise<void>): Promise<void> {
   for (let from = 0; from < items.length; from += BATCH_SIZE) {
     const results = await Promise.allSettled(items.slice(from, from + BATCH_SIZE).map(action));

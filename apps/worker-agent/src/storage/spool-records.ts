@@ -77,8 +77,8 @@ export class AttemptSpool {
   }
 
   /**
-   * Deletes an attempt's record soon, in the same transaction as the next write if there is one. If a crash comes first,
-   * the next agent reports the attempt again, and the cluster ignores the duplicate.
+   * Deletes an attempt's record soon, in the same transaction as the next write if there is one. If a crash comes
+   * first, the next agent reports the attempt again, and the cluster ignores the duplicate.
    */
   delete(key: string): void {
     this.#deleted.add(key);

@@ -105,7 +105,9 @@ export class SharedStream {
   }
 }
 
-/** Converts the refusal of a submission to the error of a SubmitJob call, which names its job `spec`, not `specs[0]`. */
+/**
+ * Converts the refusal of a submission to the error of a SubmitJob call, which names its job `spec`, not `specs[0]`.
+ */
 function refusalOf(status: NonNullable<WireSubmissionAnswer['error']>): SynodClientError {
   const { code, facts, message, cause } = toClientError(decodeStatus(status));
   const renamed = (text: string) => text.replaceAll('specs[0]', 'spec');

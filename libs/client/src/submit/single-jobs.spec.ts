@@ -29,7 +29,9 @@ function patient(): SynodClientModules {
   return { time: new VirtualClock(), minTryMs: HANG_LIMIT_MS };
 }
 
-/** By default, the coordinators answer with `own-COMMAND` on a SubmitJob call, and with `shared-COMMAND` on a stream. */
+/**
+ * By default, the coordinators answer with `own-COMMAND` on a SubmitJob call, and with `shared-COMMAND` on a stream.
+ */
 async function clientWith(behaviour: FakeBehaviour, modules = patient()): Promise<SynodClient> {
   const whole: FakeBehaviour = {
     submitJob: ({ spec }) => ({ jobId: `own-${spec?.exec?.command}` }),

@@ -22,9 +22,9 @@ interface BackfillResult {
 }
 
 /**
- * Starts a job for each time in the query's period at which the schedule was due, except on days off. The overlap policy decides whether
- * these jobs may run at the same time. A long period is split into several log commands, each of which is applied
- * atomically.
+ * Starts a job for each time in the query's period at which the schedule was due, except on days off. The overlap
+ * policy decides whether these jobs may run at the same time. A long period is split into several log commands, each of
+ * which is applied atomically.
  */
 export async function backfill(
   { times, nowMs, propose }: BackfillModules,
@@ -48,7 +48,8 @@ export async function backfill(
     const { fired, skipped } = expectReply(reply, 'scheduleBackfilled');
     result.fired += fired;
     result.skipped += skipped;
-    // No job finishes in the middle of a command. So once a time on a working day is skipped, the command's later times are too.
+    // No job finishes in the middle of a command. So once a time on a working day is skipped, the command's later times
+    // are too.
     if (fired > 0) {
       const workingMs = nominalMs.filter((timeMs) => !dayOffMs.includes(timeMs));
       result.firstFiredMs ??= workingMs[0];

@@ -41,7 +41,9 @@ const catchUpPolicy = word(
 /** What happens to scheduled runs that are overdue because the cluster had no leader when they were due. */
 export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
-/** The `timing` of a schedule that is never due, and runs only when it is triggered. Available since feature level 10. */
+/**
+ * The `timing` of a schedule that is never due, and runs only when it is triggered. Available since feature level 10.
+ */
 export const ON_REQUEST_TIMING = 'onRequest';
 
 const firingRules = record({
@@ -96,8 +98,8 @@ export const FIRING_OUTCOMES = ['fired', 'caughtUp', 'skipped', 'missed', 'notTa
 export const firingOutcome = word(...FIRING_OUTCOMES);
 /**
  * What happened to a scheduled run. `fired` and `caughtUp` (started late) created a job. `skipped` means that the
- * overlap policy, a limit or a day off prevented the run, and `missed` that it was too late. `notTaken` covers a period whose runs
- * were dropped because the schedule was paused, redefined or restored.
+ * overlap policy, a limit or a day off prevented the run, and `missed` that it was too late. `notTaken` covers a period
+ * whose runs were dropped because the schedule was paused, redefined or restored.
  */
 export type FiringOutcome = ValueOf<typeof firingOutcome>;
 
