@@ -17,8 +17,8 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
     .description(
       'Creates a schedule. Without --cron or --every, it runs only when it is triggered. ' +
         'If the id exists, the schedule is replaced by what the flags specify, and the settings ' +
-        'that it loses are listed. It keeps its on-failure job, and stays paused if it was paused. To change ' +
-        'individual settings, use synod schedule edit.',
+        'that it loses are listed. It keeps its on-failure job, and stays paused if it was paused. Use ' +
+        'synod schedule edit to change individual settings.',
     )
     .usage('[options] <id> -- <command> [arguments…]  |  <id> --http <url>  |  <id> --handler <name>')
     .option('--paused', 'create the schedule paused');

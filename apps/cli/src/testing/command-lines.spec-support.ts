@@ -80,15 +80,20 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'schedule trigger': ['s'],
   'schedule backfill': ['s', '--from', '2026-11-01', '--to', '2026-11-02'],
   'schedule delete': ['s'],
+  'workdays set': ['de', '--except', '2026-12-25'],
+  'workdays list': [],
+  'workdays show': ['de'],
+  'workdays delete': ['de'],
   'import crontab': ['-', '--pin', 'any'],
 };
 
-/** Commands that call no cluster: they start one, print a script, manage contexts or create certificates. */
+/** Commands that call no cluster: they start one, check files, print a script, manage contexts or create certificates. */
 export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'dev',
   'cluster restore',
   'cluster recover',
   'completion',
+  'validate',
   'logout',
   'context list',
   'context use',
