@@ -48,7 +48,7 @@ export interface Duplex<Request, Response> extends Writer<Response> {
 export interface FakeBehaviour {
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
-  /** Returning undefined leaves the submission unanswered. Throwing fails the whole stream. */
+  /** Answers one submission on a stream. Return undefined to leave it unanswered, or throw to fail the stream. */
   submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
   /** Called for each message on a SubmitStream call, with the number of job submissions in that message. */
   submitMessage?(submissions: number): void;

@@ -9,10 +9,13 @@ const MIN_STREAK = 16;
  * about this long at most, even if long jobs take up part of the worker's capacity.
  */
 const WINDOW_MS = 100;
-/** The most kinds that are remembered. The oldest is forgotten first. */
+/** The most kinds of job that are tracked. The kind that was added first is forgotten first. */
 const MAX_KINDS = 1_024;
 
-/** When a worker's latest consecutive short attempts of one kind ended, oldest first. At most `MAX_PREFETCHED`. */
+/**
+ * The end times of a worker's latest run of short attempts for one kind of job, oldest first. Only the last
+ * `MAX_PREFETCHED` times are kept.
+ */
 type Streak = number[];
 
 /**

@@ -19,13 +19,13 @@ import {
 } from './violations.js';
 
 export interface CheckedJobFiles {
-  /** The contents of the files. They are complete only if there are no problems. */
+  /** The parsed files. Malformed files and entries are left out, and reported in `problems`. */
   readonly files: readonly JobFile[];
-  /** What is malformed, or would be refused by the cluster, ordered by file and line. */
+  /** The entries that are malformed or that the cluster would refuse, ordered by file and line. */
   readonly problems: readonly Problem[];
   /** Each definition whose name was defined before. The caller decides whether that is an error. */
   readonly duplicates: readonly Problem[];
-  /** Lines about what is valid, but probably doesn't do what the author expects. */
+  /** Warnings about settings that are valid, but probably don't do what the file's author expects. */
   readonly notices: readonly string[];
 }
 

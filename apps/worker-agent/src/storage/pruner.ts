@@ -53,8 +53,9 @@ export class Pruner {
   #ticks: CancelTimer | undefined;
   #endings = 0;
   /**
-   * The directories that the latest run found, by key. Runs that many endings cause measure only new directories. The
-   * periodic run measures all of them again, because a job's daemon may still write to its directory.
+   * The attempt directories that the latest pruning measured, by key. A pruning that starts because many attempts have
+   * ended measures only new directories. The periodic pruning measures all of them again, because a job's daemon may
+   * still write to its directory.
    */
   #measured = new Map<string, Measured>();
 

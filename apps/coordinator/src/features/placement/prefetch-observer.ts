@@ -21,7 +21,7 @@ export class PrefetchObserver implements PrefetchView {
 
   constructor(private readonly modules: PrefetchObserverModules) {}
 
-  /** Discards the measurements. Call when this node loses leadership. */
+  /** Forgets which jobs were short and which attempts are active. Call when this node loses leadership. */
   reset(): void {
     this.shortJobs.clear();
     this.active.clear();

@@ -27,5 +27,8 @@ export type SetWorkdays = ValueOf<typeof setWorkdaysCommand>;
 export const deleteWorkdaysCommand = record({ type: only('deleteWorkdays'), name: text });
 export type DeleteWorkdays = ValueOf<typeof deleteWorkdaysCommand>;
 
-/** The most sets in a cluster. All replicas must use the same limit, so changing it needs a new feature level. */
+/**
+ * The most sets of working days in a cluster. All replicas must use the same limit, so changing it needs a new feature
+ * level.
+ */
 export const MAX_WORKDAY_SETS = 100;
