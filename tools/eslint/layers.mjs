@@ -27,7 +27,8 @@ const SCOPES = {
   // `client` is published on npm, so it must not depend on the projects of the `core` layer. `client` imports `rpc`, so
   // the same rule applies to `rpc`.
   rpc: ['base', 'wire'],
-  client: ['base', 'wire', 'rpc'],
+  client: ['base', 'wire', 'rpc', 'bundles'],
+  bundles: ['base', 'wire'],
   certificates: ['base'],
   testkit: ['base'],
   // The console runs in browsers, and uses only the cluster's public API.
