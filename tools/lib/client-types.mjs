@@ -107,6 +107,7 @@ const RESULTS = {
 const INPUTS = {
   ArraySpec: {},
   AuditFilter: { from: 'ListAuditRequest', allowUndefined: true },
+  Bundle: { required: ['sha256'] },
   CalendarQuery: { from: 'GetCalendarRequest', omit: ['pageToken'], allowUndefined: true },
   ExecLimits: {},
   ExecTaskSpec: { from: 'ExecTask', required: ['command'] },

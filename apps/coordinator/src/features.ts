@@ -8,6 +8,7 @@ import type { Rpcs } from './api/rpc.js';
 import { accessFeature } from './features/access/index.js';
 import type { BackupPlan } from './features/backup/backup-options.js';
 import { backupFeature } from './features/backup/index.js';
+import { bundlesFeature } from './features/bundles/index.js';
 import { clusterFeature } from './features/cluster/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
 import type { DiscoverySettings } from './features/discovery/node-stores.js';
@@ -97,6 +98,7 @@ export function createFeatures(
   });
   const schedules = schedulesFeature(kernel, { propose, findJob });
   const queues = queuesFeature(kernel, { propose });
+  const bundles = bundlesFeature();
   const stats = statsFeature(kernel);
   const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
   const notifications = notificationsFeature(kernel, {
@@ -152,6 +154,7 @@ export function createFeatures(
     jobs,
     schedules,
     queues,
+    bundles,
     stats,
     telemetry,
     notifications,

@@ -2,6 +2,7 @@ import { callOnOwnConnection, connect } from '@synod/rpc';
 import {
   services,
   type AccessServiceClient,
+  type BundleServiceClient,
   type ClusterServiceClient,
   type JobServiceClient,
   type NotificationServiceClient,
@@ -32,6 +33,7 @@ export interface ClientSecurity {
 export interface Coordinator {
   readonly address: string;
   readonly access: AccessServiceClient;
+  readonly bundles: BundleServiceClient;
   readonly jobs: JobServiceClient;
   readonly notifications: NotificationServiceClient;
   readonly queues: QueueServiceClient;
@@ -101,6 +103,9 @@ export class Channels {
       jobs: clientOf('JobService'),
       get access() {
         return clientOf('AccessService');
+      },
+      get bundles() {
+        return clientOf('BundleService');
       },
       get notifications() {
         return clientOf('NotificationService');

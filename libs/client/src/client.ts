@@ -18,6 +18,7 @@ import {
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { AccessClient } from './access.js';
 import { addressesOr, tokenOr } from './addresses.js';
+import { Bundles } from './bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
 import { checked, unknownField } from './convert/checks.js';
@@ -172,6 +173,8 @@ export class SynodClient {
   readonly schedules: Schedules;
   /** Manages the sets of working days that schedules refer to. */
   readonly workdays: Workdays;
+  /** Uploads and downloads the archives of files that travel with jobs. */
+  readonly bundles: Bundles;
   private readonly calls: Calls;
   private readonly waits: JobWaits;
   private readonly singleJobs: SingleJobs;
@@ -205,6 +208,7 @@ export class SynodClient {
     this.waits = new JobWaits(this.calls);
     this.schedules = new Schedules(this.calls, this.submittedBy);
     this.workdays = new Workdays(this.calls);
+    this.bundles = new Bundles(this.calls);
     this.bulk = new JobSets(this.calls);
     this.notifications = new Notifications(this.calls);
     this.queues = new QueuesClient(this.calls);

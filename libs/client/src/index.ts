@@ -17,6 +17,7 @@ export type {
   BackupStatus,
   Ballot,
   BulkResult,
+  Bundle,
   CalendarQuery,
   Caller,
   CatchUpPolicy,
@@ -130,6 +131,7 @@ export type { JobProgress, ProgressOptions } from './progress.js';
 export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
+export type { Bundles, UploadedBundle } from './bundles.js';
 export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';

@@ -1,4 +1,5 @@
 import type { ExecTask } from '@synod/jobs';
+import { checkFilesAndCwd, readBundles } from './bundles.js';
 import { readExecLimits } from './exec-limits.js';
 import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
 import type { Environment } from '@synod/wire';
@@ -37,6 +38,7 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   secrets: readSecretFiles,
   secretEnv: readSecretNames,
   script: orNone(readScript),
+  files: readBundles,
 });
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
@@ -48,6 +50,7 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
   }
   checkEnvironment(task, prefix, violations);
+  checkFilesAndCwd(task, prefix, violations);
   return task;
 }
 

@@ -87,6 +87,7 @@ export { isOnRequest } from './schedule-timing.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
 export { scheduleTimingFromWire } from './schedule-timing.js';
 export { isMaskViolation } from './secrets.js';
+export { bundleIdFromWire } from './bundles.js';
 export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';

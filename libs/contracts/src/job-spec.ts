@@ -9,6 +9,7 @@ import {
 } from '@synod/jobs';
 import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
+import { withInheritedFiles } from './bundles.js';
 import { constraints, wantedResources } from './demands.js';
 import { executionModes } from './enums.js';
 import { readExecTask } from './exec-task.js';
@@ -119,7 +120,9 @@ export function readJobSpec(
   const lostAfterMs = fields.lostAfterMs || defaults(fields.queue).lostAfterMs;
   // Object.assign is faster than a spread here: on Node 20 a spread takes microseconds for each added property.
   const spec: Writable<JobSpec> = Object.assign(fields, readPlacement(wire, prefix, violations), { task, lostAfterMs });
-  const onFailure = wire.onFailure ? readOnFailure(wire.onFailure, prefix, violations, defaults) : undefined;
+  const onFailure = wire.onFailure
+    ? readOnFailure(withInheritedFiles(wire.onFailure, wire), prefix, violations, defaults)
+    : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
   const features = neededFeatures(task);

@@ -1,11 +1,12 @@
 import { inheritedEnvironment } from '@synod/wire';
 import type { Environment, WireJobSpec, WireStep } from '@synod/wire';
+import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
 import { readEnvironment } from './exec-task.js';
 import { WORKFLOW_MAX_BYTES } from './limits.js';
 import type { Violations } from './violations.js';
 
-// A workflow's queue and environment are copied into its steps at submission. Everything that handles a step, such as
-// the masking of secrets and the choice of a worker, therefore sees them as the step's own.
+// A workflow's queue, environment and files are copied into its steps at submission. Everything that handles a step,
+// such as the masking of secrets and the choice of a worker, therefore sees them as the step's own.
 
 /**
  * Returns a function that fills in what a step's job inherits from the workflow `wire`. Problems with the workflow's
@@ -17,7 +18,12 @@ export function stepInheritance(
   violations: Violations,
 ): (job: WireJobSpec) => WireJobSpec {
   const environment = environmentOf(wire, steps, violations);
-  return (job) => {
+  const files = readBundles(wire.workflow?.files, violations, '', 'files');
+  checkFilesAndCwd({ cwd: environment?.cwd ?? '', files }, '', violations);
+  // An invalid list is reported once, and not again for every step.
+  const passesFiles = !violations.any;
+  return (own) => {
+    const job = passesFiles ? withInheritedFiles(own, wire) : own;
     const inQueue = job.queue || !wire.queue ? job : { ...job, queue: wire.queue };
     if (!job.exec || environment === undefined) return inQueue;
     return { ...inQueue, exec: { ...job.exec, ...inheritedEnvironment(job.exec, environment) } };

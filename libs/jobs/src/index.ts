@@ -72,6 +72,7 @@ export type {
   BackoffKind,
   Base64,
   ExecLimits,
+  BundleRef,
   ExecTask,
   ExecutionMode,
   FencingToken,

@@ -82,6 +82,11 @@ export const ARGUMENTS_MAX = 10_000;
 export const ENV_MAX = 1_000;
 export const USER_MAX_CHARACTERS = 256;
 
+/** The maximum number of bundles in one task's `files`, including those that it inherits. */
+export const BUNDLES_PER_TASK_MAX = 16;
+/** The maximum number of paths that a job shows for one of its bundles. */
+export const BUNDLE_PATHS_MAX = 1_000;
+
 /** The lowest memory limit that a command may be given. */
 export const MEMORY_MIN_BYTES = MIB;
 /** The highest CPU limit that a command may be given. 100 means one processor. */

@@ -5,6 +5,7 @@ import { descriptorSubset } from './descriptor-subset.js';
 import { descriptor, loaderOptions } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
+import type { ProtoGrpcType as BundleTypes } from './generated/bundle_service.js';
 import type { ProtoGrpcType as ClusterTypes } from './generated/cluster_service.js';
 import type { ProtoGrpcType as ErrorDetailTypes } from './generated/error_details.js';
 import type { ProtoGrpcType as JobTypes } from './generated/job_service.js';
@@ -20,6 +21,7 @@ import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js
 type SynodTypes = JobTypes['synod']['v1'] &
   AccessTypes['synod']['v1'] &
   AgentTypes['synod']['v1'] &
+  BundleTypes['synod']['v1'] &
   NotificationTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
   PlacementTypes['synod']['v1'] &
@@ -98,6 +100,9 @@ export const services: Services = {
   },
   get AgentService() {
     return loadService('AgentService');
+  },
+  get BundleService() {
+    return loadService('BundleService');
   },
   get ClusterService() {
     return loadService('ClusterService');

@@ -253,6 +253,14 @@ export interface AuditFilter {
   readonly pageSize?: number | undefined;
 }
 
+/** Names a set of files that was uploaded to the cluster. The caller must have uploaded that content itself. */
+export interface Bundle {
+  /** The id that the upload returned. */
+  readonly sha256: string;
+  /** The paths that the user named, such as `extract.py` and `lib/`. They are only for display. At most 1,000. */
+  readonly paths?: readonly string[];
+}
+
 /** Selects the period and the schedules for a calendar. */
 export interface CalendarQuery {
   /** The start of the period, inclusive, in Unix milliseconds. Defaults to one day ago. */
@@ -319,6 +327,12 @@ export interface ExecTaskSpec {
    * first command that fails. The job waits for an agent that supports scripts. Needs feature level 10.
    */
   readonly script?: string;
+  /**
+   * Bundles that are unpacked into the attempt's working directory, in this order: a later bundle's file replaces
+   * an earlier one's. At most 16, and not together with `cwd`. The job waits for an agent that supports files.
+   * Needs feature level 10.
+   */
+  readonly files?: readonly Bundle[];
 }
 
 /**
@@ -747,6 +761,11 @@ export interface WorkflowTaskSpec {
    * too.
    */
   readonly secretEnv?: readonly string[];
+  /**
+   * Bundles for every step that runs a command, and for the workflow's `onFailure` job. A step's own bundles are
+   * unpacked after these. They are copied into the steps at submission. Needs feature level 10.
+   */
+  readonly files?: readonly Bundle[];
 }
 
 /** A report on denied calls, and on whether the cluster is ready to require tokens. */

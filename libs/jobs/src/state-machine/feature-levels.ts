@@ -112,6 +112,7 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 /** Whether the job, one of its steps or its `onFailure` job uses something that version 0.2 doesn't know. */
 function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
+  if (task.kind === 'exec' && task.files !== undefined) return true;
   if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
 }

@@ -13,6 +13,8 @@ import type {
   WireBackfillScheduleRequestInput,
   WireBackupStatus,
   WireBallot,
+  WireBundle,
+  WireBundleInput,
   WireCalendarRow,
   WireCheckFenceResponse,
   WireCountJobsRequestInput,
@@ -673,6 +675,7 @@ export interface ReadExecTask {
   readonly secretEnv?: readonly (string)[];
   readonly secretStdin?: boolean;
   readonly script?: string;
+  readonly files?: readonly (ReadBundle)[];
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -686,6 +689,7 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
   if (wire.secretStdin) read.secretStdin = wire.secretStdin;
   if (wire.script) read.script = wire.script;
+  if (wire.files.length > 0) read.files = wire.files.map(readBundle);
   return read;
 }
 
@@ -721,6 +725,18 @@ export function readUlimit(wire: WireUlimit): ReadUlimit {
     name: wire.name,
     soft: Number(wire.soft),
     hard: Number(wire.hard),
+  };
+}
+
+export interface ReadBundle {
+  readonly sha256: string;
+  readonly paths: readonly (string)[];
+}
+
+export function readBundle(wire: WireBundle): ReadBundle {
+  return {
+    sha256: wire.sha256,
+    paths: wire.paths,
   };
 }
 
@@ -780,6 +796,7 @@ export interface ReadWorkflowTask {
   readonly cwd?: string;
   readonly secrets?: Readonly<Record<string, string>>;
   readonly secretEnv?: readonly (string)[];
+  readonly files?: readonly (ReadBundle)[];
 }
 
 export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
@@ -788,6 +805,7 @@ export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
   if (wire.cwd) read.cwd = wire.cwd;
   if (isFilled(wire.secrets)) read.secrets = wire.secrets;
   if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
+  if (wire.files.length > 0) read.files = wire.files.map(readBundle);
   return read;
 }
 
@@ -1976,6 +1994,7 @@ export interface GivenExecTask {
   readonly secretEnv?: readonly (string)[] | undefined;
   readonly secretStdin?: boolean | undefined;
   readonly script?: string | undefined;
+  readonly files?: readonly (GivenBundle)[] | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -1991,6 +2010,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     secretEnv: given.secretEnv,
     secretStdin: given.secretStdin,
     script: given.script,
+    files: given.files?.map(writeBundle),
   };
 }
 
@@ -2027,6 +2047,19 @@ export function writeUlimit(given: GivenUlimit): WireUlimitInput {
     name: given.name,
     soft: given.soft,
     hard: given.hard,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenBundle {
+  readonly sha256?: string | undefined;
+  readonly paths?: readonly (string)[] | undefined;
+}
+
+export function writeBundle(given: GivenBundle): WireBundleInput {
+  return {
+    sha256: given.sha256,
+    paths: given.paths,
   };
 }
 
@@ -2094,6 +2127,7 @@ export interface GivenWorkflowTask {
   readonly cwd?: string | undefined;
   readonly secrets?: Readonly<Record<string, string>> | undefined;
   readonly secretEnv?: readonly (string)[] | undefined;
+  readonly files?: readonly (GivenBundle)[] | undefined;
 }
 
 export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInput {
@@ -2103,6 +2137,7 @@ export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInp
     cwd: given.cwd,
     secrets: given.secrets,
     secretEnv: given.secretEnv,
+    files: given.files?.map(writeBundle),
   };
 }
 

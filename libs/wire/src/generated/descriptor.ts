@@ -1056,6 +1056,24 @@ const schema: unknown = {
                 "script": {
                   "type": "string",
                   "id": 11
+                },
+                "files": {
+                  "rule": "repeated",
+                  "type": "Bundle",
+                  "id": 12
+                }
+              }
+            },
+            "Bundle": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                },
+                "paths": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -1320,6 +1338,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 5
+                },
+                "files": {
+                  "rule": "repeated",
+                  "type": "Bundle",
+                  "id": 6
                 }
               }
             },
@@ -5362,6 +5385,86 @@ const schema: unknown = {
               "fields": {
                 "worker": {
                   "type": "Worker",
+                  "id": 1
+                }
+              }
+            },
+            "BundleService": {
+              "methods": {
+                "UploadBundle": {
+                  "requestType": "UploadBundleRequest",
+                  "responseType": "UploadBundleResponse"
+                },
+                "DownloadBundle": {
+                  "requestType": "DownloadBundleRequest",
+                  "responseType": "DownloadBundleResponse"
+                },
+                "DownloadAttemptBundle": {
+                  "requestType": "DownloadAttemptBundleRequest",
+                  "responseType": "DownloadAttemptBundleResponse"
+                }
+              }
+            },
+            "UploadBundleRequest": {
+              "fields": {
+                "archive": {
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "UploadBundleResponse": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sizeBytes": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "keptUntilMs": {
+                  "type": "int64",
+                  "id": 3
+                }
+              }
+            },
+            "DownloadBundleRequest": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "DownloadBundleResponse": {
+              "fields": {
+                "archive": {
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "DownloadAttemptBundleRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "AttemptRef",
+                  "id": 2
+                },
+                "sha256": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "DownloadAttemptBundleResponse": {
+              "fields": {
+                "archive": {
+                  "type": "bytes",
                   "id": 1
                 }
               }

@@ -43,6 +43,7 @@ export type { ResetQueueResponse as WireResetQueueResponseInput, ResetQueueRespo
 export type { RedriveQueueRequest as WireRedriveQueueRequestInput, RedriveQueueRequest__Output as WireRedriveQueueRequest } from './synod/v1/RedriveQueueRequest.js';
 export type { RedriveQueueResponse as WireRedriveQueueResponseInput, RedriveQueueResponse__Output as WireRedriveQueueResponse } from './synod/v1/RedriveQueueResponse.js';
 export type { ExecTask as WireExecTaskInput, ExecTask__Output as WireExecTask } from './synod/v1/ExecTask.js';
+export type { Bundle as WireBundleInput, Bundle__Output as WireBundle } from './synod/v1/Bundle.js';
 export type { ExecLimits as WireExecLimitsInput, ExecLimits__Output as WireExecLimits } from './synod/v1/ExecLimits.js';
 export type { Ulimit as WireUlimitInput, Ulimit__Output as WireUlimit } from './synod/v1/Ulimit.js';
 export type { LimitsPolicy as WireLimitsPolicyInput, LimitsPolicy__Output as WireLimitsPolicy } from './synod/v1/LimitsPolicy.js';
@@ -211,6 +212,13 @@ export type { ListWorkersRequest as WireListWorkersRequestInput, ListWorkersRequ
 export type { ListWorkersResponse as WireListWorkersResponseInput, ListWorkersResponse__Output as WireListWorkersResponse } from './synod/v1/ListWorkersResponse.js';
 export type { GetWorkerRequest as WireGetWorkerRequestInput, GetWorkerRequest__Output as WireGetWorkerRequest } from './synod/v1/GetWorkerRequest.js';
 export type { GetWorkerResponse as WireGetWorkerResponseInput, GetWorkerResponse__Output as WireGetWorkerResponse } from './synod/v1/GetWorkerResponse.js';
+export type { BundleServiceClient, BundleServiceDefinition } from './synod/v1/BundleService.js';
+export type { UploadBundleRequest as WireUploadBundleRequestInput, UploadBundleRequest__Output as WireUploadBundleRequest } from './synod/v1/UploadBundleRequest.js';
+export type { UploadBundleResponse as WireUploadBundleResponseInput, UploadBundleResponse__Output as WireUploadBundleResponse } from './synod/v1/UploadBundleResponse.js';
+export type { DownloadBundleRequest as WireDownloadBundleRequestInput, DownloadBundleRequest__Output as WireDownloadBundleRequest } from './synod/v1/DownloadBundleRequest.js';
+export type { DownloadBundleResponse as WireDownloadBundleResponseInput, DownloadBundleResponse__Output as WireDownloadBundleResponse } from './synod/v1/DownloadBundleResponse.js';
+export type { DownloadAttemptBundleRequest as WireDownloadAttemptBundleRequestInput, DownloadAttemptBundleRequest__Output as WireDownloadAttemptBundleRequest } from './synod/v1/DownloadAttemptBundleRequest.js';
+export type { DownloadAttemptBundleResponse as WireDownloadAttemptBundleResponseInput, DownloadAttemptBundleResponse__Output as WireDownloadAttemptBundleResponse } from './synod/v1/DownloadAttemptBundleResponse.js';
 export type { ClusterServiceClient, ClusterServiceDefinition } from './synod/v1/ClusterService.js';
 export type { MemberRole as WireMemberRoleInput, MemberRole__Output as WireMemberRole } from './synod/v1/MemberRole.js';
 export type { DiskState as WireDiskStateInput, DiskState__Output as WireDiskState } from './synod/v1/DiskState.js';

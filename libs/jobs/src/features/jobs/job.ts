@@ -68,6 +68,15 @@ const execLimits = record({
 /** Limits of an exec task. For the cgroup limits (memory, CPU, pids), 0 means unlimited. */
 export type ExecLimits = ValueOf<typeof execLimits>;
 
+const bundleRef = record({
+  /** The hash of the bundle's content, in hexadecimal. */
+  sha256: text,
+  /** The paths that the user named. They are only for display. */
+  paths: texts,
+});
+/** Names a bundle: a set of files that is stored in the cluster. */
+export type BundleRef = ValueOf<typeof bundleRef>;
+
 const execTask = record({
   kind: only('exec'),
   command: text,
@@ -95,6 +104,11 @@ const execTask = record({
   secretStdin: added(secretMark(only(true))),
   /** The text of a script that runs in place of `command`, which is then empty. Available since feature level 10. */
   script: added(text),
+  /**
+   * The bundles to unpack into the attempt's directory, in this order. If present, the list is not empty. Available
+   * since feature level 10.
+   */
+  files: added(list(bundleRef)),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;

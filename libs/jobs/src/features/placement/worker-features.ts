@@ -12,13 +12,17 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts' | 'prefetch';
+export type WorkerFeature = 'scripts' | 'prefetch' | 'files';
 
 const FEATURE_PREFIX = '!supports.';
 
 /** Returns the features that a worker must support to run this task. */
 export function neededFeatures(task: Task): readonly WorkerFeature[] {
-  return task.kind === 'exec' && task.script !== undefined ? ['scripts'] : [];
+  const features: WorkerFeature[] = [];
+  if (task.kind !== 'exec') return features;
+  if (task.script !== undefined) features.push('scripts');
+  if (task.files !== undefined) features.push('files');
+  return features;
 }
 
 /** Returns the labels of a worker that supports these features, which are also the labels that a job requires. */

@@ -1,6 +1,7 @@
 // Original file: synod/v1/job.proto
 
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from '../../synod/v1/ExecLimits.js';
+import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from '../../synod/v1/Bundle.js';
 
 export interface ExecTask {
   'command'?: (string) | undefined;
@@ -14,6 +15,7 @@ export interface ExecTask {
   'secretEnv'?: readonly (string)[] | undefined;
   'secretStdin'?: (boolean) | undefined;
   'script'?: (string) | undefined;
+  'files'?: readonly (_synod_v1_Bundle)[] | undefined;
 }
 
 export interface ExecTask__Output {
@@ -28,4 +30,5 @@ export interface ExecTask__Output {
   'secretEnv': (string)[];
   'secretStdin': (boolean);
   'script': (string);
+  'files': (_synod_v1_Bundle__Output)[];
 }

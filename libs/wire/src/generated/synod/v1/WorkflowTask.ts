@@ -1,6 +1,7 @@
 // Original file: synod/v1/job.proto
 
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from '../../synod/v1/Step.js';
+import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from '../../synod/v1/Bundle.js';
 
 export interface WorkflowTask {
   'steps'?: readonly (_synod_v1_Step)[] | undefined;
@@ -8,6 +9,7 @@ export interface WorkflowTask {
   'cwd'?: (string) | undefined;
   'secrets'?: ({[key: string]: string}) | undefined;
   'secretEnv'?: readonly (string)[] | undefined;
+  'files'?: readonly (_synod_v1_Bundle)[] | undefined;
 }
 
 export interface WorkflowTask__Output {
@@ -16,4 +18,5 @@ export interface WorkflowTask__Output {
   'cwd': (string);
   'secrets': ({[key: string]: string});
   'secretEnv': (string)[];
+  'files': (_synod_v1_Bundle__Output)[];
 }
