@@ -5,15 +5,15 @@
  * header. Version 0.2 has no such path and answers UNIMPLEMENTED. Later versions refuse the call unless they know every
  * named field. All other requests go to the usual path.
  */
-import { InterceptingCall, status } from '@grpc/grpc-js';
-import type { ClientOptions, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
-import { addedFieldsIn, isAddedField, methodShape } from '@synod/wire';
+import { credentials, InterceptingCall, status } from '@grpc/grpc-js';
+import type { ChannelInterface, ClientOptions, ClientUnaryCall, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
+import { addedFieldsIn, isAddedField, methodShape, services } from '@synod/wire';
 import type { CallGuard } from './admission.js';
 import { withHeader } from './bearer.js';
 import type { CallContext } from './call-context.js';
-import { failedPrecondition } from './rpc-error.js';
+import { failedPrecondition, isUnanswered } from './rpc-error.js';
 import type { RpcError } from './rpc-error.js';
-import { toGrpcStatus } from './status-details.js';
+import { toGrpcStatus, toRpcError } from './status-details.js';
 
 const USED_FIELDS_HEADER = 'synod-used-fields';
 
@@ -59,7 +59,7 @@ export function strictWhenNeeded(
     if (message === undefined || typeof request !== 'object' || request === null) return call;
     const fields = addedFieldsIn(message, request);
     if (fields.length === 0) return call;
-    const strict = [withHeader(USED_FIELDS_HEADER, fields.join(',')), explainUnimplemented(fields)];
+    const strict = [withHeader(USED_FIELDS_HEADER, fields.join(',')), explainUnimplemented(fields, call.channel)];
     return {
       ...call,
       // The interceptors add headers, and the caller may use its metadata again for another request.
@@ -82,18 +82,40 @@ function requestTypesOf(definition: ServiceDefinition): ReadonlyMap<string, stri
   return types;
 }
 
-/** Turns the UNIMPLEMENTED with which version 0.2 answers a strict call into the refusal that later versions send. */
-function explainUnimplemented(fields: readonly string[]): Interceptor {
-  return (options, nextCall) =>
-    new InterceptingCall(nextCall(options), {
+/**
+ * Turns the UNIMPLEMENTED with which version 0.2 answers a strict call into the refusal that later versions send. A
+ * gRPC server that is no coordinator gives the same answer, so the server is first asked for a method that every
+ * coordinator has. If it lacks that method too, or doesn't answer, the call ends with the status of that probe.
+ */
+function explainUnimplemented(fields: readonly string[], channel: ChannelInterface): Interceptor {
+  return (options, nextCall) => {
+    let probe: ClientUnaryCall | undefined;
+    return new InterceptingCall(nextCall(options), {
       start: (metadata, _listener, next) => {
         next(metadata, {
           onReceiveStatus: (received, passOn) => {
-            passOn(received.code === status.UNIMPLEMENTED ? toGrpcStatus(serverTooOld(fields).facts) : received);
+            if (received.code !== status.UNIMPLEMENTED) return passOn(received);
+            // With a channel to use, the client ignores its address and credentials.
+            const client = new services.JobService('', credentials.createInsecure(), { channelOverride: channel });
+            probe = client.getJob({}, metadata.clone(), { deadline: options.deadline ?? Infinity }, (error) => {
+              const isCoordinator = error === null || isFromCoordinator(toRpcError(error));
+              passOn(isCoordinator ? toGrpcStatus(serverTooOld(fields).facts) : error);
+            });
           },
         });
       },
+      cancel: (next) => {
+        probe?.cancel();
+        next();
+      },
     });
+  };
+}
+
+/** Whether the error of the probe is the answer of a server that has the probed method. */
+function isFromCoordinator(error: RpcError): boolean {
+  if (error.status === 'UNIMPLEMENTED') return error.reason !== '';
+  return error.status !== 'CANCELLED' && !isUnanswered(error);
 }
 
 function serverTooOld(fields: readonly string[]): RpcError {

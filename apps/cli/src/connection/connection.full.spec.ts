@@ -87,21 +87,7 @@ it('every command that talks to a cluster is tried here', () => {
   expect(names.toSorted()).toEqual(LEAVES.filter((leaf) => !WITHOUT_CLUSTER.has(leaf)).toSorted());
 });
 
-/**
- * The commands whose requests always have fields that version 0.2 lacks. A coordinator of that version refuses them in
- * the same way as a gRPC server that is no coordinator, so the CLI can't tell the two apart (ADR 0025).
- */
-const ALWAYS_STRICT = ['workdays set', 'workdays show', 'workdays delete'];
-
-it.each(ALWAYS_STRICT)('%s takes a gRPC server without its method for an older coordinator', async (command) => {
-  const io = new FakeIo({ SYNOD_ADDRESS: await nonCoordinator({ insecure: true }) });
-  expect(await runCli(commandLine(command), io)).toBe(1);
-  expect(io.stderr.text).toContain('upgrade all coordinators');
-});
-
 interface Fault {
-  /** The commands that report this fault differently. */
-  readonly except?: readonly string[];
   /** Starts the faulty server and returns its address. */
   readonly at: () => Promise<string> | string;
   readonly says: (address: string) => string;
@@ -128,7 +114,6 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
   },
   'a gRPC server that is no coordinator': {
-    except: ALWAYS_STRICT,
     at: () => nonCoordinator({ insecure: false }),
     says: () => 'does not know this request: give the --address of a coordinator',
   },
@@ -209,8 +194,7 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
   };
 
   it.each(possible(FAULTS))('for every command: %s', async (_fault, fault) => {
-    const commands = names.filter((name) => fault.except?.includes(name) !== true);
-    expect(await unexpectedMessages(fault, commands)).toEqual([]);
+    expect(await unexpectedMessages(fault, names)).toEqual([]);
   });
 
   it(`for one of them: ${Object.keys(RARER_FAULTS).join('; ')}`, async () => {
