@@ -151,6 +151,7 @@ export type {
   WorkerScheduling,
   WorkerState,
 } from './features/workers/worker.js';
+export { isSchedulable } from './features/workers/worker.js';
 export { matchesFilter, scheduleIdOf } from './features/jobs/job-filter.js';
 export { NOTIFICATIONS_LEVEL } from './state-machine/feature-levels.js';
 export type { ReviewIncidents, SetNotification } from './features/notifications/commands.js';

@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import type { RingOptions } from '@synod/hashing';
-import { placementOf } from '@synod/jobs';
+import { isSchedulable, placementOf } from '@synod/jobs';
 import type { JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { ClassMerge } from './class-merge.js';
 import { hasRoom } from './plan-round.js';
@@ -221,6 +221,5 @@ export class Planner {
 function isOpen({ workers, indexById, accepts }: PlanRound, workerId: string): boolean {
   const workerIndex = indexById.get(workerId);
   if (workerIndex === undefined) return false;
-  const { state, scheduling } = workers[workerIndex] as WorkerRecord;
-  return state === 'online' && scheduling === 'active' && accepts(workerIndex);
+  return isSchedulable(workers[workerIndex] as WorkerRecord) && accepts(workerIndex);
 }

@@ -1,4 +1,4 @@
-import { prefetchLimit, workerFits } from '@synod/jobs';
+import { isSchedulable, prefetchLimit, workerFits } from '@synod/jobs';
 import type { JobId, ReadyClass, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
 
@@ -63,7 +63,7 @@ export class PrefetchRound {
       const workerIndex = indexById.get(workerId);
       if (workerIndex === undefined) continue;
       const worker = workers[workerIndex] as WorkerRecord;
-      const isOpen = worker.state === 'online' && worker.scheduling === 'active' && accepts(workerIndex);
+      const isOpen = isSchedulable(worker) && accepts(workerIndex);
       if (!isOpen || !workerFits(worker, readyClass)) continue;
       candidates.push({ workerIndex, maxLoad: worker.capacity + Math.min(depth, prefetchLimit(worker)) });
     }

@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import type { Placement, WorkerChoice, WorkerNeeds } from '@synod/jobs';
-import { workerFits } from '@synod/jobs';
+import { isSchedulable, workerFits } from '@synod/jobs';
 import { isFree, relativeLoad } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
 import { createStrategy, strategyKey } from './policies/strategies.js';
@@ -51,7 +51,7 @@ export class WorkerPool {
     this.workersRevision = round.workersRevision;
     const fitting: number[] = [];
     for (const [workerIndex, worker] of round.workers.entries()) {
-      const isOpen = worker.state === 'online' && worker.scheduling === 'active' && !this.without.has(worker.workerId);
+      const isOpen = isSchedulable(worker) && !this.without.has(worker.workerId);
       if (isOpen && workerFits(worker, this.needs)) fitting.push(workerIndex);
     }
     this.fitting = fitting;

@@ -1,4 +1,4 @@
-import { arrayTaskSpec, isParent, stepSpec, workerFits } from '@synod/jobs';
+import { arrayTaskSpec, isParent, isSchedulable, stepSpec, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, Step, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
@@ -94,8 +94,7 @@ export class SubmissionPlan {
 
   private openWorkers(spec: JobSpec): number {
     const needs = attemptSpec(spec);
-    return this.workers.filter((it) => it.state === 'online' && it.scheduling === 'active' && workerFits(it, needs))
-      .length;
+    return this.workers.filter((it) => isSchedulable(it) && workerFits(it, needs)).length;
   }
 }
 

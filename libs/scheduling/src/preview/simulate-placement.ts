@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import type { Ring, RingOptions } from '@synod/hashing';
 import type { JobsView, Placement, ReadyClass, ReadyJob, WorkerNeeds, WorkerRecord } from '@synod/jobs';
-import { workerFits } from '@synod/jobs';
+import { isSchedulable, workerFits } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { ringWeight, WorkerRing } from '../worker-ring.js';
 import { hypotheticalView } from './hypothetical-view.js';
@@ -195,7 +195,7 @@ function ownersOf(
   needs: readonly WorkerNeeds[],
   ringOptions: Partial<RingOptions>,
 ): Owners {
-  const open = workers.filter((worker) => worker.state === 'online' && worker.scheduling === 'active');
+  const open = workers.filter(isSchedulable);
   const fits = (worker: WorkerRecord) => needs.length === 0 || needs.some((it) => workerFits(worker, it));
   const fitting = new Map(open.filter(fits).map((worker) => [worker.workerId, worker]));
   return { ring: new WorkerRing(ringOptions).current(workers, 0), fitting };

@@ -89,6 +89,11 @@ export interface WorkerRecord extends WorkerDescription {
   readonly movedJobs: number;
 }
 
+/** Whether a worker may be given new attempts: it is online, and neither cordoned nor draining. */
+export function isSchedulable({ state, scheduling }: Pick<WorkerRecord, 'state' | 'scheduling'>): boolean {
+  return state === 'online' && scheduling === 'active';
+}
+
 export const nodeRecord = record({
   nodeId: text,
   kind: word('coordinator', 'registry', 'worker'),

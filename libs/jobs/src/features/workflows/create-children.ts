@@ -8,6 +8,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { beginJob, failJob } from '../jobs/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
+import { isSchedulable } from '../workers/worker.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
@@ -159,9 +160,7 @@ function gone(workerId: string): string {
 
 function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: ParentEntry): void {
   const needs = arrayTaskSpec(spec);
-  const workers = state.workers
-    .records()
-    .filter((worker) => worker.state === 'online' && worker.scheduling === 'active' && workerFits(worker, needs));
+  const workers = state.workers.records().filter((worker) => isSchedulable(worker) && workerFits(worker, needs));
   if (workers.length > 0) parts.setItems(workers.map(({ workerId }) => workerId));
   else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
   else parts.failure = 'no worker that takes work matches it';
