@@ -44,7 +44,7 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   });
   const { jobId } = fired;
-  const text = jobId ?? `it did not fire (${fired.reason}); --overlap allowAll fires beside what runs`;
+  const text = jobId ?? `it did not fire (${fired.reason}); ${await adviceAfterSkip(session, fired.reason)}`;
   // The id is printed before the wait, so that a script has it even if the wait is interrupted.
   await session.show({ scheduleId, ...fired, jobId: jobId ?? null }, () => `${text}\n`);
   if (fired.replayed) session.note('this idempotency key was used before: no new job was started');
@@ -53,4 +53,12 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
   } else if (wait) {
     session.exitStatus = await reportOutcomeAndTail(session, await waitForJob(session, jobId, timeout));
   }
+}
+
+async function adviceAfterSkip(session: CliSession, reason: string): Promise<string> {
+  if (reason === 'tooManyJobs') return 'the cluster has too many unfinished jobs: try again when some have finished';
+  // The advice is not worth an error, so a caller whose role is unknown gets the advice that suits every role.
+  const caller = await session.client.access.caller().catch(() => undefined);
+  const mayOverride = caller !== undefined && caller.token?.role !== 'runner';
+  return mayOverride ? '--overlap allowAll fires beside what runs' : 'try again when the earlier job has finished';
 }

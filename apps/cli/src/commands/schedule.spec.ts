@@ -123,6 +123,20 @@ describe('schedule', () => {
     await expect(run('schedule', 'preview', 'x', ...zone)).resolves.toBe(2);
   });
 
+  it.each([
+    ['overlap', undefined, '--overlap allowAll fires beside what runs'],
+    ['overlap', 'TOKEN_ROLE_SUBMITTER', '--overlap allowAll fires beside what runs'],
+    ['overlap', 'TOKEN_ROLE_RUNNER', 'try again when the earlier job has finished'],
+    ['bufferFull', 'TOKEN_ROLE_RUNNER', 'try again when the earlier job has finished'],
+    ['tooManyJobs', undefined, 'the cluster has too many unfinished jobs: try again when some have finished'],
+  ] as const)('a trigger skipped for %s gives the role %s advice that it can follow', async (reason, role, advice) => {
+    await run('schedule', 'create', 'x', '--every', '1m', '--', 'true');
+    cluster.skipReason = reason;
+    cluster.caller = role === undefined ? {} : { token: { role } };
+    await expect(run('schedule', 'trigger', 'x')).resolves.toBe(1);
+    expect(io.stdout.text).toBe(`it did not fire (${reason}); ${advice}\n`);
+  });
+
   it('pause, resume, trigger, backfill and delete send the matching requests', async () => {
     await run('schedule', 'create', 'x', '--every', '1m', '--', 'true');
     await expect(run('schedule', 'pause', 'x', '--reason', 'holiday', '--if-revision', '7')).resolves.toBe(0);

@@ -3,11 +3,13 @@ import {
   services,
   type WireBackfillScheduleResponseInput,
   type WireFiringDecisionInput,
+  type WireGetCallerResponseInput,
   type WireNotificationInput,
   type WireScheduleInput,
   type WireSetScheduleRequest,
   type WireWorkdaySet,
 } from '@synod/wire';
+import { FAKE_ACCESS } from './fake-access.spec-support.js';
 import { fakeNotifications } from './fake-insights.spec-support.js';
 
 /** A fake coordinator on loopback that stores schedules but never fires them. */
@@ -20,6 +22,8 @@ export class FakeSchedules {
   readonly notifications: WireNotificationInput[] = [];
   readonly warnings = ['no mail server is set'];
   backfilled: WireBackfillScheduleResponseInput = { fired: 2, skipped: 1 };
+  skipReason = 'overlap';
+  caller: WireGetCallerResponseInput = {};
   ledger: WireFiringDecisionInput[] = [];
   /** Runs just before a schedule is set, to simulate a concurrent change. */
   beforeSet: (() => void) | undefined;
@@ -29,6 +33,7 @@ export class FakeSchedules {
   async start(): Promise<this> {
     const server = createRpcServer({ security: { insecure: false }, reflection: false });
     server.addService(services.NotificationService, fakeNotifications(this.notifications, this.warnings));
+    server.addService(services.AccessService, { ...FAKE_ACCESS, getCaller: unary(() => this.caller) });
     server.addService(services.ScheduleService, {
       setSchedule: unary(async (request) => {
         const { scheduleId, ifRevision } = request;
@@ -63,7 +68,7 @@ export class FakeSchedules {
         const fires = request.overlap === 'OVERLAP_POLICY_ALLOW_ALL';
         return fires
           ? { outcome: 'FIRING_OUTCOME_FIRED', reason: 'due', jobId: 'j1' }
-          : { outcome: 'FIRING_OUTCOME_SKIPPED', reason: 'overlap', jobId: '' };
+          : { outcome: 'FIRING_OUTCOME_SKIPPED', reason: this.skipReason, jobId: '' };
       }),
       backfillSchedule: unary(async (request) => {
         this.asked.push(['backfill', request]);
