@@ -120,6 +120,7 @@ const INPUTS = {
   },
   LinesQuery: { from: 'GetJobLinesRequest', omit: ['jobId'], allowUndefined: true },
   PlacementOptions: {},
+  RemoteFile: { required: ['url', 'sha256'] },
   QueueSettings: {
     types: {
       rate: 'RateLimit | undefined',

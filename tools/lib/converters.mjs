@@ -30,6 +30,7 @@ const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
   ExecTask: ['command', 'args'],
   ExecLimits: [],
+  RemoteFile: ['url', 'sha256'],
   WorkflowTask: ['steps'],
   Step: ['name', 'job'],
   ArraySpec: [],

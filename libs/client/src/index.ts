@@ -75,6 +75,7 @@ export type {
   QueueSettings,
   RateLimit,
   RefusedCaller,
+  RemoteFile,
   RetryPolicy,
   RetryResult,
   ShowPlacementQuery,

@@ -5,6 +5,7 @@ import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX
 import type { Environment } from '@synod/wire';
 import { base64, inside, messageReader, orNone, text } from './reader.js';
 import type { Rule } from './reader.js';
+import { readRemoteFiles } from './remote-files.js';
 import { USER_RULE } from './rules.js';
 import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
 import type { Violations } from './violations.js';
@@ -39,6 +40,7 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   secretEnv: readSecretNames,
   script: orNone(readScript),
   files: readBundles,
+  fetch: readRemoteFiles,
 });
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
@@ -48,6 +50,13 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
     violations.add(prefix, 'command', 'is missing: give a value, or give a script');
   } else if (task.script !== undefined && task.command !== '') {
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
+  }
+  if (task.fetch !== undefined && task.cwd !== '') {
+    violations.add(
+      prefix,
+      'fetch',
+      "is given together with cwd: files go to the attempt's own directory, so remove cwd",
+    );
   }
   checkEnvironment(task, prefix, violations);
   checkFilesAndCwd(task, prefix, violations);

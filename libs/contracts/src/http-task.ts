@@ -8,8 +8,8 @@ import {
   REQUEST_TIMEOUT_DEFAULT_MS,
   STATUS_RANGES_MAX,
   TIMEOUT_MAX_MS,
-  URL_MAX_CHARACTERS,
 } from '@synod/wire';
+import { httpUrl } from './http-url.js';
 import { base64, integer, messageReader } from './reader.js';
 import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
 import { shown } from './violations.js';
@@ -42,7 +42,7 @@ const STATUS_RULE = { min: 100, max: 599 };
 const readFields = messageReader<HttpTask>('HttpTask', {
   kind: () => 'http',
   method: readMethod,
-  url: readUrl,
+  url: httpUrl('use an Authorization header'),
   headers: readHeaders,
   body: unmasked(base64(PAYLOAD_MAX_BYTES)),
   expectedStatuses: readStatuses,
@@ -68,25 +68,6 @@ function readMethod(value: unknown, violations: Violations, prefix: string, fiel
     violations.add(prefix, field, `must be one of ${METHODS.join(', ')}, not ${shown(method)}`);
   }
   return method as string;
-}
-
-function readUrl(value: unknown, violations: Violations, prefix: string, field: string): string {
-  const text = violations.text(prefix, field, value, { maxCharacters: URL_MAX_CHARACTERS, required: true });
-  if (text === '') return text;
-  let url: URL;
-  try {
-    url = new URL(text);
-  } catch {
-    violations.add(prefix, field, `is no absolute URL: ${shown(text)}`);
-    return text;
-  }
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') {
-    violations.add(prefix, field, `must begin with http:// or https://, not ${shown(url.protocol)}`);
-  }
-  if (url.username !== '' || url.password !== '') {
-    violations.add(prefix, field, 'holds a user or password: use an Authorization header');
-  }
-  return text;
 }
 
 function readHeaders(

@@ -73,6 +73,7 @@ export type {
   Base64,
   ExecLimits,
   BundleRef,
+  RemoteFile,
   ExecTask,
   ExecutionMode,
   FencingToken,

@@ -81,6 +81,8 @@ export const ARGUMENT_MAX_BYTES = 128 * KIB - 1;
 export const ARGUMENTS_MAX = 10_000;
 export const ENV_MAX = 1_000;
 export const USER_MAX_CHARACTERS = 256;
+/** The maximum number of files in a command's `fetch`. */
+export const FETCH_MAX = 32;
 
 /** The maximum number of bundles in one task's `files`, including those that it inherits. */
 export const BUNDLES_PER_TASK_MAX = 16;

@@ -39,9 +39,11 @@ function execForm(exec: ExecTaskSpec): unknown {
   return isShellLine && shellTask(line).script === undefined ? line : [command, ...args];
 }
 
-function processFields({ env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin }: ExecTaskSpec): Fields {
+function processFields(exec: ExecTaskSpec): Fields {
+  const { env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin, fetch } = exec;
   return {
     ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
+    ...filled({ fetch }),
     ...contentOf('stdin', stdin),
     ...limitFields(limits),
   };

@@ -12,7 +12,7 @@ const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
 ];
 
 /** Keys of a single job that are often written one level too high, as if they were defaults. */
-const KEYS_OF_JOBS: readonly string[] = ['retries', 'retry'];
+const KEYS_OF_JOBS: readonly string[] = ['retries', 'retry', 'fetch'];
 
 /** Checks a mapping that contains jobs, such as a schedule or the top level of a file, for keys that belong in a job. */
 export function refuseKeysOfJobs(fields: Fields, place: FilePlace): void {

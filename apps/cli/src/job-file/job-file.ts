@@ -2,6 +2,7 @@ import type { JobOptions, JobSpec } from '@synod/client';
 import { readYaml } from '@synod/config';
 import { SUBMIT_MAX_JOBS } from '@synod/wire';
 import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
+import { withOwnFetch } from './fetch.js';
 import {
   duration,
   flag,
@@ -45,6 +46,7 @@ const JOB_KEYS: readonly string[] = [
   'payload',
   'secretPayload',
   'retries',
+  'fetch',
   ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
   'jobs',
   ...ENVIRONMENT_KEYS,
@@ -201,7 +203,8 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
     return { ...parseOptions(job, place), ...parseTask(job, place) };
   }
   refuseUnknown(job, JOB_KEYS, place);
-  return inOwnEnvironment({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
+  const spec = withOwnFetch({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
+  return inOwnEnvironment(spec, job, place);
 }
 
 /**

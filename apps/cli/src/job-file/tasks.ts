@@ -3,6 +3,7 @@ import { Literal } from '@synod/config';
 import { parseStatuses } from '../job-options/http-options.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../job-options/limit-options.js';
 import { ignoresFailedLines, shellTask } from '../job-options/shell-text.js';
+import { parseFetch } from './fetch.js';
 import {
   bytesOf,
   duration,
@@ -29,6 +30,7 @@ export const PROCESS_KEYS: readonly string[] = [
   'cwd',
   'stdin',
   'user',
+  'fetch',
   ...LIMIT_KEYS,
   'secrets',
   'secretEnv',
@@ -98,7 +100,7 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
 }
 
 function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command'> {
-  const { args = [], env, cwd, stdin, user } = exec;
+  const { args = [], env, cwd, stdin, user, fetch } = exec;
   if (!Array.isArray(args)) throw malformed(at, 'has args that are not a list');
   const limits = parseLimits(exec, at);
   return {
@@ -107,6 +109,7 @@ function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command
     ...(cwd === undefined ? {} : { cwd: scalar(cwd, at.at('cwd')) }),
     ...(stdin === undefined ? {} : { stdin: bytesOf(stdin, at.at('stdin')) }),
     ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
+    ...(fetch === undefined ? {} : { fetch: parseFetch(fetch, at.at('fetch')) }),
     ...(Object.keys(limits).length === 0 ? {} : { limits }),
     ...secretFields(exec, at, 'secretEnv', 'secretStdin'),
   };

@@ -5,6 +5,7 @@ import { shellWord } from '../text/shell-word.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
+import { fetchLines } from './fetch-text.js';
 import { dataLines } from './job-data-text.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
@@ -56,6 +57,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
         (job.parts?.pendingReason ? ', but no child job can start' : ''),
     ],
     ['task', taskText(spec)],
+    ...fetchLines(spec),
     ...secretLines(spec),
     ...childJobLines(job),
     ['queue', spec.queue ?? ''],

@@ -2,6 +2,7 @@ import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/cli
 import { offsetMsAt } from '@synod/cron';
 import { counted } from '../text/counted.js';
 import { sourceLines, taskText } from './job-text.js';
+import { fetchLines } from './fetch-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
@@ -32,6 +33,7 @@ export function scheduleText(schedule: Schedule): string {
     ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
+    ...fetchLines(spec.job),
     ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],
     ['next', localTime(schedule.nextNominalMs)],

@@ -122,6 +122,7 @@ function Origin({ job }: { job: Job }) {
           By: job.submitter,
           Caller: job.principal,
           File: job.file,
+          Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
           Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,
           Priority: spec?.priority,

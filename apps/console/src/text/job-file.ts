@@ -71,11 +71,12 @@ function stepFields({ job, items, forEach, ...step }: NonNullable<JobSpec['workf
   return { ...fieldsOf({ ...step, forEach: forEach || items }), ...(job && jobFields(job)) };
 }
 
-function execFields({ limits, stdin, ...others }: NonNullable<JobSpec['exec']>): Fields {
+function execFields({ limits, stdin, fetch, ...others }: NonNullable<JobSpec['exec']>): Fields {
   const bound = (value: string) => (value === '-1' ? 'unlimited' : value);
   return fieldsOf({
     ...others,
     stdin: decoded(stdin),
+    fetch: fetch.map((file) => fieldsOf(file)),
     ...(limits && {
       umask: limits.umask?.toString(8).padStart(3, '0'),
       ulimits: Object.fromEntries(

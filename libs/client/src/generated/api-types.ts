@@ -333,6 +333,11 @@ export interface ExecTaskSpec {
    * Needs feature level 10.
    */
   readonly files?: readonly Bundle[];
+  /**
+   * Files that the agent downloads into the attempt's working directory after it has unpacked `files`. At most
+   * 32, and not together with `cwd`. The job waits for an agent that supports this. Needs feature level 10.
+   */
+  readonly fetch?: readonly RemoteFile[];
 }
 
 /**
@@ -547,6 +552,24 @@ export interface PlacementOptions {
    * zones first, and across the workers in each zone second. By default, jobs are spread only across workers.
    */
   readonly spreadLabel?: string;
+}
+
+/**
+ * A file that a worker agent downloads, verifies and caches. The agent's rules for http tasks apply to the
+ * download.
+ */
+export interface RemoteFile {
+  /** An absolute http or https URL, without a user name or password. Redirects are followed. */
+  readonly url: string;
+  /**
+   * The SHA-256 of the file's content, as 64 hexadecimal digits. The attempt fails if the content has another
+   * hash.
+   */
+  readonly sha256: string;
+  /** The file's path, relative to the working directory. Defaults to the last segment of the URL's path. */
+  readonly to?: string;
+  /** If true, the file is made executable. */
+  readonly executable?: boolean;
 }
 
 /** The limits and defaults of a queue. */

@@ -113,6 +113,7 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
   if (task.kind === 'exec' && task.files !== undefined) return true;
+  if (task.kind === 'exec' && task.fetch !== undefined) return true;
   if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
 }

@@ -88,6 +88,7 @@ import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output
 import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
 import type { ReleaseClusterRequest as _synod_v1_ReleaseClusterRequest, ReleaseClusterRequest__Output as _synod_v1_ReleaseClusterRequest__Output } from './synod/v1/ReleaseClusterRequest.js';
 import type { ReleaseClusterResponse as _synod_v1_ReleaseClusterResponse, ReleaseClusterResponse__Output as _synod_v1_ReleaseClusterResponse__Output } from './synod/v1/ReleaseClusterResponse.js';
+import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
 import type { RemoveMemberRequest as _synod_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _synod_v1_RemoveMemberRequest__Output } from './synod/v1/RemoveMemberRequest.js';
 import type { RemoveMemberResponse as _synod_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _synod_v1_RemoveMemberResponse__Output } from './synod/v1/RemoveMemberResponse.js';
 import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, ReportGuardEndedRequest__Output as _synod_v1_ReportGuardEndedRequest__Output } from './synod/v1/ReportGuardEndedRequest.js';
@@ -248,6 +249,7 @@ export interface ProtoGrpcType {
       Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
       ReleaseClusterRequest: MessageTypeDefinition<_synod_v1_ReleaseClusterRequest, _synod_v1_ReleaseClusterRequest__Output>
       ReleaseClusterResponse: MessageTypeDefinition<_synod_v1_ReleaseClusterResponse, _synod_v1_ReleaseClusterResponse__Output>
+      RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RemoveMemberRequest: MessageTypeDefinition<_synod_v1_RemoveMemberRequest, _synod_v1_RemoveMemberRequest__Output>
       RemoveMemberResponse: MessageTypeDefinition<_synod_v1_RemoveMemberResponse, _synod_v1_RemoveMemberResponse__Output>
       ReportGuardEndedRequest: MessageTypeDefinition<_synod_v1_ReportGuardEndedRequest, _synod_v1_ReportGuardEndedRequest__Output>

@@ -82,6 +82,8 @@ import type {
   WireRefusedCaller,
   WireRejection,
   WireReleaseClusterResponse,
+  WireRemoteFile,
+  WireRemoteFileInput,
   WireRemoveMemberResponse,
   WireRetryJobResponse,
   WireRetryPolicy,
@@ -676,6 +678,7 @@ export interface ReadExecTask {
   readonly secretStdin?: boolean;
   readonly script?: string;
   readonly files?: readonly (ReadBundle)[];
+  readonly fetch?: readonly (ReadRemoteFile)[];
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -690,6 +693,7 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (wire.secretStdin) read.secretStdin = wire.secretStdin;
   if (wire.script) read.script = wire.script;
   if (wire.files.length > 0) read.files = wire.files.map(readBundle);
+  if (wire.fetch.length > 0) read.fetch = wire.fetch.map(readRemoteFile);
   return read;
 }
 
@@ -738,6 +742,20 @@ export function readBundle(wire: WireBundle): ReadBundle {
     sha256: wire.sha256,
     paths: wire.paths,
   };
+}
+
+export interface ReadRemoteFile {
+  readonly url: string;
+  readonly sha256: string;
+  readonly to?: string;
+  readonly executable?: boolean;
+}
+
+export function readRemoteFile(wire: WireRemoteFile): ReadRemoteFile {
+  const read: Writable<ReadRemoteFile> = { url: wire.url, sha256: wire.sha256 };
+  if (wire.to) read.to = wire.to;
+  if (wire.executable) read.executable = wire.executable;
+  return read;
 }
 
 export interface ReadHandlerTask {
@@ -1995,6 +2013,7 @@ export interface GivenExecTask {
   readonly secretStdin?: boolean | undefined;
   readonly script?: string | undefined;
   readonly files?: readonly (GivenBundle)[] | undefined;
+  readonly fetch?: readonly (GivenRemoteFile)[] | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -2011,6 +2030,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     secretStdin: given.secretStdin,
     script: given.script,
     files: given.files?.map(writeBundle),
+    fetch: given.fetch?.map(writeRemoteFile),
   };
 }
 
@@ -2060,6 +2080,23 @@ export function writeBundle(given: GivenBundle): WireBundleInput {
   return {
     sha256: given.sha256,
     paths: given.paths,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenRemoteFile {
+  readonly url?: string | undefined;
+  readonly sha256?: string | undefined;
+  readonly to?: string | undefined;
+  readonly executable?: boolean | undefined;
+}
+
+export function writeRemoteFile(given: GivenRemoteFile): WireRemoteFileInput {
+  return {
+    url: given.url,
+    sha256: given.sha256,
+    to: given.to,
+    executable: given.executable,
   };
 }
 

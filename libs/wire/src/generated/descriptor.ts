@@ -1061,6 +1061,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Bundle",
                   "id": 12
+                },
+                "fetch": {
+                  "rule": "repeated",
+                  "type": "RemoteFile",
+                  "id": 13
                 }
               }
             },
@@ -1074,6 +1079,26 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 2
+                }
+              }
+            },
+            "RemoteFile": {
+              "fields": {
+                "url": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sha256": {
+                  "type": "string",
+                  "id": 2
+                },
+                "to": {
+                  "type": "string",
+                  "id": 3
+                },
+                "executable": {
+                  "type": "bool",
+                  "id": 4
                 }
               }
             },

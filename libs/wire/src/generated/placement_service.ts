@@ -16,6 +16,7 @@ import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
 import type { PlacementServiceClient as _synod_v1_PlacementServiceClient, PlacementServiceDefinition as _synod_v1_PlacementServiceDefinition } from './synod/v1/PlacementService.js';
 import type { PreferredWorker as _synod_v1_PreferredWorker, PreferredWorker__Output as _synod_v1_PreferredWorker__Output } from './synod/v1/PreferredWorker.js';
+import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { ShowPlacementRequest as _synod_v1_ShowPlacementRequest, ShowPlacementRequest__Output as _synod_v1_ShowPlacementRequest__Output } from './synod/v1/ShowPlacementRequest.js';
 import type { ShowPlacementResponse as _synod_v1_ShowPlacementResponse, ShowPlacementResponse__Output as _synod_v1_ShowPlacementResponse__Output } from './synod/v1/ShowPlacementResponse.js';
@@ -58,6 +59,7 @@ export interface ProtoGrpcType {
       PlacementService: SubtypeConstructor<typeof grpc.Client, _synod_v1_PlacementServiceClient> & { service: _synod_v1_PlacementServiceDefinition }
       PlacementVerdict: EnumTypeDefinition
       PreferredWorker: MessageTypeDefinition<_synod_v1_PreferredWorker, _synod_v1_PreferredWorker__Output>
+      RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       ShowPlacementRequest: MessageTypeDefinition<_synod_v1_ShowPlacementRequest, _synod_v1_ShowPlacementRequest__Output>
       ShowPlacementResponse: MessageTypeDefinition<_synod_v1_ShowPlacementResponse, _synod_v1_ShowPlacementResponse__Output>

@@ -44,6 +44,7 @@ export type { RedriveQueueRequest as WireRedriveQueueRequestInput, RedriveQueueR
 export type { RedriveQueueResponse as WireRedriveQueueResponseInput, RedriveQueueResponse__Output as WireRedriveQueueResponse } from './synod/v1/RedriveQueueResponse.js';
 export type { ExecTask as WireExecTaskInput, ExecTask__Output as WireExecTask } from './synod/v1/ExecTask.js';
 export type { Bundle as WireBundleInput, Bundle__Output as WireBundle } from './synod/v1/Bundle.js';
+export type { RemoteFile as WireRemoteFileInput, RemoteFile__Output as WireRemoteFile } from './synod/v1/RemoteFile.js';
 export type { ExecLimits as WireExecLimitsInput, ExecLimits__Output as WireExecLimits } from './synod/v1/ExecLimits.js';
 export type { Ulimit as WireUlimitInput, Ulimit__Output as WireUlimit } from './synod/v1/Ulimit.js';
 export type { LimitsPolicy as WireLimitsPolicyInput, LimitsPolicy__Output as WireLimitsPolicy } from './synod/v1/LimitsPolicy.js';

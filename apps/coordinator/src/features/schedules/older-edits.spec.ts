@@ -6,6 +6,7 @@ import { callPatiently } from '../../testing/calls.spec-support.js';
 import { HttpBench } from '../../testing/http.spec-support.js';
 
 const SCRIPT = { exec: { script: 'true' } };
+const FETCH = { exec: { command: 'true', fetch: [{ url: 'https://files.example/a', sha256: 'ab'.repeat(32) }] } };
 const COMMAND = { exec: { command: 'true' } };
 const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'CLIENT_TOO_OLD' };
 
@@ -32,6 +33,7 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
 
   it.each([
     ['job', SCRIPT, COMMAND],
+    ['fetch', FETCH, COMMAND],
     ['step', workflowOf(SCRIPT), workflowOf(COMMAND)],
     ['on-failure', { ...COMMAND, onFailure: SCRIPT }, { ...COMMAND, onFailure: COMMAND }],
   ])('an older client can’t drop one, and a current client can: %s', async (id, withField, without) => {

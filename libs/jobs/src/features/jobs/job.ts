@@ -77,6 +77,18 @@ const bundleRef = record({
 /** Names a bundle: a set of files that is stored in the cluster. */
 export type BundleRef = ValueOf<typeof bundleRef>;
 
+const remoteFile = record({
+  /** An absolute http or https URL. */
+  url: text,
+  /** The SHA-256 of the file's content, in lower-case hexadecimal digits. */
+  sha256: text,
+  /** A normalized path inside the attempt's working directory. */
+  to: text,
+  executable: optional(only(true)),
+});
+/** A file that the agent downloads before it starts a command. */
+export type RemoteFile = ValueOf<typeof remoteFile>;
+
 const execTask = record({
   kind: only('exec'),
   command: text,
@@ -109,6 +121,8 @@ const execTask = record({
    * since feature level 10.
    */
   files: added(list(bundleRef)),
+  /** The files to download into the working directory. If present, not empty. Available since feature level 10. */
+  fetch: added(list(remoteFile)),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;

@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts' | 'prefetch' | 'files';
+export type WorkerFeature = 'scripts' | 'prefetch' | 'files' | 'fetch';
 
 const FEATURE_PREFIX = '!supports.';
 
@@ -22,6 +22,7 @@ export function neededFeatures(task: Task): readonly WorkerFeature[] {
   if (task.kind !== 'exec') return features;
   if (task.script !== undefined) features.push('scripts');
   if (task.files !== undefined) features.push('files');
+  if (task.fetch !== undefined) features.push('fetch');
   return features;
 }
 

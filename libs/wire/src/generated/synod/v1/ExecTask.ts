@@ -2,6 +2,7 @@
 
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from '../../synod/v1/ExecLimits.js';
 import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from '../../synod/v1/Bundle.js';
+import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from '../../synod/v1/RemoteFile.js';
 
 export interface ExecTask {
   'command'?: (string) | undefined;
@@ -16,6 +17,7 @@ export interface ExecTask {
   'secretStdin'?: (boolean) | undefined;
   'script'?: (string) | undefined;
   'files'?: readonly (_synod_v1_Bundle)[] | undefined;
+  'fetch'?: readonly (_synod_v1_RemoteFile)[] | undefined;
 }
 
 export interface ExecTask__Output {
@@ -31,4 +33,5 @@ export interface ExecTask__Output {
   'secretStdin': (boolean);
   'script': (string);
   'files': (_synod_v1_Bundle__Output)[];
+  'fetch': (_synod_v1_RemoteFile__Output)[];
 }
