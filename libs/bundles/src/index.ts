@@ -1,1 +1,10 @@
-export {};
+export { BundleError } from './errors.js';
+export type { BundleErrorFacts, FileSize } from './errors.js';
+export { BUNDLE_LIMITS, formatSize } from './limits.js';
+export type { BundleLimits } from './limits.js';
+export type { Manifest, ManifestEntry } from './manifest.js';
+export { packBundle } from './pack.js';
+export type { PackedBundle, PackOptions } from './pack.js';
+export { unpackBundle } from './unpack.js';
+export { verifyBundle } from './verify.js';
+export type { VerifyOptions } from './verify.js';
