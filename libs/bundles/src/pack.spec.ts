@@ -80,7 +80,12 @@ describe('.gitignore', () => {
   });
 
   it("doesn't hold back a file or a directory that is named", async () => {
-    const directory = folder({ '.gitignore': 'dist\ncache/\n*.map\n.env', '.env': '', 'dist/a/b.js': '', 'dist/b.map': '' });
+    const directory = folder({
+      '.gitignore': 'dist\ncache/\n*.map\n.env',
+      '.env': '',
+      'dist/a/b.js': '',
+      'dist/b.map': '',
+    });
     expect(await packedFiles(directory, ['.env', 'dist/'])).toEqual(['.env', 'dist/a/b.js']);
   });
 

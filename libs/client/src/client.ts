@@ -27,6 +27,7 @@ import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
 import type {
+  Bundle,
   ClusterRelease,
   ClusterStatus,
   Explanation,
@@ -50,6 +51,7 @@ import type {
 } from './generated/api-types.js';
 import { JobSets } from './job-sets.js';
 import { checkFence, getJob, listJobs } from './jobs.js';
+import { packFiles, type UploadFilesOptions } from './local-files.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
 import { getLines } from './lines.js';
 import { readLogs } from './logs.js';
@@ -253,6 +255,18 @@ export class SynodClient {
       callUnary(jobs, 'submitJobs', request, once),
     );
     return jobIds;
+  }
+
+  /**
+   * Uploads local files and directories, and returns the value for the field `files` of a command or a workflow. Any
+   * number of jobs can use that value. The files keep their paths relative to `cwd`, and their executable bits. Inside a
+   * directory, `.gitignore` is heeded and `.git` is left out.
+   * @throws SynodClientError `invalidArgument` if a path is missing or leads out of `cwd`, or if the files are too large
+   */
+  async uploadFiles(paths: readonly string[], { cwd, ...options }: UploadFilesOptions = {}): Promise<Bundle[]> {
+    const { archive } = await packFiles(paths, cwd);
+    const { sha256 } = await this.bundles.upload(archive, options);
+    return [{ sha256, paths: [...paths] }];
   }
 
   /** Submits a copy of an existing job, which may have finished already. The copy has no delay and no expiry time. */

@@ -133,6 +133,7 @@ export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
 export type { Bundles, UploadedBundle } from './bundles.js';
+export type { UploadFilesOptions } from './local-files.js';
 export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';

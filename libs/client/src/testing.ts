@@ -1,7 +1,8 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
 import type { SubmitOptions, SubmitResult } from './client.js';
-import type { Job, JobFilter, LogChunk } from './generated/api-types.js';
+import type { Bundle, Job, JobFilter, LogChunk } from './generated/api-types.js';
+import { packFiles, type UploadFilesOptions } from './local-files.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
 import { TestJobs } from './testing/test-jobs.js';
@@ -33,6 +34,12 @@ export class TestClient extends SynodClient {
     { idempotencyKey }: SubmitOptions = {},
   ): Promise<readonly string[]> {
     return this.jobs.submit(specs, idempotencyKey).jobIds;
+  }
+
+  /** Packs and checks the files, but stores nothing. */
+  override async uploadFiles(paths: readonly string[], { cwd }: UploadFilesOptions = {}): Promise<Bundle[]> {
+    const { sha256 } = await packFiles(paths, cwd);
+    return [{ sha256, paths: [...paths] }];
   }
 
   override submitter(): Submitter {

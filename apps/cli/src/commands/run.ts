@@ -2,6 +2,7 @@ import { readHttpResult, SynodClientError, type Job, type JobSpec } from '@synod
 import type { UsageCommand } from '@synod/config';
 import { OUTPUT_LOST } from '@synod/wire';
 import { EXIT } from '../errors/failure.js';
+import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
 import { readStdin } from '../io/stdin.js';
@@ -47,6 +48,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     ["synod run -- sh -c 'echo hello; exit 3'", 'print hello and exit with 3'],
     ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'stop the command after 30 seconds'],
     ['synod run --script backup.sh -- shop', 'send a local script to a worker and run it with one argument'],
+    ['synod run --with extract.py --with lib/ -- python3 extract.py', 'send local files with the command'],
     ['synod run --http https://example.org/health', 'send a request from a worker and print the response'],
     ['tar c . | synod run --stdin -- tar t', 'pass standard input to the command'],
   ]);
@@ -55,7 +57,9 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     refuseFolderAsCommand(session, words);
     const request = await httpSpec(session, words, flags);
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;
-    session.exitStatus = await new JobRun(session).run(request ?? execSpec(words, flags, stdin), keyOptions(flags));
+    const spec = request ?? (await execSpec(words, flags, stdin));
+    await uploadBundles(session.client, [spec]);
+    session.exitStatus = await new JobRun(session).run(spec, keyOptions(flags));
   });
 }
 

@@ -1,5 +1,6 @@
 import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
+import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { httpSpec } from '../job-options/http-options.js';
@@ -45,6 +46,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       const onFailure = job.onFailure ?? before?.spec.job.onFailure;
       const spec: ScheduleSpec = { timing, job: { ...job, ...(onFailure && { onFailure }) }, ...rulesOf(flags) };
       const { ifRevision, paused = false } = flags;
+      await uploadBundles(session.client, [job]);
       const set = await session.client.schedules.set(id, spec, {
         paused,
         ...(ifRevision === undefined ? {} : { ifRevision }),
@@ -69,7 +71,7 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   if (request !== undefined) return request;
   const { handler, payload } = flags;
   if (handler === undefined) return execSpec(words, flags, undefined);
-  if (flags.script !== undefined) refuseExecFlags(flags, '--handler');
+  if ((flags.script ?? flags.with) !== undefined) refuseExecFlags(flags, '--handler');
   return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
 }
 

@@ -1,5 +1,6 @@
 import { SynodClientError } from '@synod/client';
 import { nearestName, suggestionText, UsageError, type UsageCommand } from '@synod/config';
+import { uploadBundles } from '../files/upload.js';
 import { withExamples, words as listed } from '../flags/flags.js';
 import { isKnown } from '../job-file/exported-tasks.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
@@ -16,7 +17,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
     .summary('change individual settings of a schedule')
     .description(
       'Changes only the given settings. Labels, environment variables and headers are merged with the existing ' +
-        'ones. A command after -- replaces the old command, and keeps its environment and limits.',
+        'ones. A command after -- replaces the old command, and keeps its environment, files and limits. --with replaces all of its files.',
     )
     .usage('[options] <id> [-- <command> [arguments…]]')
     .option('--unset <flags>', 'remove the settings of these flags, such as timeout,until', listed);
@@ -41,6 +42,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
         const left = withoutFlags(before.spec, command, removed);
         const changed = edited(left, edits);
         const spec = { ...changed, job: withMovedSteps(changed.job, before.spec.job) };
+        await uploadBundles(session.client, [spec.job]);
         try {
           const set = await session.client.schedules.set(id, spec, {
             ifRevision: ifRevision ?? before.revision,

@@ -1,6 +1,8 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
+import { jobsIn } from '../files/pack-job-file.js';
+import { uploadBundles } from '../files/upload.js';
 import { sourceText } from '../io/text-file.js';
 import type { JobFile } from '../job-file/job-file.js';
 import { placeInSchedule, placesOf } from '../job-file/request-places.js';
@@ -32,6 +34,7 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   const files = await readValidJobFiles(session, names, flags);
   const key = keyOf(files, names, flags);
   await refuseUnknownWorkdays(session.client, files);
+  await uploadBundles(session.client, files.flatMap(jobsIn));
   // Set the working days of all files first, because a schedule may use a set from a later file.
   for (const { place, name, spec } of files.flatMap((file) => file.workdays)) {
     const set = session.client.workdays.set(name, spec);

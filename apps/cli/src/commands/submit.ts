@@ -1,5 +1,6 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
+import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
@@ -121,6 +122,7 @@ function conflict(option: string, what: string): UsageError {
 }
 
 async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags): Promise<void> {
+  await uploadBundles(session.client, [spec]);
   const { jobId } = await session.client.submit(spec, keyOptions(flags));
   await session.show({ jobId }, () => `${jobId}\n`);
   if (flags.wait !== true) return;

@@ -1,6 +1,7 @@
 import type { JobSpec, RetryResult } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { CliError, EXIT } from '../errors/failure.js';
+import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { nameOfFile, sourceText } from '../io/text-file.js';
 import type { FilePlace } from '../job-file/file-place.js';
@@ -47,6 +48,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     else {
       const [parsed] = await readJobFiles(session, [file]);
       const { spec, place } = workflowIn(parsed as JobFile, nameOfFile(file), scheduleId);
+      await uploadBundles(session.client, [spec]);
       result = await placed(session.client.retry(target, { ...options, spec, file: sourceText(file) }), (field) =>
         String(placeInStep(spec, field) ?? place.field(plainName(field.replace(/^spec\.?/, '')))),
       );

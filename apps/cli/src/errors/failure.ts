@@ -22,6 +22,7 @@ export type CliErrorCode =
   | 'fileUnreadable'
   | 'fileMalformed'
   | 'fileExists'
+  | 'filesRefused'
   | 'inputTooLarge'
   | 'portInUse'
   | 'directoryInUse'

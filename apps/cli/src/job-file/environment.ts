@@ -3,14 +3,15 @@ import { inheritedEnvironment } from '@synod/wire';
 import { malformed, scalar, textMap } from './fields.js';
 import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
+import { parseFiles } from './files.js';
 
 /** The keys that can stand beside `jobs`, or beside the command of a single job, to describe the environment. */
-export const ENVIRONMENT_KEYS: readonly string[] = ['env', 'cwd', 'secrets', 'secretEnv'];
+export const ENVIRONMENT_KEYS: readonly string[] = ['env', 'cwd', 'secrets', 'secretEnv', 'files'];
 
 type Environment = Omit<WorkflowTaskSpec, 'steps'>;
 
 /** Parses the keys of {@link ENVIRONMENT_KEYS}. The result has only the keys that are present. */
-export function parseEnvironment({ env, cwd, secrets, secretEnv }: Fields, place: FilePlace): Environment {
+export function parseEnvironment({ env, cwd, secrets, secretEnv, files }: Fields, place: FilePlace): Environment {
   if (secretEnv !== undefined && !Array.isArray(secretEnv))
     throw malformed(place.at('secretEnv'), 'needs a list of names');
   return {
@@ -18,15 +19,22 @@ export function parseEnvironment({ env, cwd, secrets, secretEnv }: Fields, place
     ...(cwd === undefined ? {} : { cwd: scalar(cwd, place.at('cwd')) }),
     ...(secrets === undefined ? {} : { secrets: textMap(secrets, place.at('secrets')) }),
     ...(secretEnv === undefined ? {} : { secretEnv: secretEnv.map((name) => scalar(name, place.at('secretEnv'))) }),
+    ...(files === undefined ? {} : { files: parseFiles(files, place.at('files')) }),
   };
 }
 
 /** Lets a command, or the commands of a workflow, inherit an environment. Other jobs are returned unchanged. */
 export function inEnvironment(job: JobSpec, outer: Environment): JobSpec {
   if (Object.keys(outer).length === 0) return job;
-  if (job.exec !== undefined) return { ...job, exec: { ...job.exec, ...inheritedEnvironment(job.exec, outer) } };
+  if (job.exec !== undefined) return { ...job, exec: inheriting(job.exec, outer) };
   if (job.workflow === undefined) return job;
-  return { ...job, workflow: { ...job.workflow, ...inheritedEnvironment(job.workflow, outer) } };
+  return { ...job, workflow: inheriting(job.workflow, outer) };
+}
+
+/** The task's own files come last, so that they replace inherited ones of the same name. */
+function inheriting<Task extends Environment>(task: Task, outer: Environment): Task {
+  const files = outer.files === undefined ? {} : { files: [...outer.files, ...(task.files ?? [])] };
+  return { ...task, ...inheritedEnvironment(task, outer), ...files };
 }
 
 /** Applies the environment keys that a job has beside its task. Throws if the task runs no command. */

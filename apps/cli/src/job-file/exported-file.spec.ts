@@ -164,7 +164,7 @@ describe('an exported file', () => {
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, workflow: 0 };
     const all = {
       JobSpec: job,
-      ExecTask: { ...EXEC, script: 0, fetch: 0 },
+      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0 },
       ExecLimits: LIMITS,
       HttpTask: HTTP,
       RetryPolicy: RETRY,
@@ -189,6 +189,7 @@ describe('an exported file', () => {
     ['bytes that are no text', { handler: { handler: 'resize', payload: Buffer.from([0xff, 0, 0x80]) } }],
     ['a line for the shell', { exec: { command: 'sh', args: ['-c', 'a\n  b # c\n'] } }],
     ['a shell with more', { exec: { command: 'sh', args: ['-c', 'echo $1', 'sh', '027'] } }],
+    ['files', { exec: { command: 'a', args: ['b'], files: [{ sha256: 'ab'.repeat(32), paths: ['a', 'lib/'] }] } }],
     ['files to fetch', { exec: { command: 'a', args: ['b'], fetch: [REMOTE_FILE] } }],
     ['a script with all that it may have', { ...OPTIONS, exec: { ...EXEC, command: '', script: 'a\n  b\n' } }],
   ])('says %s', (_what, job) => {

@@ -40,10 +40,10 @@ function execForm(exec: ExecTaskSpec): unknown {
 }
 
 function processFields(exec: ExecTaskSpec): Fields {
-  const { env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin, fetch } = exec;
+  const { env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin, files, fetch } = exec;
   return {
     ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
-    ...filled({ fetch }),
+    ...filled({ files, fetch }),
     ...contentOf('stdin', stdin),
     ...limitFields(limits),
   };

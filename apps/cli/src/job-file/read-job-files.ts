@@ -1,16 +1,23 @@
+import { packJobFile } from '../files/pack-job-file.js';
+import { Packer } from '../files/packer.js';
 import { nameOfFile, readText } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { refuseFolder } from './folder.js';
 import { parseJobFile, type JobFile } from './job-file.js';
 import { Notices } from './notices.js';
 
-/** Reads and parses job files, and prints their notices on stderr. The file name `-` means standard input. */
+/**
+ * Reads and parses job files, packs the files that they name, and prints their notices on stderr. The file name `-`
+ * means standard input.
+ */
 export async function readJobFiles(session: CliSession, names: readonly string[]): Promise<JobFile[]> {
   const files: JobFile[] = [];
   const notices = new Notices();
+  const packer = new Packer();
   for (const name of names) {
     if (name !== '-') refuseFolder(name);
-    files.push(parseJobFile(await readText(session.io, name), nameOfFile(name), notices));
+    const file = parseJobFile(await readText(session.io, name), nameOfFile(name), notices);
+    files.push(await packJobFile(file, name, packer));
   }
   for (const notice of notices.lines()) session.note(notice);
   return files;

@@ -84,6 +84,14 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
   return step;
 }
 
+/** Returns a copy of a step with another job. The copy keeps the step's location in its job file. */
+export function withStepJob(step: StepSpec, job: JobSpec): StepSpec {
+  const copy = { ...step, job };
+  const place = stepPlaces.get(step);
+  if (place !== undefined) stepPlaces.set(copy, place);
+  return copy;
+}
+
 /**
  * Parses a step's `needs`: the steps that it depends on, each with a required outcome. A step name without an outcome
  * gets `defaultEnd`. Outcomes are not checked here, because the coordinator validates them.

@@ -20,6 +20,7 @@ import {
 } from './fields.js';
 import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
+import { parseFiles } from './files.js';
 import { bytesOrJson } from './json-text.js';
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
@@ -30,6 +31,7 @@ export const PROCESS_KEYS: readonly string[] = [
   'cwd',
   'stdin',
   'user',
+  'files',
   'fetch',
   ...LIMIT_KEYS,
   'secrets',
@@ -100,7 +102,7 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
 }
 
 function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command'> {
-  const { args = [], env, cwd, stdin, user, fetch } = exec;
+  const { args = [], env, cwd, stdin, user, files, fetch } = exec;
   if (!Array.isArray(args)) throw malformed(at, 'has args that are not a list');
   const limits = parseLimits(exec, at);
   return {
@@ -109,6 +111,7 @@ function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command
     ...(cwd === undefined ? {} : { cwd: scalar(cwd, at.at('cwd')) }),
     ...(stdin === undefined ? {} : { stdin: bytesOf(stdin, at.at('stdin')) }),
     ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
+    ...(files === undefined ? {} : { files: parseFiles(files, at.at('files')) }),
     ...(fetch === undefined ? {} : { fetch: parseFetch(fetch, at.at('fetch')) }),
     ...(Object.keys(limits).length === 0 ? {} : { limits }),
     ...secretFields(exec, at, 'secretEnv', 'secretStdin'),

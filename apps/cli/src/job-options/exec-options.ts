@@ -1,5 +1,6 @@
 import type { ExecTaskSpec, JobSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { Packer } from '../files/packer.js';
 import { shellWord } from '../text/shell-word.js';
 import { jobOptions, type JobFlags } from './job-options.js';
 import { limitsOf } from './limit-options.js';
@@ -12,25 +13,39 @@ import { refuseSecretPayload, secretFiles } from './secret-options.js';
 const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
 
 /** Builds the spec of a job that runs `words` as a command, or as the arguments of `--script`. */
-export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8Array | undefined): JobSpec {
+export async function execSpec(
+  words: readonly string[],
+  flags: JobFlags,
+  stdin: Uint8Array | undefined,
+): Promise<JobSpec> {
   if ((words[0] ?? '') === '' && flags.script === undefined)
     throw new UsageError(
       { code: 'missingValue' },
       "the command is missing; put it behind --, as in: synod run -- sh -c 'echo hello'",
     );
   refuseSecretPayload(flags);
-  return { ...jobOptions(flags), exec: { command: '', ...execFields(words, flags, stdin), ...secretFiles(flags) } };
+  return {
+    ...jobOptions(flags),
+    exec: { command: '', ...(await execFields(words, flags, stdin)), ...secretFiles(flags) },
+  };
 }
 
-/** Converts the arguments and flags to the fields of an exec task. The result has a `command` only if they name what to run. */
-export function execFields(
+/**
+ * Converts the arguments and flags to the fields of an exec task. The result has a `command` only if they name what to
+ * run. The files of `--with` are packed, but not uploaded.
+ */
+export async function execFields(
   words: readonly string[],
   flags: JobFlags,
   stdin: Uint8Array | undefined,
-): Partial<ExecTaskSpec> {
+): Promise<Partial<ExecTaskSpec>> {
   const limits = limitsOf(flags);
   if (flags.secretStdin && stdin === undefined) {
     throw new UsageError({ code: 'invalidCombination', option: '--secret-stdin' }, '--secret-stdin needs --stdin');
+  }
+  if (flags.with !== undefined && flags.cwd !== undefined) {
+    const message = "--with and --cwd exclude each other: the files go into the attempt's own directory";
+    throw new UsageError({ code: 'invalidCombination', option: '--with' }, message);
   }
   return {
     ...(flags.script === undefined ? commandFields(words) : { command: '', script: flags.script, args: words }),
@@ -40,6 +55,7 @@ export function execFields(
       : { env: { ...flags.env, ...flags.secretEnv }, secretEnv: Object.keys(flags.secretEnv) }),
     ...(flags.secretStdin ? { secretStdin: true } : {}),
     ...(flags.cwd === undefined ? {} : { cwd: flags.cwd }),
+    ...(flags.with === undefined ? {} : { files: [await new Packer().pack('.', flags.with, '--with')] }),
     ...(flags.user === undefined ? {} : { user: flags.user }),
     ...(stdin === undefined ? {} : { stdin }),
     ...(limits === undefined ? {} : { limits }),
@@ -56,6 +72,7 @@ function commandFields([command = '', ...args]: readonly string[]): Partial<Exec
 
 const EXEC_FLAGS = {
   script: '--script',
+  with: '--with',
   env: '--env',
   cwd: '--cwd',
   user: '--user',

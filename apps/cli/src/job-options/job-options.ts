@@ -39,6 +39,7 @@ export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags,
   readonly env?: Record<string, string>;
   /** The text of the file that `--script` names. */
   readonly script?: string;
+  readonly with?: readonly string[];
   readonly cwd?: string;
   readonly user?: string;
   readonly idempotencyKey?: string;
@@ -74,6 +75,11 @@ export function addJobFlags(command: Command): Command {
     '--script <file>',
     'send this local script and run it in place of a command; words after -- are its arguments',
     scriptText,
+  );
+  command.addOption(
+    new Option('--with <path>', "send this local file or folder to the job's working directory; may be repeated")
+      .argParser((path, paths: readonly string[] = []) => [...paths, path])
+      .helpGroup(GROUP),
   );
   add('--queue <name>', 'queue to run the job in (default "default")');
   add('--label <key=value>', 'label of the job; may be repeated', keyValue('--label'));

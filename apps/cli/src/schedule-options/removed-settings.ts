@@ -37,6 +37,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   placementOptions: ['--placement'],
   policy: ['--limits-policy'],
   expectedStatuses: ['--expect-status'],
+  files: ['--with'],
   retry: ['--retries'],
   notRetriedExitCodes: ['--final-exit'],
   secretEnv: ['--env', '--secret-env'],

@@ -37,7 +37,7 @@ export interface Edits {
 export async function editsOf(session: CliSession, words: readonly string[], flags: DefinitionFlags): Promise<Edits> {
   const { handler, payload } = flags;
   const tasks = {
-    exec: execFields(words, flags, undefined),
+    exec: await execFields(words, flags, undefined),
     http: await httpFields(session, flags),
     handler: {
       ...(handler === undefined ? {} : { handler }),

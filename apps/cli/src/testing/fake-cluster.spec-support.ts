@@ -21,6 +21,7 @@ import {
   type WireWorkerInput,
 } from '@synod/wire';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
+import { FakeBundles } from './fake-bundles.spec-support.js';
 import { fakeNotifications, JOB_SET_ANSWERS } from './fake-insights.spec-support.js';
 
 interface Watcher {
@@ -69,6 +70,7 @@ const EXPLAINED: WireExplainJobResponseInput = {
  */
 export class FakeCluster {
   address = '';
+  readonly bundles = new FakeBundles();
   readonly submitted: WireJobSpec[] = [];
   readonly keys: string[] = [];
   readonly keyLifetimesMs: string[] = [];
@@ -250,6 +252,7 @@ export class FakeCluster {
       }),
       getMemberStatus: unimplemented,
     });
+    this.bundles.addTo(server);
     this.address = await server.listen('127.0.0.1:0');
     this.server = server;
     return this;

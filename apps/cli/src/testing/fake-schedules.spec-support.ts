@@ -10,11 +10,13 @@ import {
   type WireWorkdaySet,
 } from '@synod/wire';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
+import { FakeBundles } from './fake-bundles.spec-support.js';
 import { fakeNotifications } from './fake-insights.spec-support.js';
 
 /** A fake coordinator on loopback that stores schedules but never fires them. */
 export class FakeSchedules {
   address = '';
+  readonly bundles = new FakeBundles();
   /** The calls received, in order, each with its method and request. */
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
@@ -90,6 +92,7 @@ export class FakeSchedules {
         return { nominalMs: [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 2, 30, 0, 30)] };
       }),
     });
+    this.bundles.addTo(server);
     this.address = await server.listen('127.0.0.1:0');
     this.server = server;
     return this;

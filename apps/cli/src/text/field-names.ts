@@ -47,7 +47,7 @@ export function flagName(command: Command | undefined, field: string): string {
     .map(kebabCase);
   // The single flag --on-failure defines the whole job that runs after a failure. So report any field of that job under
   // that flag.
-  const names = path.includes('on-failure') ? ['on-failure'] : path;
+  const names = path.includes('on-failure') ? ['on-failure'] : path.map((name) => (name === 'files' ? 'with' : name));
   const flags = command?.options.map(({ long }) => long) ?? [];
   for (const [index, name] of [...names.entries()].reverse()) {
     // A flag's name may differ from its field's name, so try two variants too. One is prefixed with the parent field

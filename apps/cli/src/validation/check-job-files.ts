@@ -1,6 +1,8 @@
 import type { FieldViolation } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { CliError } from '../errors/failure.js';
+import { packJobFile } from '../files/pack-job-file.js';
+import { Packer } from '../files/packer.js';
 import type { CliIo } from '../io/io.js';
 import { nameOfFile, readText } from '../io/text-file.js';
 import type { FilePlace } from '../job-file/file-place.js';
@@ -19,7 +21,10 @@ import {
 } from './violations.js';
 
 export interface CheckedJobFiles {
-  /** The parsed files. Malformed files and entries are left out, and reported in `problems`. */
+  /**
+   * The parsed files. Malformed files and entries are left out, and reported in `problems`. The local files that their
+   * jobs name are packed, and `uploadBundles` sends them.
+   */
   readonly files: readonly JobFile[];
   /** The entries that are malformed or that the cluster would refuse, ordered by file and line. */
   readonly problems: readonly Problem[];
@@ -50,13 +55,15 @@ export async function checkJobFiles(
   submission?: SubmissionFlags,
 ): Promise<CheckedJobFiles> {
   const notices = new Notices();
+  const packer = new Packer();
   const problems: Problem[] = [];
   const files: NamedFile[] = [];
   for (const path of paths) {
     const name = nameOfFile(path);
     const report = (message: string) => void problems.push(problemIn(name, message));
     try {
-      const file = parseJobFile(await readText(io, path), name, notices, new Recovery(report));
+      const parsed = parseJobFile(await readText(io, path), name, notices, new Recovery(report));
+      const file = await packJobFile(parsed, path, packer, report);
       files.push({ name, file });
       for (const message of definitionProblems(file)) report(message);
     } catch (error) {

@@ -1,0 +1,79 @@
+import { realpathSync } from 'node:fs';
+import { resolve, sep } from 'node:path';
+import type { Manifest } from '@synod/bundles';
+import type { Bundle } from '@synod/client';
+import { readBytes } from '@synod/config';
+import { CliError, EXIT } from '../errors/failure.js';
+
+/** The content of a bundle that was read on this machine. */
+export interface LocalContent extends Manifest {
+  readonly archive: Uint8Array;
+}
+
+const contents = new WeakMap<Bundle, LocalContent>();
+
+/** Returns the content of a bundle that a {@link Packer} returned, or undefined for any other bundle. */
+export function localContentOf(bundle: Bundle): LocalContent | undefined {
+  return contents.get(bundle);
+}
+
+/**
+ * Packs local files and computes their ids, without a cluster. The same paths are read only once. The library that does
+ * the packing is loaded on demand, so that commands without files start without it.
+ */
+export class Packer {
+  private readonly byRequest = new Map<string, Promise<LocalContent>>();
+
+  /** `origin` says where the user named the paths, for error messages. @throws CliError `filesRefused` */
+  async pack(directory: string, paths: readonly string[], origin: string): Promise<Bundle> {
+    const { packBundle } = await import('@synod/bundles');
+    const content = await this.once([resolve(directory), paths], origin, () => packBundle(directory, paths));
+    return withContent(content, paths);
+  }
+
+  /** Reads a ready archive. `paths` is only for display. @throws CliError `filesRefused` */
+  async load(directory: string, name: string, paths: readonly string[], origin: string): Promise<Bundle> {
+    const { BUNDLE_LIMITS, verifyBundle } = await import('@synod/bundles');
+    const content = await this.once([resolve(directory), name], origin, async () => {
+      // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
+      const archive = readArchive(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin);
+      return { ...(await verifyBundle(archive)), archive };
+    });
+    return withContent(content, paths);
+  }
+
+  private async once(request: unknown, origin: string, read: () => Promise<LocalContent>): Promise<LocalContent> {
+    const { BundleError } = await import('@synod/bundles');
+    const key = JSON.stringify(request);
+    const content = this.byRequest.get(key) ?? read();
+    this.byRequest.set(key, content);
+    try {
+      return await content;
+    } catch (error) {
+      throw error instanceof BundleError ? refused(origin, error.message) : error;
+    }
+  }
+}
+
+function withContent(content: LocalContent, paths: readonly string[]): Bundle {
+  const bundle = { sha256: content.sha256, paths };
+  contents.set(bundle, content);
+  return bundle;
+}
+
+function readArchive(directory: string, name: string, maxBytes: number, origin: string): Buffer {
+  try {
+    const path = realpathSync(resolve(directory, name));
+    const root = realpathSync(directory);
+    if (path.startsWith(root.endsWith(sep) ? root : root + sep)) return readBytes(path, maxBytes);
+  } catch (error) {
+    if (error instanceof RangeError)
+      throw refused(origin, `${name} is too large: let the agent download it with fetch`);
+    throw refused(origin, `${name} can't be read (${(error as NodeJS.ErrnoException).code})`);
+  }
+  throw refused(origin, `${name} is outside ${resolve(directory)}: move it there`);
+}
+
+function refused(origin: string, message: string): CliError {
+  return new CliError('filesRefused', `${origin}: ${message}`, EXIT.usage);
+}
