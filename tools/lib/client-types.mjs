@@ -24,6 +24,7 @@ const ENUMS = {
   LogStreamName: { from: 'LogStream' },
   MemberRole: { fallback: 'unreachable' },
   OverlapPolicy: {},
+  ParameterType: {},
   PartState: {},
   PlacementPolicy: {},
   PlacementVerdict: { fallback: 'unknown' },
@@ -58,7 +59,10 @@ const RESULTS = {
   Hold: {},
   Incident: {},
   Invitation: { from: 'InviteMemberResponse' },
-  Job: { optional: ['parent', 'part', 'skipped', 'parts', 'startedAtMs', 'durationMs'], types: { spec: 'JobSpec' } },
+  Job: {
+    optional: ['parent', 'part', 'skipped', 'parts', 'startedAtMs', 'durationMs', 'date'],
+    types: { spec: 'JobSpec' },
+  },
   JobCounts: { from: 'CountJobsResponse' },
   JobEvent: { from: 'Event', optional: ['parent', 'part'] },
   JobLines: {
@@ -116,9 +120,10 @@ const INPUTS = {
   JobOptions: {
     from: 'JobSpec',
     omit: ['exec', 'handler', 'http', 'workflow'],
-    types: { array: 'ArraySpec | number', resources: 'Resources' },
+    types: { array: 'ArraySpec | number', resources: 'Resources', paramValues: 'ParameterValues' },
   },
   LinesQuery: { from: 'GetJobLinesRequest', omit: ['jobId'], allowUndefined: true },
+  Parameter: { required: ['name'], types: { default: 'ParameterValue', enum: 'readonly ParameterValue[]' } },
   PlacementOptions: {},
   RemoteFile: { required: ['url', 'sha256'] },
   QueueSettings: {
@@ -160,7 +165,7 @@ const NOTES = {
 const HAND_WRITTEN = new Set(['JobSpec', 'ScheduleSpec']);
 
 const IMPORTS = `import type { ScheduleSpec } from '../schedule-types.js';
-import type { JobSpec, NeededEnd, Resources } from '../types.js';
+import type { JobSpec, NeededEnd, ParameterValue, ParameterValues, Resources } from '../types.js';
 `;
 
 /** Maps the name of a message or enum in the protos to the name of its type in the client library. */

@@ -37,6 +37,7 @@ const ALWAYS_PRESENT = {
   HandlerTask: ['handler', 'payload'],
   HttpTask: ['url', 'method'],
   RetryPolicy: ['maxAttempts', 'maxMs', 'notRetriedExitCodes', 'notRetriedErrors'],
+  Parameter: ['name'],
   PlacementOptions: [],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],
   ScheduleSpec: ['timing', 'job', 'overlap', 'catchUp'],

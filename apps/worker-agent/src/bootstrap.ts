@@ -171,7 +171,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       host: inputs.host,
       runsParts: () => guard.supports('results'),
       // A script is saved beside the result file, which the guard provides.
-      features: () => (guard.supports('results') ? ['prefetch', 'scripts'] : ['prefetch']),
+      features: () => (guard.supports('results') ? ['params', 'prefetch', 'scripts'] : ['params', 'prefetch']),
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },

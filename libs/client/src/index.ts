@@ -63,6 +63,8 @@ export type {
   NewToken,
   NotificationChange,
   OverlapPolicy,
+  Parameter,
+  ParameterType,
   PartState,
   Parts,
   PlacementOptions,
@@ -109,6 +111,8 @@ export type {
   JobSpec,
   LogOptions,
   NeededEnd,
+  ParameterValue,
+  ParameterValues,
   Resources,
   WatchOptions,
 } from './types.js';

@@ -5,8 +5,9 @@ import type {
   FiringOutcome,
   JobState,
   OverlapPolicy,
+  Parameter,
 } from './generated/api-types.js';
-import type { JobSpec } from './types.js';
+import type { JobSpec, ParameterValues } from './types.js';
 
 /** When a schedule fires: according to a cron expression, or at a fixed interval. */
 export type ScheduleTiming =
@@ -66,6 +67,8 @@ export interface ScheduleSpec {
   readonly lateMs?: number;
   /** The name of a set of working days (see `client.workdays`). Scheduled times on other days are skipped. */
   readonly workdays?: string;
+  /** The parameters of the job. In a schedule with a timing, each needs a default. */
+  readonly params?: readonly Parameter[];
 }
 
 export interface Schedule {
@@ -143,6 +146,8 @@ export interface BackfillSpan {
   readonly toMs?: number;
   /** What happens while an earlier run is still going. The default, `bufferAll`, runs the jobs one after another. */
   readonly overlap?: OverlapPolicy;
+  /** Values for the schedule's parameters in all of these runs. The other parameters get their defaults. */
+  readonly params?: ParameterValues;
 }
 
 /** The outcome of a backfill. If both counts are 0, the period holds no time of the schedule. */

@@ -7,6 +7,7 @@ import {
 } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
+import { givenValues } from './convert/parameters.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
@@ -22,6 +23,7 @@ import type {
   TriggerResult,
 } from './schedule-types.js';
 import { submitUnderKey } from './own-keys.js';
+import type { ParameterValues } from './types.js';
 
 export interface SetScheduleOptions extends CallOptions {
   /**
@@ -38,6 +40,10 @@ export interface SetScheduleOptions extends CallOptions {
 export interface TriggerOptions extends CallOptions {
   /** Overrides the schedule's overlap policy for this run. A token with the role `runner` may not do that. */
   readonly overlap?: OverlapPolicy;
+  /** Values for the schedule's parameters. The other parameters get their defaults. */
+  readonly params?: ParameterValues;
+  /** The day to run for, such as `2026-12-20`. Defaults to today in the schedule's time zone. */
+  readonly date?: string;
   /** For 24 hours after a call has submitted a job, calls with the same schedule and key return that job. */
   readonly idempotencyKey?: string;
 }
@@ -136,10 +142,16 @@ export class Schedules {
    */
   async trigger(
     scheduleId: string,
-    { overlap, idempotencyKey, ...options }: TriggerOptions = {},
+    { overlap, idempotencyKey, params = {}, date, ...options }: TriggerOptions = {},
   ): Promise<TriggerResult> {
     const request = writeTriggerScheduleRequest(
-      checked('TriggerScheduleRequest', { scheduleId, overlap, idempotencyKey }),
+      checked('TriggerScheduleRequest', {
+        scheduleId,
+        overlap,
+        idempotencyKey,
+        params: givenValues(params, 'params'),
+        date,
+      }),
     );
     const response = idempotencyKey
       ? await submitUnderKey(this.calls, idempotencyKey, options, ({ schedules }, once) =>
@@ -157,7 +169,12 @@ export class Schedules {
    */
   async backfill(scheduleId: string, span: BackfillSpan, options: CallOptions = {}): Promise<BackfillResult> {
     const request = writeBackfillScheduleRequest(
-      checked('BackfillScheduleRequest', { scheduleId, overlap: 'bufferAll', ...span }),
+      checked('BackfillScheduleRequest', {
+        scheduleId,
+        overlap: 'bufferAll',
+        ...span,
+        params: givenValues(span.params ?? {}, 'params'),
+      }),
     );
     const { fired, skipped, firstFiredMs, lastFiredMs } = await this.once(scheduleId, options, (schedules, once) =>
       callUnary(schedules, 'backfillSchedule', request, once),

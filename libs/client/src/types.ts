@@ -43,6 +43,15 @@ export type HandlerJob<Result = unknown> = JobOptions & {
   readonly '~result'?: Result;
 };
 
+/**
+ * A value for a parameter. It is sent as text, so give a string or a bigint for a number of more than 15 digits, and a
+ * string such as `2026-12-20` for a date.
+ */
+export type ParameterValue = string | number | bigint | boolean;
+
+/** Values for parameters, by name. */
+export type ParameterValues = Readonly<Record<string, ParameterValue>>;
+
 export interface WatchOptions {
   /** Resumes after the event with this cursor. By default, the watch starts from now. */
   readonly cursor?: string;

@@ -25,9 +25,12 @@ type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []
 
 type ResultPath<Results, Wanted> = { [Name in Names<Results>]: PathsTo<Wanted, Results[Name], Name> }[Names<Results>];
 
+/** The path of a parameter. Its name and type are checked when the workflow is submitted. */
+type ParameterPath<Results> = 'params' extends Names<Results> ? never : `params.${string}`;
+
 type Comparison<Results> =
-  | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
-  | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
+  | `${ResultPath<Results, string | number | boolean> | ParameterPath<Results>} ${'==' | '!='} ${string}`
+  | `${ResultPath<Results, number> | ParameterPath<Results>} ${'<' | '<=' | '>' | '>='} ${number}`;
 
 /** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
 export interface StepOptions<Results> {
@@ -40,9 +43,9 @@ export interface StepOptions<Results> {
     | `${'not' | ''}(${string}`;
   /**
    * Runs the step's job once for each item of a list. Give the list itself, or the path to a list in an earlier step's
-   * result. Items that aren't strings are passed to the job as JSON.
+   * result or in a parameter. Items that aren't strings are passed to the job as JSON.
    */
-  readonly forEach?: ResultPath<Results, readonly unknown[] | string> | readonly unknown[];
+  readonly forEach?: ResultPath<Results, readonly unknown[] | string> | ParameterPath<Results> | readonly unknown[];
   /**
    * Runs the step also after the workflow was cancelled or timed out. The steps that `needs` gives as a list then only
    * have to finish, with any outcome.

@@ -1,4 +1,4 @@
-import { withFiring } from '@synod/jobs';
+import { inputsOf, withFiring } from '@synod/jobs';
 import type { AttemptEnd, AttemptRecord, AttemptRef, AttemptReport, Firing, JobSpec, PartInput } from '@synod/jobs';
 import { writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
 import type {
@@ -26,6 +26,7 @@ import {
   RESULT_MAX_BYTES,
 } from '@synod/wire';
 import { JOB_ID_RULE } from './rules.js';
+import { runInputsToWire, withDate } from './run-inputs.js';
 import { Violations } from './violations.js';
 
 const ATTEMPT_RULE = { min: 1, max: 0xffff_ffff };
@@ -156,13 +157,17 @@ export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAtt
     before?.spec === spec &&
     before.input?.parent === input.parent &&
     before.input.step === input.step;
+  const inputs = input === undefined ? inputsOf(assigned) : input.inputs;
   const wire: WireAssignmentInput = {
     jobId: assigned.jobId,
     attempt: assigned.attempt,
     fencingToken: fencingTokenToWire(assigned.fencingToken),
-    spec: isAlike ? null : jobSpecToWire(forWorker(withFiring(spec, assigned.firing ?? input?.firing))),
+    spec: isAlike
+      ? null
+      : jobSpecToWire(forWorker(withDate(withFiring(spec, assigned.firing ?? input?.firing), inputs?.date))),
   };
   if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;
+  if (inputs !== undefined && !isAlike) wire.inputs = runInputsToWire(inputs);
   if (gpus !== undefined) wire.gpus = gpus;
   if (assigned.prefetched) wire.prefetched = true;
   return wire;
@@ -176,6 +181,7 @@ const NOT_FOR_WORKERS = [
   'retry',
   'onFailure',
   'constraints',
+  'inputs',
 ] as const;
 
 /**

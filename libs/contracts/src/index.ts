@@ -92,7 +92,7 @@ export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 export type { SpecDefaults } from './job-spec.js';
-export { specBytes, specBytesBound } from './spec-bytes.js';
+export { specBytes, boundOf, specBytesBound } from './spec-bytes.js';
 export {
   CAPACITY_MAX,
   DEFAULT_QUEUE,
@@ -176,3 +176,4 @@ export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, show
 export type { Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
+export { checkScheduleValues } from './parameter-values.js';

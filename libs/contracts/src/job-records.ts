@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, Task } from '@synod/jobs';
-import { childName, durationMs, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
+import { childName, durationMs, inputsOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
@@ -31,6 +31,8 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   if (startMs !== undefined) wire.startedAtMs = startMs;
   const tookMs = durationMs(record);
   if (tookMs !== undefined) wire.durationMs = tookMs;
+  const date = inputsOf(record)?.date;
+  if (date !== undefined) wire.date = date;
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });
@@ -65,9 +67,9 @@ type WireOrigin = Pick<WireJobInput, 'scheduleId' | 'nominalMs' | 'submitter' | 
 /** A job summary truncates a command's arguments to this length, since a table can't show more. */
 const MAX_SUMMARY_CHARACTERS = 1_000;
 
-/** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
+/** Reduces a job to what a table shows: only the last attempt, and no payloads, output, parameters or environment. */
 export function summaryOf(record: JobRecord): JobRecord {
-  const { onFailure: _, ...spec } = record.spec;
+  const { onFailure: _, inputs: _inputs, ...spec } = record.spec;
   const attempts = record.attempts.slice(-1).map((attempt) => {
     const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
     return { ...attempt, end };

@@ -1,11 +1,13 @@
-import type { HandlerTask, JobSpec, Task } from '@synod/jobs';
+import type { HandlerTask, JobSpec, Parameter, Task } from '@synod/jobs';
 import {
   featureLabels,
+  featureOfLabel,
   neededFeatures,
   namesSecrets,
   CHILD_JOBS_LABEL,
   SECRETS_LABEL,
   SECRETS_LABELS,
+  withInputs,
 } from '@synod/jobs';
 import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
@@ -33,10 +35,13 @@ import {
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
 import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
+import { checkReferences } from './parameter-references.js';
+import { hasParameters, readSubmittedParameters, refuseParameters } from './parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
 import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
 import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } from './rules.js';
+import { specParametersToWire } from './run-inputs.js';
 import { unmasked } from './secrets.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { pathOf, Violations } from './violations.js';
@@ -66,7 +71,7 @@ const CLUSTER_DEFAULT = { lostAfterMs: LOST_AFTER_DEFAULT_MS };
 export const CLUSTER_DEFAULTS: SpecDefaults = () => CLUSTER_DEFAULT;
 
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
-type Apart = 'task' | 'placement' | 'placementOptions' | 'ownPlacement' | 'onFailure';
+type Apart = 'task' | 'placement' | 'placementOptions' | 'ownPlacement' | 'onFailure' | 'inputs';
 
 const readFields = messageReader<Omit<JobSpec, Apart>>(
   'JobSpec',
@@ -94,7 +99,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     resources: wantedResources,
     constraints,
   },
-  ['exec', 'handler', 'http', 'workflow', 'placement', 'placementOptions', 'onFailure'],
+  ['exec', 'handler', 'http', 'workflow', 'placement', 'placementOptions', 'onFailure', 'params', 'paramValues'],
 );
 
 const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
@@ -106,7 +111,7 @@ const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
 /**
  * Validates and converts a job spec, like {@link jobSpecFromWire}, but doesn't throw. Each problem is added to
  * `violations`, and the result is valid only if no problem was added. `isLoop` is true if the spec belongs to a
- * workflow step that runs once for each item of a list.
+ * workflow step that runs once for each item of a list. `scheduleParameters` are those of the job's schedule.
  */
 export function readJobSpec(
   wire: WireJobSpec,
@@ -114,6 +119,7 @@ export function readJobSpec(
   violations: Violations,
   defaults: SpecDefaults = CLUSTER_DEFAULTS,
   isLoop = false,
+  scheduleParameters?: readonly Parameter[],
 ): JobSpec {
   const task = readTask(wire, prefix, violations, defaults);
   const fields = readFields(wire, prefix, violations);
@@ -127,10 +133,13 @@ export function readJobSpec(
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
   const features = neededFeatures(task);
   if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
+  const own = hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
+  if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   checkTogether(spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
+    checkReferences(task.steps, scheduleParameters ?? own?.declared ?? [], pathOf(prefix, 'workflow'), violations);
     // A workflow that names no queue gets the queue of its first step, instead of the default queue. Otherwise a caller
     // whose access token covers only the steps' queues could not submit the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
@@ -213,6 +222,7 @@ function readOnFailure(
     );
     return undefined;
   }
+  refuseParameters(wire, field, 'it gets the parameters of the job that failed', violations);
   const spec = readJobSpec(wire, field, violations, defaults);
   const { task } = spec;
   checkRoom(violations, field, 'labels', spec.labels, ON_FAILURE_LABELS_MAX);
@@ -249,7 +259,10 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
   if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
   wire.workerLabels = without(CHILD_JOBS_LABEL, wire.workerLabels);
-  for (const label in featureLabels(neededFeatures(task))) wire.workerLabels = without(label, wire.workerLabels);
+  for (const label in spec.workerLabels) {
+    if (featureOfLabel(label) !== undefined) wire.workerLabels = without(label, wire.workerLabels);
+  }
+  if (spec.inputs !== undefined) Object.assign(wire, specParametersToWire(spec.inputs));
   if (isPlacementOpen(spec)) wire.placement = undefined;
   if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
   return wire;

@@ -25,14 +25,16 @@ import type {
   WireTriggerScheduleRequest,
 } from '@synod/wire';
 import { enumCodec, overlapPolicies } from './enums.js';
-import { jobSpecToWire, readJobSpec } from './job-spec.js';
+import { CLUSTER_DEFAULTS, jobSpecToWire, readJobSpec } from './job-spec.js';
 import { PAGE_DEFAULT_JOBS, PAGE_MAX_JOBS } from '@synod/wire';
 import { readSource } from './job-source.js';
+import { DATE_FORM, isCalendarDay, readGivenValues } from './parameter-values.js';
+import { readParameters, refuseParameters, requireDefaults } from './parameters.js';
 import { enumValue } from './reader.js';
 import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
-import { Violations } from './violations.js';
+import { shown, Violations } from './violations.js';
 import { readWorkdays } from './workdays.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
@@ -88,10 +90,16 @@ function readSpec(
   const when = isOnRequest(wire) ? undefined : readWhen(wire, 'spec', violations);
   if (when === undefined) refuseTimedSettings(wire, violations);
   if (wire.job === null) violations.add('spec', 'job', 'is missing: say what to run');
+  const params = readParameters(wire.params, 'spec', violations);
+  if (when !== undefined) requireDefaults(params, 'the schedule has a timing', violations);
+  if (wire.job) refuseParameters(wire.job, 'spec.job', 'declare parameters on the schedule', violations);
   const job = readJobSpec(
     wire.job ?? ({} as WireJobSpec),
     'spec.job',
     wire.job === null ? new Violations() : violations,
+    CLUSTER_DEFAULTS,
+    false,
+    params,
   );
   if (job.runAtMs !== undefined) {
     violations.add('spec.job', 'run_at_ms', 'would be in the past at each firing but one: leave it out');
@@ -106,6 +114,7 @@ function readSpec(
     ...readBounds(wire, violations),
     ...readLate(wire, violations),
     ...readWorkdays(wire.workdays, 'spec', violations),
+    ...(params.length === 0 ? {} : { params }),
   };
   return { when, rest };
 }
@@ -162,23 +171,34 @@ export function pauseScheduleFromWire(
   return { type: 'pauseSchedule', scheduleId, paused, reason, ...condition };
 }
 
+/** Validates a trigger. Its parameters are checked once the schedule's declarations are known. */
 export function triggerScheduleFromWire(request: WireTriggerScheduleRequest): TriggerSchedule {
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
   const overlap = readOverlap(request.overlap, violations, '', 'overlap');
   const idempotencyKey = violations.text('', 'idempotency_key', request.idempotencyKey, IDEMPOTENCY_KEY_RULE);
+  const values = readParamsField(request.params, violations);
+  const { date } = request;
+  if (date && !isCalendarDay(date)) violations.add('', 'date', `must be ${DATE_FORM}, not ${shown(date)}`);
   violations.throwIfAny();
   return {
     type: 'triggerSchedule',
     scheduleId,
     ...(overlap === undefined ? {} : { overlap }),
     ...(idempotencyKey === '' ? {} : { idempotencyKey }),
+    ...values,
+    ...(date ? { date } : {}),
   };
+}
+
+function readParamsField(value: unknown, violations: Violations): Pick<TriggerSchedule, 'params'> {
+  const params = readGivenValues(value, '', 'params', violations);
+  return Object.keys(params).length === 0 ? {} : { params };
 }
 
 const MAX_TIME_CHARACTERS = 64;
 
-export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap'> {
+export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap' | 'params'> {
   /** The start of the period: Unix milliseconds, or a date or time to read in the schedule's time zone. */
   readonly from: number | string;
   /** The end of the period, inclusive, in the same forms as `from`. */
@@ -197,8 +217,9 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest): 
   const from = readBound('from', request.from, 'from_ms', request.fromMs);
   const through = readBound('through', request.through, 'to_ms', request.toMs);
   const overlap = readOverlap(request.overlap, violations, '', 'overlap') ?? 'bufferAll';
+  const values = readParamsField(request.params, violations);
   violations.throwIfAny();
-  return { scheduleId, overlap, from, through };
+  return { scheduleId, overlap, from, through, ...values };
 }
 
 export interface PreviewQuery {

@@ -50,7 +50,8 @@ function savedBytes({ task, onFailure }: JobSpec): number {
   return base64.length * (ESCAPED_BYTES - 1) + (onFailure === undefined ? 0 : savedBytes(onFailure));
 }
 
-function boundOf(value: object): number {
+/** An upper bound for the size of any record as JSON, in bytes. */
+export function boundOf(value: object): number {
   let bytes = PUNCTUATION_BYTES;
   for (const name in value) {
     const field = (value as Readonly<Record<string, unknown>>)[name];

@@ -3,6 +3,7 @@ import {
   graphOf,
   MAX_CONDITION_CHARACTERS,
   MAX_ITEMS,
+  PARAMETERS_ROOT,
   parseCondition,
   parseResultPath,
   stagesOf,
@@ -18,6 +19,7 @@ import {
   STEP_NAME_MAX_CHARACTERS,
   STEPS_MAX,
 } from '@synod/wire';
+import { refuseParameters } from './parameters.js';
 import { integer, messageReader } from './reader.js';
 import { boundOfSteps, encodeStepsAhead } from './spec-bytes.js';
 import { stepInheritance } from './step-inheritance.js';
@@ -102,8 +104,9 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
   const inherit = stepInheritance(wire, wires, violations);
   const reader: StepJobReader = (job, ...rest) => readJob(inherit(job), ...rest);
   const steps: Step[] = [];
+  const hasParamsStep = wires.some(({ name }) => name === PARAMETERS_ROOT);
   for (const [index, wireStep] of wires.entries()) {
-    const step = readStep(wireStep, `steps[${index}]`, violations, reader);
+    const step = readStep(wireStep, `steps[${index}]`, violations, reader, hasParamsStep);
     if (step !== undefined) steps.push(step);
     yield 1;
   }
@@ -115,7 +118,13 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
   return { steps, violations };
 }
 
-function readStep(wire: WireStep, prefix: string, violations: Violations, readJob: StepJobReader): Step | undefined {
+function readStep(
+  wire: WireStep,
+  prefix: string,
+  violations: Violations,
+  readJob: StepJobReader,
+  hasParamsStep: boolean,
+): Step | undefined {
   const name = violations.text(prefix, 'name', wire.name, NAME_RULE);
   const when = violations.text(prefix, 'when', wire.when, CONDITION_RULE);
   const forEach = violations.text(prefix, 'for_each', wire.forEach, PATH_RULE);
@@ -123,7 +132,7 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
     .list(prefix, 'items', wire.items, MAX_ITEMS)
     .map((item, index) => violations.text(prefix, `items[${index}]`, item, { maxCharacters: RESULT_MAX_BYTES }));
   const needs = {
-    ...impliedNeeds(when, forEach, prefix, violations),
+    ...impliedNeeds(when, forEach, hasParamsStep, prefix, violations),
     ...violations.map(prefix, 'needs', wire.needs, STEPS_MAX, (_, end) =>
       NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, ran, failed or finished, not ${shown(end)}`,
     ),
@@ -136,6 +145,7 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
   }
   if (wire.job.onFailure)
     violations.add(prefix, 'job.on_failure', `is not for steps: add a step with needs: {${name}: failed}`);
+  refuseParameters(wire.job, `${prefix}.job`, 'declare parameters for the whole workflow', violations);
   if (isLoop && wire.job.broadcast) violations.add(prefix, 'job.broadcast', 'is given together with forEach: keep one');
   const job = readJob(wire.job, `${prefix}.job`, violations, isLoop) as InnerSpec;
   return {
@@ -149,15 +159,25 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
   };
 }
 
-/** A step implicitly depends on the steps whose results its `when` and `forEach` expressions read. */
-function impliedNeeds(when: string, forEach: string, prefix: string, violations: Violations): Step['needs'] {
+/**
+ * A step implicitly depends on the steps whose results its `when` and `forEach` expressions read. `params` names the
+ * parameters instead, unless the workflow has a step of that name.
+ */
+function impliedNeeds(
+  when: string,
+  forEach: string,
+  hasParamsStep: boolean,
+  prefix: string,
+  violations: Violations,
+): Step['needs'] {
   const needed = [...stepsInCondition(when, prefix, violations)];
   const path = parseResultPath(forEach.slice(0, PATH_RULE.maxCharacters));
   if (path !== undefined) needed.push(path.step);
   else if (forEach !== '') {
     violations.add(prefix, 'for_each', `must name a result, such as "extract.files", not ${shown(forEach)}`);
   }
-  return Object.fromEntries(needed.map((step) => [step, 'succeeded']));
+  const steps = needed.filter((step) => hasParamsStep || step !== PARAMETERS_ROOT);
+  return Object.fromEntries(steps.map((step) => [step, 'succeeded']));
 }
 
 function stepsInCondition(when: string, prefix: string, violations: Violations): readonly string[] {
@@ -256,10 +276,9 @@ export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: str
     ['labels', 'labels'],
     ['worker_labels', 'workerLabels'],
   ] as const) {
-    if (Object.keys(spec[name]).length === 0) continue;
-    const crowded = steps.find(
-      ({ job }) => Object.keys({ ...spec[name], ...visibleLabels(job[name]) }).length > LABELS_MAX,
-    );
+    const own = visibleLabels(spec[name]);
+    if (Object.keys(own).length === 0) continue;
+    const crowded = steps.find(({ job }) => Object.keys({ ...own, ...visibleLabels(job[name]) }).length > LABELS_MAX);
     if (crowded !== undefined)
       violations.add(prefix, field, `are more than ${LABELS_MAX} with those of step ${crowded.name}: remove some`);
   }

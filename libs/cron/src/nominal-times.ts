@@ -133,3 +133,9 @@ function unreadable(cause: unknown): CronError {
     { cause },
   );
 }
+
+/** Returns the day on which an instant falls in a time zone, such as `2026-12-20`. Throws `timeZoneUnknown`. */
+export function dateAt(timeMs: number, timeZone: string): string {
+  const { offsetMs } = clockOf(timeZone).segmentAt(timeMs);
+  return new Date(timeMs + offsetMs).toISOString().slice(0, 10);
+}

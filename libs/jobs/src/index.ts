@@ -196,6 +196,9 @@ export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './features/pl
 export type { InnerSpec, Step, WorkflowTask } from './features/jobs/job.js';
 export { resultWarning } from './features/workflows/altered-results.js';
 export { comparisonsOf, parseResultPath } from './features/workflows/conditions.js';
+export type { Comparison, ResultPath } from './features/workflows/conditions.js';
+export { isDecimal } from './features/workflows/decimals.js';
+export { isOrdering } from './features/placement/comparison.js';
 export { MAX_CONDITION_CHARACTERS, parseCondition } from './features/workflows/parse-condition.js';
 export type { PartInput } from './features/workflows/child-input.js';
 export { arrayTaskSpec, stepSpec } from './features/workflows/child-specs.js';
@@ -224,3 +227,6 @@ export { SpecsHasher } from './features/jobs/specs-hash.js';
 export type { SpecsHash } from './features/jobs/specs-hash.js';
 export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';
 export { textSearchCost } from './features/jobs/text-search.js';
+export { PARAMETERS_ROOT } from './features/parameters/read-parameter.js';
+export type { Parameter, ParameterType, ParameterValue, RunInputs } from './features/parameters/records.js';
+export { inputsOf, parameterVariable, resolveParameters, withInputs } from './features/parameters/run-inputs.js';

@@ -239,3 +239,15 @@ export const SECRETS_MAX = 64;
  * label.
  */
 export const NEEDS_SECRETS_LABEL = '!secrets';
+
+export const PARAMETERS_MAX = 64;
+export const PARAMETER_NAME_MAX_CHARACTERS = 64;
+/** The most values in a parameter's `enum`. */
+export const PARAMETER_CHOICES_MAX = 256;
+/** The longest pattern or description of a parameter. */
+export const PARAMETER_TEXT_MAX_CHARACTERS = 1_024;
+/** The limit for all declarations of one job or schedule, as JSON. */
+export const PARAMETER_DECLARATIONS_MAX_BYTES = 128 * 1024;
+export const PARAMETER_VALUE_MAX_BYTES = 16 * 1024;
+/** The limit for all values of one run. They are sent with each assignment, and become environment variables. */
+export const PARAMETER_VALUES_MAX_BYTES = 64 * 1024;

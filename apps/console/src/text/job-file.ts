@@ -25,8 +25,15 @@ const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
 const LAST_TIME_MS = Date.UTC(10_000, 0);
 
 export function scheduleFile({ scheduleId, spec, paused }: Schedule): string {
-  const { timing, job, ...rules } = spec ?? {};
-  const fields = fieldsOf({ ...timing?.cron, ...timing?.interval, ...rules, paused, job: job && jobFields(job) });
+  const { timing, job, params, ...rules } = spec ?? {};
+  const fields = fieldsOf({
+    ...timing?.cron,
+    ...timing?.interval,
+    ...rules,
+    params: parameterFields(params),
+    paused,
+    job: job && jobFields(job),
+  });
   return yamlOf({ schedules: { [scheduleId]: fields } });
 }
 
@@ -54,6 +61,8 @@ function jobFields({
   retry,
   placementOptions,
   onFailure,
+  params,
+  paramValues,
   ...others
 }: JobSpec): Fields {
   return {
@@ -61,10 +70,21 @@ function jobFields({
     ...fieldsOf({ http: http && httpFields(http) }),
     ...fieldsOf(handler && { ...handler, payload: decoded(handler.payload) }),
     ...fieldsOf({ ...others, array: fieldsOf(array), placementOptions: fieldsOf(placementOptions) }),
+    ...fieldsOf({ params: parameterFields(params, paramValues) }),
     ...(workflow && { jobs: workflow.steps.map(stepFields) }),
     ...(retry && { retry: fieldsOf(retry) }),
     ...(onFailure && { onFailure: jobFields(onFailure) }),
   };
+}
+
+/** Converts declarations to a mapping by name. A job's values become the defaults, so the file runs with them again. */
+function parameterFields(params: JobSpec['params'] = [], values: JobSpec['paramValues'] = {}): Fields {
+  return Object.fromEntries(
+    params.map(({ name, default: declared, ...others }) => {
+      const fallback = Object.hasOwn(values, name) ? values[name] : declared;
+      return [name, { ...fieldsOf(others), ...(fallback === undefined ? {} : { default: fallback }) }];
+    }),
+  );
 }
 
 function stepFields({ job, items, forEach, ...step }: NonNullable<JobSpec['workflow']>['steps'][number]): Fields {

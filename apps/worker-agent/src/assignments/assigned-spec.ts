@@ -1,6 +1,6 @@
-import { asJson } from '@synod/jobs';
+import { asJson, parameterVariable } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
-import type { WireAssignment, WirePartInput } from '@synod/wire';
+import type { WireAssignment, WireParameterValue, WirePartInput } from '@synod/wire';
 
 /** A job spec combined with the extra inputs that came with its assignment. */
 export interface AssignedSpec extends JobSpec {
@@ -24,21 +24,25 @@ const MAX_HEADER_CHARACTERS = 4_096;
 const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0, pidsMax: 0, policy: 'prefer' };
 
 /**
- * Returns the job spec as this worker will run it. An array task's index, a `forEach` step's list item and the reserved
- * GPUs are passed to the task as environment variables or HTTP headers. Reserved CPU and memory become process limits.
+ * Returns the job spec as this worker will run it. Parameters, an array task's index, a `forEach` step's list item and
+ * the reserved GPUs are passed to the task as environment variables or HTTP headers. Reserved CPU and memory become
+ * process limits.
  */
 export function assignedSpec(
   spec: JobSpec,
-  { part, gpus }: Pick<WireAssignment, 'part' | 'gpus'>,
+  { part, gpus, inputs }: Pick<WireAssignment, 'part' | 'gpus'> & Partial<Pick<WireAssignment, 'inputs'>>,
   host: HostDevices = { gpuNames: [], canLimit: false },
 ): AssignedSpec {
   const { task, resources } = spec;
-  if (task.kind === 'http' && part) return { ...spec, task: requestOf(task, part) };
-  if (task.kind !== 'exec' || (!part && resources === undefined)) return spec;
+  const params = inputs?.params ?? [];
+  const hasInputs = Boolean(part) || params.length > 0;
+  if (task.kind === 'http' && hasInputs) return { ...spec, task: requestOf(task, part, params) };
+  if (task.kind !== 'exec' || (!hasInputs && resources === undefined)) return spec;
   const devices = gpus.map((index) => host.gpuNames[index] ?? index).join();
   const env = {
     ...task.env,
     ...(part && variablesOf(part)),
+    ...Object.fromEntries(params.map(({ name, value }) => [parameterVariable(name), value])),
     ...(devices === '' ? {} : { SYNOD_GPUS: devices, CUDA_VISIBLE_DEVICES: devices }),
   };
   return {
@@ -73,22 +77,32 @@ function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Res
 }
 
 /**
- * Adds the inputs of a workflow step or array task to its HTTP request. The inputs, such as the array index and the
- * results of earlier steps, become headers unless they are too long. If a step's POST, PUT or PATCH request has no
- * body, the results and the step's list item are also sent as a JSON body.
+ * Adds a job's inputs to its HTTP request. The inputs, such as the parameters, the array index and the results of
+ * earlier steps, become headers unless they are too long. If a POST, PUT or PATCH request has no body, the parameters
+ * and a step's results and list item are also sent as a JSON body.
  */
-function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
-  const results = `{${Object.entries(part.results)
+function requestOf(task: HttpTask, part: WirePartInput | null, values: readonly WireParameterValue[]): HttpTask {
+  const results = `{${Object.entries(part?.results ?? {})
     .map(([name, text]) => `"${name}":${asJson(text)}`)
     .join()}}`;
-  const facts = { ...variablesOf(part), ...(results === '{}' ? {} : { SYNOD_RESULTS: results }) };
+  const params = JSON.stringify(Object.fromEntries(values.map(({ name, value }) => [name, value])));
+  const facts = {
+    ...(part && variablesOf(part)),
+    ...(results === '{}' ? {} : { SYNOD_RESULTS: results }),
+    ...(params === '{}' ? {} : { SYNOD_PARAMS: params }),
+  };
   const inputHeaders = Object.entries(facts)
     .map(([name, value]) => [name.toLowerCase().replaceAll('_', '-'), headerText(value)] as const)
     .filter(([, value]) => value.length <= MAX_HEADER_CHARACTERS);
   const headers = { ...task.headers, ...Object.fromEntries(inputHeaders) };
-  if (part.step === '' || task.body !== '' || !['POST', 'PUT', 'PATCH'].includes(task.method))
+  const members = [
+    ...(part?.step ? [`"results":${results}`] : []),
+    ...(part?.step && part.item !== undefined ? [`"item":${JSON.stringify(part.item)}`] : []),
+    ...(params === '{}' ? [] : [`"params":${params}`]),
+  ];
+  if (members.length === 0 || task.body !== '' || !['POST', 'PUT', 'PATCH'].includes(task.method))
     return { ...task, headers };
-  const body = `{"results":${results}${part.item === undefined ? '' : `,"item":${JSON.stringify(part.item)}`}}`;
+  const body = `{${members.join()}}`;
   return {
     ...task,
     headers: { 'content-type': 'application/json', ...headers },

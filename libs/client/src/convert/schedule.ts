@@ -10,14 +10,16 @@ import type {
 } from '@synod/wire';
 import type { OnRequest, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
 import { checked, invalid, required, within } from './checks.js';
+import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
 
 /** Converts a schedule to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
-  const { timing, job, ...rules } = withNestedTiming(required(spec, 'spec'));
+  const { timing, job, params, ...rules } = withNestedTiming(required(spec, 'spec'));
   const given = {
     ...rules,
     timing: givenTiming(timing),
+    params: params && givenParameters(params),
     job: required(job, 'job') && within('job', () => givenSpec(job)),
   };
   return writeScheduleSpec(checked('ScheduleSpec', given));

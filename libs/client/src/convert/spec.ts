@@ -3,6 +3,7 @@ import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobS
 import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { checked, invalid, required, within } from './checks.js';
+import { givenParameters, givenValues } from './parameters.js';
 
 /**
  * Validates a job spec and converts it to its wire form.
@@ -66,13 +67,19 @@ function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
  * no shorthand, and are returned without copying.
  */
 function expandShorthands(spec: JobSpec): GivenJobSpec {
-  const { handler, onFailure, placement, placementKey, array, workflow } = spec;
+  const { handler, onFailure, placement, placementKey, array, workflow, params, paramValues } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
-  if (handler?.json === undefined && (onFailure ?? array ?? workflow) === undefined && !isKeyed)
+  if (
+    handler?.json === undefined &&
+    (onFailure ?? array ?? workflow ?? params ?? paramValues) === undefined &&
+    !isKeyed
+  )
     return spec as GivenJobSpec;
   const given: Writable<GivenJobSpec> = { ...(spec as GivenJobSpec) };
   if (typeof array === 'number') given.array = { size: array };
   if (workflow !== undefined) given.workflow = givenWorkflow(workflow);
+  if (params !== undefined) given.params = givenParameters(params);
+  if (paramValues !== undefined) given.paramValues = givenValues(paramValues, 'paramValues');
   if (isKeyed) given.placement = 'consistentHash';
   if (handler !== undefined) given.handler = withPayload(handler);
   if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure));

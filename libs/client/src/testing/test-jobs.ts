@@ -9,6 +9,7 @@ import {
   type WireGetJobLogsResponseInput,
   type WireJobInput,
   type WireJobSpec,
+  type WireRunInputs,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
 import { jobFromWire } from '../convert/job.js';
@@ -153,7 +154,16 @@ export class TestJobs {
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
     this.stopSweep ??= systemTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
-    this.runner.assign({ jobId, attempt, fencingToken, spec, part: null, gpus: [], prefetched: false });
+    this.runner.assign({
+      jobId,
+      attempt,
+      fencingToken,
+      spec,
+      part: null,
+      gpus: [],
+      prefetched: false,
+      inputs: inputsOf(spec),
+    });
   }
 
   private reported({ jobId = '', fencingToken, startedAtMs, finishedAtMs, end }: WireAttemptReportInput): void {
@@ -199,4 +209,13 @@ async function changed(reading: LogReading): Promise<void> {
 function chunkOf(attempt: number, chunk: WireGetJobLogsResponseInput): LogChunk {
   const { GetJobLogs } = methods();
   return readGetJobLogsResponse(GetJobLogs.responseDeserialize(GetJobLogs.responseSerialize({ ...chunk, attempt })));
+}
+
+/** Gives each parameter its value or its default. Only a cluster checks values against their declarations. */
+function inputsOf({ params, paramValues }: WireJobSpec): WireRunInputs {
+  const values = params.flatMap(({ name, type, default: fallback }) => {
+    const value = Object.hasOwn(paramValues, name) ? paramValues[name] : fallback;
+    return value === undefined ? [] : [{ name, type, value }];
+  });
+  return { params: values, date: '' };
 }

@@ -6,6 +6,7 @@ import { resultValue } from '../job-result.js';
 import { progressLine } from '../progress-line.js';
 import type { JobSpec } from '../types.js';
 import { AttemptLog } from './attempt-log.js';
+import { typedValue } from './parameters.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
 export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'stopped';
@@ -45,6 +46,15 @@ export interface HandlerContext {
    * Any other item is encoded as JSON.
    */
   readonly item: string | undefined;
+  /**
+   * The job's parameters by name, in their declared types: a boolean is a boolean, an integer or a number is a number,
+   * and a date is a string. A number that JavaScript would round stays a string, so no digit is lost.
+   */
+  readonly params: Readonly<Record<string, string | number | boolean>>;
+  /** The same parameters as `params`, each exactly the text that was given. */
+  readonly paramTexts: Readonly<Record<string, string>>;
+  /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
+  readonly date: string | undefined;
   /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
   readonly gpus: readonly number[];
   /**
@@ -138,6 +148,20 @@ export class HeldAttempt implements HandlerContext {
 
   get item(): string | undefined {
     return this.assignment.part?.item;
+  }
+
+  get params(): HandlerContext['params'] {
+    const values = this.assignment.inputs?.params ?? [];
+    return Object.fromEntries(values.map((parameter) => [parameter.name, typedValue(parameter)]));
+  }
+
+  get paramTexts(): HandlerContext['paramTexts'] {
+    const values = this.assignment.inputs?.params ?? [];
+    return Object.fromEntries(values.map(({ name, value }) => [name, value]));
+  }
+
+  get date(): string | undefined {
+    return this.assignment.inputs?.date || undefined;
   }
 
   get gpus(): readonly number[] {

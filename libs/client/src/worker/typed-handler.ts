@@ -102,6 +102,18 @@ class CheckedContext<Payload> implements TypedContext<Payload> {
     return this.context.item;
   }
 
+  get params(): HandlerContext['params'] {
+    return this.context.params;
+  }
+
+  get paramTexts(): HandlerContext['paramTexts'] {
+    return this.context.paramTexts;
+  }
+
+  get date(): HandlerContext['date'] {
+    return this.context.date;
+  }
+
   get gpus(): HandlerContext['gpus'] {
     return this.context.gpus;
   }

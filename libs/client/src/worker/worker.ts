@@ -185,6 +185,7 @@ export class SynodWorker {
       capacity: this.capacity,
       runsExec: false,
       runsParts: true,
+      features: ['params'],
       resources: this.options.resources,
       handlers: this.phase === 'draining' ? [] : [...this.handlers.keys()].sort(),
       version: VERSION,

@@ -3,7 +3,19 @@ import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../feat
 import { NOTIFICATION_COMMANDS } from '../features/notifications/commands.js';
 import { workerChoice } from '../features/placement/placement.js';
 import { queueSettings } from '../features/queues/queue.js';
-import { added, count, flag, integer, only, optional, orUndefined, text, word } from '../record-declarations/cells.js';
+import {
+  added,
+  count,
+  flag,
+  integer,
+  labels,
+  only,
+  optional,
+  orUndefined,
+  text,
+  texts,
+  word,
+} from '../record-declarations/cells.js';
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
@@ -316,6 +328,17 @@ const triggerSchedule = record({
   overlap: optional(overlapPolicy),
   /** If the schedule has already submitted a job for this key, none is submitted. Available since feature level 10. */
   idempotencyKey: added(text),
+  /**
+   * The revision of the schedule against which `params` were checked and `today` was computed. The command is refused
+   * if the schedule has changed since. This field and the next three are available since feature level 10.
+   */
+  revision: added(count),
+  /** The values that the caller gave for the schedule's parameters. The others get their defaults. */
+  params: added(labels),
+  /** The day to run for, if the caller gave one. */
+  date: added(text),
+  /** The current day in the schedule's time zone, which the run is for unless it has a `date`. */
+  today: added(text),
 });
 /** Submits a schedule's job right now, in addition to the schedule's regular runs. */
 export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
@@ -330,6 +353,10 @@ const backfillSchedule = record({
   overlap: overlapPolicy,
   /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
   dayOffMs: optional(list(integer)),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. Available since feature level 10. */
+  dates: added(texts),
+  /** The values that the caller gave for the schedule's parameters. Available since feature level 10. */
+  params: added(labels),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
@@ -348,6 +375,8 @@ const dueSchedule = record({
   more: flag,
   /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
   dayOffMs: optional(list(integer)),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. Available since feature level 10. */
+  dates: added(texts),
 });
 /** The runs of one schedule that are due, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;

@@ -110,7 +110,8 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
 }
 
 /** Whether the job, one of its steps or its `onFailure` job uses something that version 0.2 doesn't know. */
-function needsCorrectionsLevel({ task, onFailure }: JobSpec): boolean {
+function needsCorrectionsLevel({ task, onFailure, inputs }: JobSpec): boolean {
+  if (inputs !== undefined) return true;
   if (task.kind === 'exec' && task.script !== undefined) return true;
   if (task.kind === 'exec' && task.files !== undefined) return true;
   if (task.kind === 'exec' && task.fetch !== undefined) return true;
@@ -137,6 +138,15 @@ function usesWorkdays(command: Command): boolean {
   return command.type === 'setWorkdays' || command.type === 'deleteWorkdays';
 }
 
+/** Whether the command has parameters, or the date of a run. */
+function usesInputs(command: Command): boolean {
+  if (command.type === 'setSchedule') return command.spec.params !== undefined;
+  if (command.type === 'backfillSchedule') return (command.dates ?? command.params) !== undefined;
+  if (command.type === 'fireSchedules') return command.due.some(({ dates }) => dates !== undefined);
+  if (command.type !== 'triggerSchedule') return false;
+  return (command.revision ?? command.params ?? command.date ?? command.today) !== undefined;
+}
+
 /**
  * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
  * proposed, because an older member cannot decode it.
@@ -153,6 +163,7 @@ export function neededFeatureLevel(command: Command): number {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (usesInputs(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesWorkdays(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;

@@ -64,6 +64,8 @@ import type {
   WireNodeInput,
   WireNotification,
   WireNotificationSpec,
+  WireParameter,
+  WireParameterInput,
   WireParts,
   WirePartsInput,
   WirePastTime,
@@ -149,6 +151,7 @@ const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PlacementPolicy)
 const EXECUTION_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ExecutionMode);
 const LIMITS_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.LimitsPolicy);
 const BACKOFF = /* @__PURE__ */ wordsByName(ENUM_NAMES.Backoff);
+const PARAMETER_TYPE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ParameterType);
 const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AttemptState);
 const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
@@ -567,6 +570,7 @@ export interface ReadJob {
   readonly parts: ReadParts | undefined;
   readonly startedAtMs: number | undefined;
   readonly durationMs: number | undefined;
+  readonly date: string | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -597,6 +601,7 @@ export function readJob(wire: WireJob): ReadJob {
     parts: wire.parts ? readParts(wire.parts) : undefined,
     startedAtMs: wire.startedAtMs === undefined ? undefined : Number(wire.startedAtMs),
     durationMs: wire.durationMs === undefined ? undefined : Number(wire.durationMs),
+    date: wire.date,
   };
 }
 
@@ -629,6 +634,8 @@ export interface ReadJobSpec {
   readonly resources?: Readonly<Record<string, number>>;
   readonly constraints?: readonly (string)[];
   readonly waitForWorker?: boolean;
+  readonly params?: readonly (ReadParameter)[];
+  readonly paramValues?: Readonly<Record<string, string>>;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -662,6 +669,8 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (isFilled(wire.resources)) read.resources = wire.resources;
   if (wire.constraints.length > 0) read.constraints = wire.constraints;
   if (wire.waitForWorker) read.waitForWorker = wire.waitForWorker;
+  if (wire.params.length > 0) read.params = wire.params.map(readParameter);
+  if (isFilled(wire.paramValues)) read.paramValues = wire.paramValues;
   return read;
 }
 
@@ -891,6 +900,26 @@ export function readArraySpec(wire: WireArraySpec): ReadArraySpec {
   if (wire.size) read.size = wire.size;
   if (wire.maxRunning) read.maxRunning = wire.maxRunning;
   if (wire.maxFailed) read.maxFailed = wire.maxFailed;
+  return read;
+}
+
+export interface ReadParameter {
+  readonly name: string;
+  readonly type?: Word<'ParameterType'>;
+  readonly default?: string;
+  readonly enum?: readonly (string)[];
+  readonly pattern?: string;
+  readonly description?: string;
+}
+
+export function readParameter(wire: WireParameter): ReadParameter {
+  const read: Writable<ReadParameter> = { name: wire.name };
+  const type = PARAMETER_TYPE[wire.type];
+  if (type !== undefined) read.type = type;
+  if (wire.default !== undefined) read.default = wire.default;
+  if (wire.enum.length > 0) read.enum = wire.enum;
+  if (wire.pattern) read.pattern = wire.pattern;
+  if (wire.description) read.description = wire.description;
   return read;
 }
 
@@ -1278,6 +1307,7 @@ export interface ReadScheduleSpec {
   readonly offsetMs?: number;
   readonly lateMs?: number;
   readonly workdays?: string;
+  readonly params?: readonly (ReadParameter)[];
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -1294,6 +1324,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.offsetMs !== undefined) read.offsetMs = Number(wire.offsetMs);
   if (wire.lateMs !== undefined) read.lateMs = Number(wire.lateMs);
   if (wire.workdays !== undefined) read.workdays = wire.workdays;
+  if (wire.params.length > 0) read.params = wire.params.map(readParameter);
   return read;
 }
 
@@ -1964,6 +1995,8 @@ export interface GivenJobSpec {
   readonly resources?: Readonly<Record<string, number>> | undefined;
   readonly constraints?: readonly (string)[] | undefined;
   readonly waitForWorker?: boolean | undefined;
+  readonly params?: readonly (GivenParameter)[] | undefined;
+  readonly paramValues?: Readonly<Record<string, string>> | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -1996,6 +2029,8 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     resources: given.resources,
     constraints: given.constraints,
     waitForWorker: given.waitForWorker,
+    params: given.params?.map(writeParameter),
+    paramValues: given.paramValues,
   };
 }
 
@@ -2255,6 +2290,27 @@ export function writeArraySpec(given: GivenArraySpec): WireArraySpecInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenParameter {
+  readonly name?: string | undefined;
+  readonly type?: Word<'ParameterType'> | undefined;
+  readonly default?: string | undefined;
+  readonly enum?: readonly (string)[] | undefined;
+  readonly pattern?: string | undefined;
+  readonly description?: string | undefined;
+}
+
+export function writeParameter(given: GivenParameter): WireParameterInput {
+  return {
+    name: given.name,
+    type: given.type && ENUM_NAMES.ParameterType[given.type],
+    default: given.default,
+    enum: given.enum,
+    pattern: given.pattern,
+    description: given.description,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenListJobsRequest {
   readonly pageSize?: number | undefined;
   readonly pageToken?: string | undefined;
@@ -2392,6 +2448,7 @@ export interface GivenScheduleSpec {
   readonly offsetMs?: number | string | undefined;
   readonly lateMs?: number | string | undefined;
   readonly workdays?: string | undefined;
+  readonly params?: readonly (GivenParameter)[] | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -2411,6 +2468,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     offsetMs: given.offsetMs,
     lateMs: given.lateMs,
     workdays: given.workdays,
+    params: given.params?.map(writeParameter),
   };
 }
 
@@ -2462,6 +2520,8 @@ export interface GivenTriggerScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly overlap?: Word<'OverlapPolicy'> | undefined;
   readonly idempotencyKey?: string | undefined;
+  readonly params?: Readonly<Record<string, string>> | undefined;
+  readonly date?: string | undefined;
 }
 
 export function writeTriggerScheduleRequest(given: GivenTriggerScheduleRequest): WireTriggerScheduleRequestInput {
@@ -2469,6 +2529,8 @@ export function writeTriggerScheduleRequest(given: GivenTriggerScheduleRequest):
     scheduleId: given.scheduleId,
     overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
     idempotencyKey: given.idempotencyKey,
+    params: given.params,
+    date: given.date,
   };
 }
 
@@ -2480,6 +2542,7 @@ export interface GivenBackfillScheduleRequest {
   readonly overlap?: Word<'OverlapPolicy'> | undefined;
   readonly from?: string | undefined;
   readonly through?: string | undefined;
+  readonly params?: Readonly<Record<string, string>> | undefined;
 }
 
 export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest): WireBackfillScheduleRequestInput {
@@ -2490,6 +2553,7 @@ export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest
     overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
     from: given.from,
     through: given.through,
+    params: given.params,
   };
 }
 
@@ -2601,6 +2665,7 @@ export interface GivenJob {
   readonly parts?: GivenParts | null | undefined;
   readonly startedAtMs?: number | string | undefined;
   readonly durationMs?: number | string | undefined;
+  readonly date?: string | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -2631,6 +2696,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     parts: given.parts && writeParts(given.parts),
     startedAtMs: given.startedAtMs,
     durationMs: given.durationMs,
+    date: given.date,
   };
 }
 

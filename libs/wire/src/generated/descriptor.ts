@@ -1421,6 +1421,55 @@ const schema: unknown = {
                 }
               }
             },
+            "ParameterType": {
+              "values": {
+                "PARAMETER_TYPE_UNSPECIFIED": 0,
+                "PARAMETER_TYPE_STRING": 1,
+                "PARAMETER_TYPE_INTEGER": 2,
+                "PARAMETER_TYPE_NUMBER": 3,
+                "PARAMETER_TYPE_BOOLEAN": 4,
+                "PARAMETER_TYPE_DATE": 5
+              }
+            },
+            "Parameter": {
+              "oneofs": {
+                "_default": {
+                  "oneof": [
+                    "default"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "type": {
+                  "type": "ParameterType",
+                  "id": 2
+                },
+                "default": {
+                  "type": "string",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "enum": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
+                },
+                "pattern": {
+                  "type": "string",
+                  "id": 5
+                },
+                "description": {
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
             "JobSpec": {
               "oneofs": {
                 "task": {
@@ -1572,6 +1621,16 @@ const schema: unknown = {
                 "waitForWorker": {
                   "type": "bool",
                   "id": 32
+                },
+                "params": {
+                  "rule": "repeated",
+                  "type": "Parameter",
+                  "id": 60
+                },
+                "paramValues": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 61
                 }
               }
             },
@@ -1745,6 +1804,11 @@ const schema: unknown = {
                   "oneof": [
                     "durationMs"
                   ]
+                },
+                "_date": {
+                  "oneof": [
+                    "date"
+                  ]
                 }
               },
               "fields": {
@@ -1876,6 +1940,13 @@ const schema: unknown = {
                 "durationMs": {
                   "type": "uint64",
                   "id": 41,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "date": {
+                  "type": "string",
+                  "id": 60,
                   "options": {
                     "proto3_optional": true
                   }
@@ -2379,6 +2450,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "params": {
+                  "rule": "repeated",
+                  "type": "Parameter",
+                  "id": 60
                 }
               }
             },
@@ -2780,6 +2856,15 @@ const schema: unknown = {
                 "idempotencyKey": {
                   "type": "string",
                   "id": 30
+                },
+                "params": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 60
+                },
+                "date": {
+                  "type": "string",
+                  "id": 61
                 }
               }
             },
@@ -2828,6 +2913,11 @@ const schema: unknown = {
                 "through": {
                   "type": "string",
                   "id": 6
+                },
+                "params": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 60
                 }
               }
             },
@@ -3553,6 +3643,39 @@ const schema: unknown = {
                 "prefetched": {
                   "type": "bool",
                   "id": 7
+                },
+                "inputs": {
+                  "type": "RunInputs",
+                  "id": 60
+                }
+              }
+            },
+            "RunInputs": {
+              "fields": {
+                "params": {
+                  "rule": "repeated",
+                  "type": "ParameterValue",
+                  "id": 1
+                },
+                "date": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ParameterValue": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "type": {
+                  "type": "ParameterType",
+                  "id": 2
+                },
+                "value": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },

@@ -12,6 +12,7 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { KeyMove as _synod_v1_KeyMove, KeyMove__Output as _synod_v1_KeyMove__Output } from './synod/v1/KeyMove.js';
+import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
 import type { PlacementServiceClient as _synod_v1_PlacementServiceClient, PlacementServiceDefinition as _synod_v1_PlacementServiceDefinition } from './synod/v1/PlacementService.js';
@@ -52,6 +53,8 @@ export interface ProtoGrpcType {
       JobState: EnumTypeDefinition
       KeyMove: MessageTypeDefinition<_synod_v1_KeyMove, _synod_v1_KeyMove__Output>
       LimitsPolicy: EnumTypeDefinition
+      Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
+      ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>

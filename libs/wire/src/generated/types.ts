@@ -59,6 +59,8 @@ export type { RetryPolicy as WireRetryPolicyInput, RetryPolicy__Output as WireRe
 export type { WorkflowTask as WireWorkflowTaskInput, WorkflowTask__Output as WireWorkflowTask } from './synod/v1/WorkflowTask.js';
 export type { Step as WireStepInput, Step__Output as WireStep } from './synod/v1/Step.js';
 export type { ArraySpec as WireArraySpecInput, ArraySpec__Output as WireArraySpec } from './synod/v1/ArraySpec.js';
+export type { ParameterType as WireParameterTypeInput, ParameterType__Output as WireParameterType } from './synod/v1/ParameterType.js';
+export type { Parameter as WireParameterInput, Parameter__Output as WireParameter } from './synod/v1/Parameter.js';
 export type { JobSpec as WireJobSpecInput, JobSpec__Output as WireJobSpec } from './synod/v1/JobSpec.js';
 export type { WaitReason as WireWaitReasonInput, WaitReason__Output as WireWaitReason } from './synod/v1/WaitReason.js';
 export type { JobState as WireJobStateInput, JobState__Output as WireJobState } from './synod/v1/JobState.js';
@@ -129,6 +131,8 @@ export type { SessionResponse as WireSessionResponseInput, SessionResponse__Outp
 export type { Welcome as WireWelcomeInput, Welcome__Output as WireWelcome } from './synod/v1/Welcome.js';
 export type { Assignments as WireAssignmentsInput, Assignments__Output as WireAssignments } from './synod/v1/Assignments.js';
 export type { Assignment as WireAssignmentInput, Assignment__Output as WireAssignment } from './synod/v1/Assignment.js';
+export type { RunInputs as WireRunInputsInput, RunInputs__Output as WireRunInputs } from './synod/v1/RunInputs.js';
+export type { ParameterValue as WireParameterValueInput, ParameterValue__Output as WireParameterValue } from './synod/v1/ParameterValue.js';
 export type { PartInput as WirePartInputInput, PartInput__Output as WirePartInput } from './synod/v1/PartInput.js';
 export type { Cancellations as WireCancellationsInput, Cancellations__Output as WireCancellations } from './synod/v1/Cancellations.js';
 export type { Evictions as WireEvictionsInput, Evictions__Output as WireEvictions } from './synod/v1/Evictions.js';

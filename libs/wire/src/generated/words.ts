@@ -53,6 +53,13 @@ export const ENUM_NAMES = {
     linear: 'BACKOFF_LINEAR',
     exponential: 'BACKOFF_EXPONENTIAL',
   },
+  ParameterType: {
+    string: 'PARAMETER_TYPE_STRING',
+    integer: 'PARAMETER_TYPE_INTEGER',
+    number: 'PARAMETER_TYPE_NUMBER',
+    boolean: 'PARAMETER_TYPE_BOOLEAN',
+    date: 'PARAMETER_TYPE_DATE',
+  },
   WaitReason: {
     delay: 'WAIT_REASON_DELAY',
     backOff: 'WAIT_REASON_BACK_OFF',

@@ -1,6 +1,6 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, JobSpec, RetryJob } from '@synod/jobs';
-import { lacksSecrets } from '@synod/jobs';
+import { inputsOf, lacksSecrets, withInputs } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -61,7 +61,7 @@ export function specToResubmit(job: JobRecord): JobSpec {
       `Job ${job.jobId} is a child job of ${job.part.parent} and would run without its input: retry it, or resubmit its parent.`,
     );
   const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
-  return spec;
+  return withInputs(spec, inputsOf(job));
 }
 
 function checkSecretsKept({ jobId, spec }: JobRecord): void {

@@ -5,7 +5,13 @@ import type { WireRetryJobRequest, WireRetryJobResponseInput } from '@synod/wire
 import { checkSpec } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
-import { checkStepsInSlices, correctedRetry, hasScheduleChanged, retryOfChild } from '../workflows/index.js';
+import {
+  checkStepsInSlices,
+  correctedRetry,
+  hasScheduleChanged,
+  retryOfChild,
+  withRunValues,
+} from '../workflows/index.js';
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from './explain-job.js';
 import { checkHoldable } from './plan-jobs.js';
@@ -20,15 +26,16 @@ export async function handleRetry(
   const modules = { ...changingFor(context, call), readPoint: () => reads.pass(leaderWaitMs(call.remainingMs)) };
   const asked = retryJobFromWire(request);
   const command = await retryOfChild(modules, asked, view);
+  const job = await modules.findJob(command.jobId);
   if (!request.spec) {
-    const job = await modules.findJob(command.jobId);
     const scheduleChanged = job !== undefined && hasScheduleChanged(view, job);
     return { revision: await retryJob(modules, command), scheduleChanged };
   }
-  await checkStepsInSlices(request.spec, queueDefaults(view));
-  const { spec, ...source } = correctedSpecFromWire(request.spec, request, queueDefaults(view));
+  const wire = withRunValues(request.spec, job);
+  await checkStepsInSlices(wire, queueDefaults(view));
+  const { spec, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view));
   checkSpec(call, spec);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
-  const { command: corrected, ...correction } = correctedRetry(await modules.findJob(command.jobId), command, spec);
+  const { command: corrected, ...correction } = correctedRetry(job, command, spec);
   return { revision: await retryJob(modules, { ...corrected, ...source }), correction };
 }

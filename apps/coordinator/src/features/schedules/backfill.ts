@@ -1,14 +1,16 @@
-import { ContractError } from '@synod/contracts';
+import { checkScheduleValues, ContractError } from '@synod/contracts';
 import type { BackfillQuery } from '@synod/contracts';
 import { readPeriod, TimeError } from '@synod/cron';
 import type { Period } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
-import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
+import type { Command, CommandReply, JobsView, ScheduleRecord } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
+import { datesField } from './run-dates.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 export interface BackfillModules {
+  readonly view: Pick<JobsView, 'featureLevel'>;
   readonly times: ScheduleTimes;
   readonly nowMs: number;
   readonly propose: (command: Command) => Promise<CommandReply>;
@@ -27,11 +29,13 @@ interface BackfillResult {
  * which is applied atomically.
  */
 export async function backfill(
-  { times, nowMs, propose }: BackfillModules,
+  { view, times, nowMs, propose }: BackfillModules,
   record: ScheduleRecord,
   query: BackfillQuery,
 ): Promise<BackfillResult> {
   const { scheduleId, revision, spec } = record;
+  const { overlap, params } = query;
+  checkScheduleValues(spec.params, params);
   const dueTimes = times.withDaysOff(record);
   const { firstMs, lastMs } = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
   const result: BackfillResult = { fired: 0, skipped: 0 };
@@ -42,7 +46,15 @@ export async function backfill(
       nominalMs.push(next);
       next = dueTimes.next(next);
     }
-    const command = { type: 'backfillSchedule', scheduleId, revision, nominalMs, overlap: query.overlap } as const;
+    const command = {
+      type: 'backfillSchedule',
+      scheduleId,
+      revision,
+      nominalMs,
+      overlap,
+      ...datesField(view, record, nominalMs),
+      ...(params && { params }),
+    } as const;
     const dayOffMs = times.daysOffAmong(record, nominalMs);
     const reply = await propose(dayOffMs.length === 0 ? command : { ...command, dayOffMs });
     const { fired, skipped } = expectReply(reply, 'scheduleBackfilled');

@@ -5,10 +5,11 @@ import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs'
 import { DueSchedules } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import { datesField } from './run-dates.js';
 import { ScheduleTimes } from './schedule-times.js';
 
 export interface ScheduleLoopModules {
-  readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
+  readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet' | 'featureLevel'>;
   /**
    * The clock that decides when schedules are due. It must be the clock that also timestamps log entries. Otherwise the
    * state machine might see a timestamp at which the schedule isn't due yet.
@@ -93,7 +94,8 @@ export class ScheduleLoop implements LeaderTask {
     if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
     const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND).map((runs) => {
       const record = view.schedule(runs.scheduleId);
-      return record === undefined ? runs : this.scheduleTimes.markDaysOff(record, runs, nowMs);
+      if (record === undefined) return runs;
+      return { ...this.scheduleTimes.markDaysOff(record, runs, nowMs), ...datesField(view, record, runs.nominalMs) };
     });
     return due.length > 0 ? this.propose({ type: 'fireSchedules', due }) : 0;
   }

@@ -1,5 +1,6 @@
 import {
   backfillScheduleFromWire,
+  boundOf,
   calendarFromWire,
   CommandRefusedError,
   deleteScheduleFromWire,
@@ -30,6 +31,8 @@ import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { requireTiming, timesOfRequest, timingOfRecord, zoneOf } from './schedule-timing.js';
 import { setSchedule } from './set-schedule.js';
+import { trigger } from './trigger.js';
+import type { TriggerModules } from './trigger.js';
 import { requireWorkdays, workdaysRpcs } from './workdays-rpcs.js';
 
 interface Modules extends ScheduleRpcModules {
@@ -182,7 +185,14 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const command = triggerScheduleFromWire(request);
         if (command.overlap !== undefined) checkRole(call, SUBMIT.roles, 'Overriding the overlap policy');
-        const reply = expectReply(await propose(command, call), 'scheduleTriggered');
+        const triggering: TriggerModules = {
+          view,
+          wallMs,
+          readPoint: () => reads.pass(leaderWaitMs(call.remainingMs)),
+          propose: (checked) => propose(checked, call),
+          authorize: ({ spec }) => checkSpec(call, spec.job),
+        };
+        const reply = expectReply(await trigger(triggering, command), 'scheduleTriggered');
         const { outcome, reason, jobId = '', replayed = false } = reply;
         return { outcome: firingOutcomes.toWire[outcome], reason, jobId, replayed };
       }),
@@ -207,7 +217,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         checkSpec(call, record.spec.job);
         requireTiming(record, 'backfill');
         const { times } = modules;
-        return backfill({ times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
+        return backfill({ view, times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
       }),
     },
 
@@ -258,7 +268,9 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
 /** Returns as many of the leading records as fit in one message, but at least one. */
 function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] {
   let bytes = 0;
-  const beyond = records.findIndex(({ spec }) => (bytes += specBytesBound(spec.job)) > MAX_PAGE_BYTES);
+  const beyond = records.findIndex(
+    ({ spec }) => (bytes += specBytesBound(spec.job) + boundOf(spec.params ?? [])) > MAX_PAGE_BYTES,
+  );
   return beyond === -1 ? records : records.slice(0, Math.max(1, beyond));
 }
 

@@ -1,4 +1,4 @@
-import { assignmentToWire, specBytesBound } from '@synod/contracts';
+import { assignmentToWire, boundOf, specBytesBound } from '@synod/contracts';
 import type { AssignedAttempt } from '@synod/contracts';
 import type { ActiveAttempt, AttemptReport, JobSpec, JobsView, PartInput } from '@synod/jobs';
 import type { WireSessionResponseInput } from '@synod/wire';
@@ -30,13 +30,18 @@ export function assignmentMessages(
   const bytesOf = ({ spec, input }: AssignedAttempt): number => {
     const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;
     if (last === undefined || isNew) last = { spec, input, bytes: specBytesBound(spec) };
-    return last.bytes + ESCAPED_BYTES * ((input?.item?.length ?? 0) + (isNew ? unitsOf(input?.results) : 0));
+    const sharedBytes = isNew && input !== undefined ? sharedBytesBound(input) : 0;
+    return last.bytes + ESCAPED_BYTES * (input?.item?.length ?? 0) + sharedBytes;
   };
   return inChunks(assigned, MAX_ASSIGNMENT_BYTES, bytesOf).map((chunk) => ({
     assignments: {
       assignments: chunk.map((attempt, at) => assignmentToWire(attempt, at === 0 ? undefined : chunk[at - 1])),
     },
   }));
+}
+
+function sharedBytesBound({ results, inputs }: PartInput): number {
+  return ESCAPED_BYTES * unitsOf(results) + (inputs === undefined ? 0 : boundOf(inputs));
 }
 
 function unitsOf(results: PartInput['results']): number {

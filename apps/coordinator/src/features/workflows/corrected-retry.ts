@@ -7,10 +7,12 @@ import {
   retriedSteps,
   retriesAllItems,
   stepsOf,
+  withInputs,
   workflowStep,
 } from '@synod/jobs';
-import type { ChildrenRecord, JobRecord, JobSpec, JobsView, RetryJob, Step } from '@synod/jobs';
+import type { ChildrenRecord, JobRecord, JobSpec, JobsView, RetryJob, RunInputs, Step } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
+import type { WireJobSpec } from '@synod/wire';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 
 /** A retry that replaces a workflow's spec, and the names of the steps that the new spec changes. */
@@ -39,7 +41,10 @@ export function correctedRetry(workflow: JobRecord | undefined, command: RetryJo
   }
   if (given.queue !== spec.queue) throw invalid('spec.queue', `must stay ${spec.queue}, the queue of ${jobId}`);
   const correctedSteps = inOrderOf(steps, stepsOf(given));
-  const corrected: JobSpec = { ...given, task: { kind: 'workflow', steps: correctedSteps } };
+  const corrected = withInputs(
+    { ...given, task: { kind: 'workflow', steps: correctedSteps } },
+    correctedInputs(spec, given),
+  );
   checkItems(spec, parts, corrected, command);
   const { all } = retriedSteps(steps, new ChildStates(parts.size, parts.states), command.part);
   const changedSteps = (isRetried: boolean): string[] =>
@@ -54,13 +59,29 @@ export function correctedRetry(workflow: JobRecord | undefined, command: RetryJo
   };
 }
 
+/**
+ * Gives a corrected definition the values that its parameters had in the run. The request's own values take precedence.
+ */
+export function withRunValues(wire: WireJobSpec, run: JobRecord | undefined): WireJobSpec {
+  const kept = run?.spec.inputs?.params?.filter(({ name }) => wire.params.some((declared) => declared.name === name));
+  if (kept === undefined) return wire;
+  const values = Object.fromEntries(kept.map(({ name, value }) => [name, value]));
+  return { ...wire, paramValues: { ...values, ...wire.paramValues } };
+}
+
+/** A corrected workflow has the parameters that it declares, and keeps the other inputs of its run. */
+function correctedInputs(run: JobSpec, corrected: JobSpec): RunInputs | undefined {
+  const { params: _, ...kept } = run.inputs ?? {};
+  return Object.keys(kept).length === 0 ? corrected.inputs : { ...kept, ...corrected.inputs };
+}
+
 /** Whether a schedule submitted the job, and would now submit a different one. */
 export function hasScheduleChanged(view: Pick<JobsView, 'schedule'>, { firing, spec }: JobRecord): boolean {
   const current = firing && view.schedule(firing.scheduleId)?.spec.job;
   if (current === undefined) return false;
   // `job change` can give a run another priority or queue without any change to its schedule.
   const placement = { queue: '', priority: 0 };
-  return !jobSpec.equal({ ...current, ...placement }, { ...spec, ...placement });
+  return !jobSpec.equal({ ...withInputs(current, spec.inputs), ...placement }, { ...spec, ...placement });
 }
 
 /** Sorts the corrected steps like the workflow's own. Throws unless both have the same names and dependencies. */

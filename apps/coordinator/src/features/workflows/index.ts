@@ -7,7 +7,7 @@ import type { ReadChildren } from './child-reader.js';
 export { cancelOfChild, changeOfChild, isChildName } from './change-children.js';
 export { checkStepsInSlices } from './check-steps.js';
 export type { ReadChildren } from './child-reader.js';
-export { correctedRetry, hasScheduleChanged } from './corrected-retry.js';
+export { correctedRetry, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfChild } from './retry-child.js';
 export { listChildren } from './list-children.js';
 

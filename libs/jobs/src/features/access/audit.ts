@@ -1,10 +1,11 @@
 import { unreachable } from '@synod/base';
-import type { Command } from '../../state-machine/commands.js';
+import type { Command, TriggerSchedule } from '../../state-machine/commands.js';
 import { queueSettings } from '../queues/queue.js';
 import { count, optional, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { scheduleSpec } from '../schedules/schedule.js';
+import { excerpt } from '../workflows/result-values.js';
 
 const auditSubject = word('submission', 'job', 'queue', 'schedule', 'worker', 'token', 'cluster');
 export type AuditSubject = ValueOf<typeof auditSubject>;
@@ -72,9 +73,9 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'pauseSchedule':
       return auditEvent('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
     case 'triggerSchedule':
-      return auditEvent('schedule', command.scheduleId, 'triggered');
+      return auditEvent('schedule', command.scheduleId, 'triggered', valuesText(command));
     case 'backfillSchedule':
-      return auditEvent('schedule', command.scheduleId, 'backfilled');
+      return auditEvent('schedule', command.scheduleId, 'backfilled', valuesText(command));
     case 'setWorkerScheduling':
       if (command.incarnation !== undefined) return undefined;
       return auditEvent('worker', command.workerId, SCHEDULING_ACTIONS[command.scheduling], command.reason);
@@ -122,6 +123,14 @@ const SCHEDULING_ACTIONS = { active: 'undrained', cordoned: 'cordoned', draining
 
 function auditEvent(subject: AuditSubject, target: string, action: string, detail = ''): AuditEvent {
   return { subject, target, action, detail };
+}
+
+/** Describes the date and the parameters that a caller gave, such as `date 2026-12-20, region="eu"`. */
+function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'params'>): string {
+  const values = Object.keys(params)
+    .sort()
+    .map((name) => `${name}=${excerpt(JSON.stringify(params[name]))}`);
+  return [...(date === undefined ? [] : [`date ${date}`]), ...values].join(', ');
 }
 
 function given(values: Readonly<Record<string, string | number | undefined>>): string {

@@ -1,4 +1,5 @@
 import { arraySpec, childPlace, childrenRecord } from '../workflows/records.js';
+import { runInputs } from '../parameters/records.js';
 import { placementOptions, placementPolicy, workerChoice } from '../placement/placement.js';
 import {
   added,
@@ -322,6 +323,8 @@ export const jobSpec = record({
   /** A job to submit when this job fails or expires. It cannot have an `onFailure` of its own. */
   onFailure: optional(record({ ...innerSpec.fields, task })),
   ...laterFields,
+  /** The inputs of this run. A child job has none of its own, and gets those of its outermost parent. */
+  inputs: added(runInputs),
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -372,7 +375,13 @@ export const firingOrigin = word(...FIRING_ORIGINS);
  */
 export type FiringOrigin = ValueOf<typeof firingOrigin>;
 
-const firing = record({ scheduleId: text, nominalMs: integer, origin: firingOrigin });
+const firing = record({
+  scheduleId: text,
+  nominalMs: integer,
+  origin: firingOrigin,
+  /** The day that the run is for, such as `2026-12-20`. Available since feature level 10. */
+  date: added(text),
+});
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;
 

@@ -18,6 +18,7 @@ import { AttemptEntry } from './state/attempt-entry.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
+import { inputsOf, withInputs } from '../parameters/run-inputs.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -353,7 +354,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
-  const spec = state.specs.share(onFailureSpec(onFailure, job.jobId));
+  const spec = state.specs.share(withInputs(onFailureSpec(onFailure, job.jobId), inputsOf(job)));
   const { principal, source } = job.submittedBy;
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }

@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import type { DueSchedule, FireSchedules } from '../../state-machine/commands.js';
 import type { FireRefusal, StoredReply } from '../../state-machine/replies.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { dayOff, DecisionWriter, fire } from './firing.js';
+import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { firingTimeMs } from './schedule-times.js';
 import type { FiringReason } from './schedule.js';
 import { ON_TIME_MS } from './schedule.js';
@@ -28,7 +28,8 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   const daysOff = new Set(due.dayOffMs);
   // A time on a day off doesn't run, so it doesn't supersede an earlier time either.
   const newestMs = due.nominalMs.filter((time) => !daysOff.has(time)).at(-1);
-  for (const nominalMs of due.nominalMs) {
+  const inputs = scheduledInputs(schedule);
+  for (const [index, nominalMs] of due.nominalMs.entries()) {
     const isNewest = nominalMs === newestMs && !due.more;
     schedule.decidedThroughMs = nominalMs;
     if (daysOff.has(nominalMs)) {
@@ -38,7 +39,10 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
     const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
     if (decision === 'fired' || decision === 'caughtUp') {
       const { overlap } = schedule.rules;
-      writer.add(fire(state, entry, schedule, { origin: 'timer', nominalMs, outcome: decision, overlap }));
+      const date = due.dates?.[index];
+      writer.add(
+        fire(state, entry, schedule, { origin: 'timer', nominalMs, outcome: decision, overlap, date, inputs }),
+      );
     } else {
       const span = { fromMs: nominalMs, throughMs: nominalMs, count: 1, jobId: undefined };
       writer.add({ origin: 'timer', outcome: 'missed', reason: decision, ...span, decidedAtMs: entry.timeMs });

@@ -8,6 +8,8 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
+import type { RunInputs } from '../parameters/records.js';
+import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -15,6 +17,18 @@ export interface WantedFiring {
   readonly nominalMs: number;
   readonly outcome: 'fired' | 'caughtUp';
   readonly overlap: OverlapPolicy;
+  /** The day that the run is for. Undefined below feature level 10. */
+  readonly date: string | undefined;
+  /** The run's inputs, as {@link scheduledInputs} returns them. */
+  readonly inputs: RunInputs | undefined;
+}
+
+/** Returns the inputs of a run of the schedule. Parameters without a value in `given` get their defaults. */
+export function scheduledInputs(
+  { rules: { params } }: ScheduleEntry,
+  given?: Readonly<Record<string, string>>,
+): RunInputs | undefined {
+  return params && { params: resolveParameters(params, given) };
 }
 
 /**
@@ -27,16 +41,16 @@ export function fire(
   schedule: ScheduleEntry,
   wanted: WantedFiring,
 ): FiringDecision {
-  const { origin, nominalMs, outcome } = wanted;
+  const { origin, nominalMs, outcome, date, inputs } = wanted;
   const reason = applyOverlapPolicy(state, entry, schedule, wanted);
   const base = { origin, reason, fromMs: nominalMs, throughMs: nominalMs, count: 1, decidedAtMs: entry.timeMs };
   if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
     return { ...base, outcome: 'skipped', jobId: undefined };
   }
   const { scheduleId, principal, source } = schedule;
-  const firing = { scheduleId, nominalMs, origin };
+  const firing = date === undefined ? { scheduleId, nominalMs, origin } : { scheduleId, nominalMs, origin, date };
   const from = state.jobs.origins.of(principal, source, firing);
-  const job = createJob(state, entry, state.specs.share(schedule.job), from);
+  const job = createJob(state, entry, state.specs.share(withInputs(schedule.job, inputs)), from);
   if (reason === 'due') beginJob(state, entry, job);
   else {
     state.jobs.waitForOthers(job);

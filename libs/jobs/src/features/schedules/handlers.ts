@@ -7,11 +7,11 @@ import type {
   TriggerSchedule,
 } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { dayOff, DecisionWriter, fire } from './firing.js';
+import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
-import { jobOfTriggerKey, rememberTriggerKey } from './trigger-keys.js';
+import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
 import { workdaysUnknown } from '../workdays/workdays-unknown.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
@@ -108,29 +108,30 @@ export function pauseSchedule(
  * Submits a schedule's job immediately, even if the schedule is paused. The job's scheduled time is now. The schedule's
  * regular runs are unaffected. If the idempotency key is already known, returns the original job.
  */
-export function triggerSchedule(
-  state: JobsState,
-  entry: EntryContext,
-  { scheduleId, overlap, idempotencyKey }: TriggerSchedule,
-): StoredReply {
+export function triggerSchedule(state: JobsState, entry: EntryContext, command: TriggerSchedule): StoredReply {
+  const { scheduleId, overlap, idempotencyKey, revision, params, date, today } = command;
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
-  const earlierJobId = jobOfTriggerKey(state, entry, scheduleId, idempotencyKey);
-  if (earlierJobId !== undefined) {
-    return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId: earlierJobId, replayed: true };
-  }
+  const replay = replayOfTrigger(state, entry, command);
+  if (replay !== undefined) return replay;
+  if (revision !== undefined && revision !== schedule.revision) return revisionMismatch(schedule.revision);
+  const inputs = scheduledInputs(schedule, params);
+  // A command without a revision may be older than a required parameter.
+  if (inputs?.params?.length !== schedule.rules.params?.length) return revisionMismatch(schedule.revision);
   const decision = fire(state, entry, schedule, {
     origin: 'trigger',
     nominalMs: entry.timeMs,
     outcome: 'fired',
     overlap: overlap ?? schedule.rules.overlap,
+    date: date ?? today,
+    inputs,
   });
   const writer = new DecisionWriter(state, entry, schedule);
   writer.add(decision);
   writer.flush();
   const { outcome, reason, jobId } = decision;
   if (idempotencyKey !== undefined && jobId !== undefined) {
-    rememberTriggerKey(state, entry, scheduleId, idempotencyKey, jobId);
+    rememberTriggerKey(state, entry, { ...command, idempotencyKey }, jobId);
   }
   return { type: 'scheduleTriggered', outcome, reason, jobId };
 }
@@ -139,7 +140,7 @@ export function triggerSchedule(
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, revision, nominalMs, overlap, dayOffMs }: BackfillSchedule,
+  { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, params }: BackfillSchedule,
 ): StoredReply {
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
@@ -147,12 +148,21 @@ export function backfillSchedule(
   const writer = new DecisionWriter(state, entry, schedule);
   let fired = 0;
   const daysOff = new Set(dayOffMs);
-  for (const time of nominalMs) {
+  const inputs = scheduledInputs(schedule, params);
+  for (const [index, time] of nominalMs.entries()) {
     if (daysOff.has(time)) {
       writer.add(dayOff(entry, schedule, 'backfill', time));
       continue;
     }
-    const decision = fire(state, entry, schedule, { origin: 'backfill', nominalMs: time, outcome: 'fired', overlap });
+    const date = dates?.[index];
+    const decision = fire(state, entry, schedule, {
+      origin: 'backfill',
+      nominalMs: time,
+      outcome: 'fired',
+      overlap,
+      date,
+      inputs,
+    });
     if (decision.outcome === 'fired') fired += 1;
     writer.add(decision);
   }

@@ -1,7 +1,8 @@
 import { firingOrigin, jobSpec, jobState } from '../jobs/job.js';
 import type { JobId, JobSource } from '../jobs/job.js';
+import { parameter } from '../parameters/records.js';
 import { added, count, integer, optional, orUndefined, text, word } from '../../record-declarations/cells.js';
-import { record } from '../../record-declarations/records.js';
+import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const overlapPolicy = word(
@@ -80,7 +81,10 @@ const lateMs = added(count);
 /** The name of a set of working days. Runs on other days are skipped. Available since feature level 10. */
 const workdays = added(text);
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays });
+/** The parameters of the schedule's job. If present, the list is not empty. Available since feature level 10. */
+const params = added(list(parameter));
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -90,6 +94,7 @@ export const scheduleSpec = record({
   job: jobSpec,
   lateMs,
   workdays,
+  params,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;

@@ -1,36 +1,46 @@
 import { assert } from '@synod/base';
+import { HashLanes } from '../../record-declarations/hash-lanes.js';
+import type { TriggerSchedule } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
 import { mintJobId, parseJobId } from '../jobs/job-id.js';
 import type { JobId } from '../jobs/job.js';
+import type { SpecsHash } from '../jobs/specs-hash.js';
 
-/** Returns the job that an earlier trigger of the schedule submitted with this idempotency key, if there is one. */
-export function jobOfTriggerKey(
+/**
+ * Answers a trigger whose idempotency key is known: with the job of the earlier trigger, or with a refusal if that
+ * trigger gave other parameters or another date. Returns undefined if the trigger is new.
+ */
+export function replayOfTrigger(
   state: JobsState,
   entry: EntryContext,
-  scheduleId: string,
-  idempotencyKey: string | undefined,
-): JobId | undefined {
+  command: TriggerSchedule,
+): StoredReply | undefined {
+  const { scheduleId, idempotencyKey } = command;
   if (idempotencyKey === undefined) return undefined;
   const known = state.keys.find(storedKey(scheduleId, idempotencyKey), entry.timeMs);
-  return known && mintJobId(state.options.groupId, known.slot, known.firstIndex);
+  if (known === undefined) return undefined;
+  const jobId = mintJobId(state.options.groupId, known.slot, known.firstIndex);
+  const { specsHashA, specsHashB } = hashOfValues(command);
+  if (known.specsHashA !== specsHashA || known.specsHashB !== specsHashB) {
+    return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
+  }
+  return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId, replayed: true };
 }
 
 /** Stores a trigger's idempotency key with the job that the trigger submitted. The key must be new. */
 export function rememberTriggerKey(
   state: JobsState,
   entry: EntryContext,
-  scheduleId: string,
-  idempotencyKey: string,
+  command: TriggerSchedule & { readonly idempotencyKey: string },
   jobId: JobId,
 ): void {
   const id = parseJobId(jobId);
   assert(id !== undefined, 'a triggered job has a valid id');
   state.keys.add({
-    key: storedKey(scheduleId, idempotencyKey),
-    // A trigger carries no job specs, so there is no hash to compare.
-    specsHashA: 0,
-    specsHashB: 0,
+    key: storedKey(command.scheduleId, command.idempotencyKey),
+    ...hashOfValues(command),
     slot: id.slot,
     firstIndex: id.index,
     count: 1,
@@ -45,4 +55,10 @@ export function rememberTriggerKey(
  */
 function storedKey(scheduleId: string, idempotencyKey: string): string {
   return `${scheduleId}\n${idempotencyKey}`;
+}
+
+/** Hashes the values that the caller gave. Defaults are left out, because they may change before a call is repeated. */
+function hashOfValues({ params = {}, date = '' }: TriggerSchedule): SpecsHash {
+  const { a, b } = new HashLanes().begin(0).textRecord(params).text(date).finish();
+  return { specsHashA: a | 1, specsHashB: b };
 }

@@ -1,4 +1,6 @@
 import type { Firing, Step } from '../jobs/job.js';
+import type { RunInputs } from '../parameters/records.js';
+import { inputsOf } from '../parameters/run-inputs.js';
 import type { Parents } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from './records.js';
@@ -19,6 +21,8 @@ export interface PartInput {
   /** The results of earlier steps that succeeded, by step name. */
   readonly results?: Readonly<Record<string, string>> | undefined;
   readonly firing?: Firing | undefined;
+  /** The inputs of the outermost parent job. */
+  readonly inputs?: RunInputs | undefined;
 }
 
 /**
@@ -33,10 +37,12 @@ const MAX_EARLIER_STEPS = 100;
  * earlier steps.
  */
 export function partInput(parents: Parents, place: ChildPlace): PartInput {
-  const { parts, part: outer, firing } = parents.of(place);
+  const job = parents.of(place);
+  const { parts, part: outer, firing } = job;
+  const inputs = inputsOf(job);
   const { parent, index, step } = place;
-  if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), firing };
-  const own = { parent, index, size: parts.states.size, item: parts.items[index], firing };
+  if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), firing, inputs };
+  const own = { parent, index, size: parts.states.size, item: parts.items[index], firing, inputs };
   return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
 }
 

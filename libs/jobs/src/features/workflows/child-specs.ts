@@ -26,6 +26,7 @@ export function arrayTaskSpec(parent: JobSpec): JobSpec {
     onFailure: _onFailure,
     delayMs: _delay,
     runAtMs: _runAt,
+    inputs: _inputs,
     ...spec
   } = parent;
   return { ...spec, workerLabels: { ...spec.workerLabels, [CHILD_JOBS_LABEL]: '' } };

@@ -74,9 +74,9 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     }
     const step = parts.steps[index] as Step;
     if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
-    const units = readUnitsOf(parts, index);
+    const units = readUnitsOf(parts, index, parent.spec.inputs);
     entry.readUnits = (entry.readUnits ?? 0) + units;
-    const decision = decideStep(parts, index, state.featureLevel);
+    const decision = decideStep(parts, index, state.featureLevel, parent.spec.inputs);
     if (decision.state !== 'ready') {
       parts.end(index, decision.state, decision.reason);
       continue;
@@ -100,9 +100,9 @@ function resumeTasks(parts: ChildrenEntry, index: number, job: JobEntry): void {
   if (job.spec.broadcast || job.parts?.states.size === tasks.size) job.parts?.resume(tasks);
 }
 
-function unitsOfLoops({ parts }: ParentEntry): number {
+function unitsOfLoops({ parts, spec }: ParentEntry): number {
   const loops = [...parts.live.keys()].filter((index) => parts.steps[index]?.forEach !== undefined);
-  return loops.reduce((sum, index) => sum + readUnitsOf(parts, index), 0);
+  return loops.reduce((sum, index) => sum + readUnitsOf(parts, index, spec.inputs), 0);
 }
 
 /**

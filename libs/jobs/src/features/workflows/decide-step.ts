@@ -1,5 +1,7 @@
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { Step } from '../jobs/job.js';
+import { parameterAt, readParameter, readsParameter } from '../parameters/read-parameter.js';
+import type { RunInputs } from '../parameters/records.js';
 import { comparisonsOf, parseResultPath } from './conditions.js';
 import type { ResultPath } from './conditions.js';
 import type { ChildrenEntry } from './children-entry.js';
@@ -15,20 +17,30 @@ import { graphOf } from './step-graph.js';
 type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
 
 /** Decides whether a step whose dependencies have all finished runs, or is skipped, cancelled or failed. */
-export function decideStep(parts: ChildrenEntry, index: number, featureLevel: number): StepDecision {
+export function decideStep(
+  parts: ChildrenEntry,
+  index: number,
+  featureLevel: number,
+  inputs: RunInputs | undefined,
+): StepDecision {
   const step = parts.steps[index] as Step;
   const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
-  return byNeeds(parts, step, index) ?? byCondition(parts, step, isExact) ?? byItems(parts, step, isExact);
+  return (
+    byNeeds(parts, step, index) ?? byCondition(parts, step, isExact, inputs) ?? byItems(parts, step, isExact, inputs)
+  );
 }
 
 /**
  * Estimates the cost of deciding whether a workflow step runs. The estimate is the total length of the earlier steps'
- * results that the step's `when` and `forEach` settings refer to.
+ * results, and of the parameters, that the step's `when` and `forEach` settings refer to.
  */
-export function readUnitsOf(parts: ChildrenEntry, index: number): number {
+export function readUnitsOf(parts: ChildrenEntry, index: number, inputs: RunInputs | undefined): number {
   const { when, forEach } = parts.steps[index] as Step;
-  const lengthOf = (path: ResultPath | undefined): number =>
-    path === undefined ? 0 : parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
+  const lengthOf = (path: ResultPath | undefined): number => {
+    if (path === undefined) return 0;
+    if (readsParameter(parts.steps, path)) return parameterAt(inputs, path)?.value.length ?? 0;
+    return parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
+  };
   const condition = when ? parseCondition(when) : undefined;
   const comparisons = condition === undefined || condition.kind === 'invalid' ? [] : comparisonsOf(condition);
   const conditionUnits = comparisons.reduce((sum, comparison) => sum + lengthOf(comparison), 0);
@@ -57,14 +69,24 @@ function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: numbe
   return skipped;
 }
 
-function byCondition(parts: ChildrenEntry, { when }: Step, isExact: boolean): NotRun | undefined {
-  return when === undefined ? undefined : evaluateCondition(parts, when, isExact);
+function byCondition(
+  parts: ChildrenEntry,
+  { when }: Step,
+  isExact: boolean,
+  inputs: RunInputs | undefined,
+): NotRun | undefined {
+  return when === undefined ? undefined : evaluateCondition(parts, when, isExact, inputs);
 }
 
-function byItems(parts: ChildrenEntry, { forEach = '', items: listed }: Step, isExact: boolean): StepDecision {
+function byItems(
+  parts: ChildrenEntry,
+  { forEach = '', items: listed }: Step,
+  isExact: boolean,
+  inputs: RunInputs | undefined,
+): StepDecision {
   const path = parseResultPath(forEach);
   if (path === undefined) return { state: 'ready', items: listed };
-  const value = readResult(parts, path, isExact);
+  const value = readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, isExact);
   if (typeof value !== 'string') return value;
   const text = plainText(value).trim();
   if (isExact && isMalformedList(text)) {

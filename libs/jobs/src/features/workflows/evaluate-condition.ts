@@ -1,3 +1,5 @@
+import { isTextParameter, readParameter, readsParameter } from '../parameters/read-parameter.js';
+import type { RunInputs } from '../parameters/records.js';
 import { isOrdering, signHolds } from '../placement/comparison.js';
 import type { ChildrenEntry } from './children-entry.js';
 import { pathText } from './conditions.js';
@@ -15,16 +17,23 @@ type Truth = boolean | NotRun;
  * Evaluates a step's `when`. Returns undefined if the step may run. Without `isExact`, values are compared as they were
  * before feature level 10.
  */
-export function evaluateCondition(parts: ChildrenEntry, when: string, isExact: boolean): NotRun | undefined {
+export function evaluateCondition(
+  parts: ChildrenEntry,
+  when: string,
+  isExact: boolean,
+  inputs: RunInputs | undefined,
+): NotRun | undefined {
   const condition = parseCondition(when);
   if (condition.kind === 'invalid') return undefined;
 
   const valuesRead = new Map<string, string>();
   const truth = truthOf(condition, (comparison) => {
-    const value = readResult(parts, comparison, isExact);
+    const isParameter = readsParameter(parts.steps, comparison);
+    const value = isParameter ? readParameter(inputs, comparison) : readResult(parts, comparison, isExact);
     if (typeof value !== 'string') return value;
     valuesRead.set(pathText(comparison), excerpt(value));
-    const holds = comparisonHolds(comparison, plainText(value), isExact);
+    const isQuoted = comparison.isQuoted || (isParameter && isTextParameter(inputs, comparison));
+    const holds = comparisonHolds({ ...comparison, isQuoted }, plainText(value), isExact);
     return holds ?? { state: 'failed', reason: `${comparison.text} needs a number, not ${excerpt(value)}` };
   });
 

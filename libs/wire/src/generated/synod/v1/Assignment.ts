@@ -2,6 +2,7 @@
 
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from '../../synod/v1/PartInput.js';
+import type { RunInputs as _synod_v1_RunInputs, RunInputs__Output as _synod_v1_RunInputs__Output } from '../../synod/v1/RunInputs.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Assignment {
@@ -12,6 +13,7 @@ export interface Assignment {
   'part'?: (_synod_v1_PartInput | null) | undefined;
   'gpus'?: readonly (number)[] | undefined;
   'prefetched'?: (boolean) | undefined;
+  'inputs'?: (_synod_v1_RunInputs | null) | undefined;
 }
 
 export interface Assignment__Output {
@@ -22,4 +24,5 @@ export interface Assignment__Output {
   'part': (_synod_v1_PartInput__Output | null);
   'gpus': (number)[];
   'prefetched': (boolean);
+  'inputs': (_synod_v1_RunInputs__Output | null);
 }

@@ -10,6 +10,7 @@ export interface BackfillScheduleRequest {
   'overlap'?: (_synod_v1_OverlapPolicy) | undefined;
   'from'?: (string) | undefined;
   'through'?: (string) | undefined;
+  'params'?: ({[key: string]: string}) | undefined;
 }
 
 export interface BackfillScheduleRequest__Output {
@@ -19,4 +20,5 @@ export interface BackfillScheduleRequest__Output {
   'overlap': (_synod_v1_OverlapPolicy__Output);
   'from': (string);
   'through': (string);
+  'params': ({[key: string]: string});
 }

@@ -34,6 +34,7 @@ export interface Job {
   'parts'?: (_synod_v1_Parts | null) | undefined;
   'startedAtMs'?: (number | string | Long) | undefined;
   'durationMs'?: (number | string | Long) | undefined;
+  'date'?: (string) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -43,6 +44,7 @@ export interface Job {
   '_skipped'?: "skipped" | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_durationMs'?: "durationMs" | undefined;
+  '_date'?: "date" | undefined;
 }
 
 export interface Job__Output {
@@ -72,6 +74,7 @@ export interface Job__Output {
   'parts': (_synod_v1_Parts__Output | null);
   'startedAtMs'?: (string);
   'durationMs'?: (string);
+  'date'?: (string);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -81,4 +84,5 @@ export interface Job__Output {
   '_skipped'?: "skipped";
   '_startedAtMs'?: "startedAtMs";
   '_durationMs'?: "durationMs";
+  '_date'?: "date";
 }

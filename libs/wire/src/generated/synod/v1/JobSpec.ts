@@ -10,6 +10,7 @@ import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _s
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from '../../synod/v1/RetryPolicy.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from '../../synod/v1/ArraySpec.js';
+import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobSpec {
@@ -41,6 +42,8 @@ export interface JobSpec {
   'resources'?: ({[key: string]: number | string}) | undefined;
   'constraints'?: readonly (string)[] | undefined;
   'waitForWorker'?: (boolean) | undefined;
+  'params'?: readonly (_synod_v1_Parameter)[] | undefined;
+  'paramValues'?: ({[key: string]: string}) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -76,6 +79,8 @@ export interface JobSpec__Output {
   'resources': ({[key: string]: number});
   'constraints': (string)[];
   'waitForWorker': (boolean);
+  'params': (_synod_v1_Parameter__Output)[];
+  'paramValues': ({[key: string]: string});
   'task'?: "exec"|"handler"|"http"|"workflow";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

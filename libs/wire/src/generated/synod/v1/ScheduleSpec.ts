@@ -5,6 +5,7 @@ import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec
 import type { OverlapPolicy as _synod_v1_OverlapPolicy, OverlapPolicy__Output as _synod_v1_OverlapPolicy__Output } from '../../synod/v1/OverlapPolicy.js';
 import type { CatchUpPolicy as _synod_v1_CatchUpPolicy, CatchUpPolicy__Output as _synod_v1_CatchUpPolicy__Output } from '../../synod/v1/CatchUpPolicy.js';
 import type { DstRule as _synod_v1_DstRule, DstRule__Output as _synod_v1_DstRule__Output } from '../../synod/v1/DstRule.js';
+import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ScheduleSpec {
@@ -23,6 +24,7 @@ export interface ScheduleSpec {
   'offsetMs'?: (number | string | Long) | undefined;
   'lateMs'?: (number | string | Long) | undefined;
   'workdays'?: (string) | undefined;
+  'params'?: readonly (_synod_v1_Parameter)[] | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -49,6 +51,7 @@ export interface ScheduleSpec__Output {
   'offsetMs'?: (string);
   'lateMs'?: (string);
   'workdays'?: (string);
+  'params': (_synod_v1_Parameter__Output)[];
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";

@@ -6,10 +6,14 @@ export interface TriggerScheduleRequest {
   'scheduleId'?: (string) | undefined;
   'overlap'?: (_synod_v1_OverlapPolicy) | undefined;
   'idempotencyKey'?: (string) | undefined;
+  'params'?: ({[key: string]: string}) | undefined;
+  'date'?: (string) | undefined;
 }
 
 export interface TriggerScheduleRequest__Output {
   'scheduleId': (string);
   'overlap': (_synod_v1_OverlapPolicy__Output);
   'idempotencyKey': (string);
+  'params': ({[key: string]: string});
+  'date': (string);
 }

@@ -1,0 +1,13 @@
+// Original file: synod/v1/agent_service.proto
+
+import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from '../../synod/v1/ParameterValue.js';
+
+export interface RunInputs {
+  'params'?: readonly (_synod_v1_ParameterValue)[] | undefined;
+  'date'?: (string) | undefined;
+}
+
+export interface RunInputs__Output {
+  'params': (_synod_v1_ParameterValue__Output)[];
+  'date': (string);
+}
