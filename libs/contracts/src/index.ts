@@ -176,4 +176,4 @@ export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, show
 export type { Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
-export { checkScheduleValues } from './parameter-values.js';
+export { checkScheduleValues, isMissingValue } from './parameter-values.js';

@@ -1,6 +1,7 @@
 import { isDecimal, resolveParameters } from '@synod/jobs';
 import type { Parameter, ParameterType, ParameterValue } from '@synod/jobs';
 import { PARAMETER_VALUE_MAX_BYTES, PARAMETER_VALUES_MAX_BYTES, PARAMETERS_MAX } from '@synod/wire';
+import type { FieldViolation } from '@synod/wire';
 import { matchesPattern } from './parameter-patterns.js';
 import { shown, Violations } from './violations.js';
 
@@ -11,6 +12,8 @@ export type GivenValues = Readonly<Record<string, string>>;
 const MAX_SHOWN_CHOICES = 20;
 /** Matches half of a surrogate pair, which UTF-8 can't encode. */
 const LONE_SURROGATE = /\p{Surrogate}/u;
+
+const MISSING_VALUE = 'is missing: give a value, because the parameter has no default';
 
 export const DATE_FORM = 'a day of the calendar, such as 2026-12-20';
 
@@ -82,11 +85,16 @@ export function readValues(
   }
   for (const { name, default: fallback } of declared) {
     if (fallback !== undefined || Object.hasOwn(given, name)) continue;
-    violations.add('', `${path}[${shown(name)}]`, 'is missing: give a value, because the parameter has no default');
+    violations.add('', `${path}[${shown(name)}]`, MISSING_VALUE);
   }
   const values = resolveParameters(declared, given);
   checkTotalSize(values, path, violations);
   return values;
+}
+
+/** Whether a violation says only that a required parameter has no value, which a job file doesn't have to give. */
+export function isMissingValue({ description }: FieldViolation): boolean {
+  return description === MISSING_VALUE;
 }
 
 export function checkTotalSize(values: readonly ParameterValue[], path: string, violations: Violations): void {

@@ -6,6 +6,7 @@ import { withExamples } from '../flags/flags.js';
 import { placesOf } from '../job-file/request-places.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
+import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
 import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
@@ -34,6 +35,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     .argument('[command...]', 'the command and its arguments, after --')
     .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
     .option('-f, --file <file>', 'plan the jobs in this file; - reads standard input');
+  command.addOption(parameterFlag('the job file'));
   addJobFlags(addHttpFlags(command));
   addSecretFlags(command, session.io.env);
   withExamples(command, [
@@ -41,7 +43,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (words: string[], flags: SubmitFlags) => {
     const files = filesOf(session, words, flags);
-    if (files !== undefined && Object.keys(flags).some((flag) => flag !== 'file')) {
+    if (files !== undefined && Object.keys(flags).some((flag) => flag !== 'file' && flag !== 'param')) {
       throw new UsageError(
         { code: 'invalidCombination', option: '--file' },
         'a file says everything about its jobs: leave out the other flags',
@@ -50,14 +52,18 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     const planned =
       files === undefined
         ? await session.client.plan([await specOf(session, words, flags)])
-        : await planFiles(session, files);
+        : await planFiles(session, files, flags);
     await session.showList(planned, COLUMNS, 'no job would be submitted');
     if (planned.some(({ outcome }) => outcome === 'refused')) session.exitStatus = EXIT.failure;
   });
 }
 
-async function planFiles(session: CliSession, names: readonly string[]): Promise<readonly PlannedJob[]> {
-  const files = await readValidJobFiles(session, names);
+async function planFiles(
+  session: CliSession,
+  names: readonly string[],
+  flags: ParameterFlags,
+): Promise<readonly PlannedJob[]> {
+  const files = await readValidJobFiles(session, names, flags);
   await refuseUnknownWorkdays(session.client, files);
   for (const { queues, schedules, workdays } of files) {
     for (const { name } of workdays) session.note(`workdays ${name} would be set`);

@@ -4,11 +4,12 @@ import { isDate, readPeriod } from '@synod/cron';
 import { Option } from 'commander';
 import { withExamples } from '../flags/flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
+import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
 import { timeInZone } from '../output/schedule-text.js';
 import { addOverlapFlag, zoneOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 
-interface BackfillFlags {
+interface BackfillFlags extends ParameterFlags {
   readonly from: string;
   readonly to?: string;
   readonly through?: string;
@@ -35,6 +36,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
         .argParser(timeTextFlag('--to'))
         .conflicts('through'),
     );
+  command.addOption(parameterFlag('the schedule'));
   addOverlapFlag(command, 'default bufferAll: run one after another');
   withExamples(command, [
     ['synod schedule backfill report --from 2026-11-01 --through 2026-11-05', 'rerun five days, one after another'],
@@ -43,7 +45,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
 }
 
 async function backfill(session: CliSession, id: string, flags: BackfillFlags): Promise<void> {
-  const { from, to, through, overlap } = flags;
+  const { from, to, through, overlap, param: params = {} } = flags;
   const endText = through ?? to;
   if (endText === undefined) {
     const example = isDate(from) ? `--through ${from} for that one day` : '--through 2026-11-05';
@@ -54,7 +56,7 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
-  const result = await schedules.backfill(id, { fromMs, ...end, ...(overlap && { overlap }) });
+  const result = await schedules.backfill(id, { fromMs, params, ...end, ...(overlap && { overlap }) });
   await session.show({ scheduleId: id, ...result }, () => resultText(id, result, zone));
 
   const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));

@@ -1,12 +1,14 @@
 import type { OverlapPolicy } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
+import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
 import { addOverlapFlag } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
 
-interface TriggerFlags {
+interface TriggerFlags extends ParameterFlags {
+  readonly date?: string;
   readonly overlap?: OverlapPolicy;
   readonly idempotencyKey?: string;
   readonly wait?: boolean;
@@ -22,12 +24,18 @@ export function addTrigger(schedule: UsageCommand, session: CliSession): void {
         'With --wait, exits with the same status as synod job wait.',
     )
     .argument('<id>', 'id of the schedule')
+    .addOption(parameterFlag('the schedule'))
+    .option(
+      '--date <day>',
+      "run for this day, such as 2026-12-20, as $SYNOD_DATE (default: today in the schedule's zone)",
+    )
     .option('--wait', 'wait for the job to finish')
     .option('--timeout <duration>', 'with --wait: maximum time to wait, such as 30s', checked('--timeout', waitTimeout))
     .option('--idempotency-key <key>', 'triggering again with the same key within 24h returns the first job');
   addOverlapFlag(command, "default: the schedule's own policy");
   withExamples(command, [
     ['synod schedule trigger backup', 'fire now and print the job id'],
+    ['synod schedule trigger report --param region=us --date 2026-12-20', 'run with a parameter, for another day'],
     ['synod schedule trigger backup --overlap allowAll', 'fire even if the previous job is still running'],
     ['synod schedule trigger deploy --wait --idempotency-key v1.4.2', 'run once for this key, and wait for the result'],
   ]);
@@ -35,11 +43,16 @@ export function addTrigger(schedule: UsageCommand, session: CliSession): void {
 }
 
 async function trigger(session: CliSession, scheduleId: string, flags: TriggerFlags): Promise<void> {
-  const { overlap, idempotencyKey, wait = false, timeout } = flags;
+  const { overlap, idempotencyKey, param: params = {}, date, wait = false, timeout } = flags;
   if (timeout !== undefined && !wait) {
     throw new UsageError({ code: 'invalidCombination', option: '--timeout' }, '--timeout needs --wait');
   }
+  // An empty date usually comes from an unset shell variable, and the request would take it for today.
+  if (date === '')
+    throw new UsageError({ code: 'invalidValue', option: '--date' }, '--date needs a day, such as 2026-12-20');
   const fired = await session.client.schedules.trigger(scheduleId, {
+    params,
+    ...(date === undefined ? {} : { date }),
     ...(overlap === undefined ? {} : { overlap }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   });

@@ -7,6 +7,7 @@ import { sourceText } from '../io/text-file.js';
 import type { JobFile } from '../job-file/job-file.js';
 import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { keyOptions } from '../job-options/job-options.js';
+import type { ParameterFlags } from '../job-options/parameter-flag.js';
 import { toJson } from '../output/json.js';
 import type { CliSession } from '../session/session.js';
 import { plainName, violationsText } from '../text/field-names.js';
@@ -15,7 +16,7 @@ import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
-export interface FilesFlags {
+export interface FilesFlags extends ParameterFlags {
   readonly idempotencyKey?: string;
   readonly idempotencyKeyLifetime?: number;
   readonly wait?: boolean;

@@ -9,13 +9,14 @@ import { FILE_NAME } from '../job-file/job-file.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
+import { parameterFlag, refuseUnknownValues, type ParameterFlags } from '../job-options/parameter-flag.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
 
-export interface SubmitFlags extends JobFlags, HttpFlags {
+export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags {
   readonly handler?: string;
   readonly payload?: string;
   readonly payloadFile?: string;
@@ -24,7 +25,7 @@ export interface SubmitFlags extends JobFlags, HttpFlags {
   readonly wait?: boolean;
 }
 
-const FLAGS_OF_FILES: readonly string[] = ['file', 'wait', 'idempotencyKey', 'idempotencyKeyLifetime'];
+const FLAGS_OF_FILES: readonly string[] = ['file', 'param', 'wait', 'idempotencyKey', 'idempotencyKeyLifetime'];
 
 export function addSubmitCommand(root: UsageCommand, session: CliSession): void {
   const command = root
@@ -44,6 +45,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .option('--payload-file <file>', "read the handler's input from this file; - reads standard input")
     .option('--stdin', 'read standard input to its end and pass it to the command')
     .option('-f, --file <file>', 'submit the jobs in this file; - reads standard input')
+    .addOption(parameterFlag('the job file'))
     .option('--wait', 'wait for the jobs to finish');
   addJobFlags(addHttpFlags(command));
   addSecretFlags(command, session.io.env);
@@ -71,7 +73,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     const files = filesOf(session, words, flags);
     if (files === undefined) return submitOne(session, await specOf(session, words, flags), flags);
     if (Object.keys(flags).some((flag) => !FLAGS_OF_FILES.includes(flag)))
-      throw conflict('--file', 'says everything about its jobs: only --wait and --idempotency-key go with it');
+      throw conflict('--file', 'says everything about its jobs: only --param, --wait and --idempotency-key go with it');
     return submitFiles(session, files, flags);
   });
 }
@@ -97,6 +99,7 @@ export function filesOf(
 
 export async function specOf(session: CliSession, words: readonly string[], flags: SubmitFlags): Promise<JobSpec> {
   const { handler, payload, payloadFile } = flags;
+  refuseUnknownValues([], flags);
   if (flags.http !== undefined && handler !== undefined) throw conflict('--http', 'and --handler exclude each other');
   const request = await httpSpec(session, words, flags);
   if (request !== undefined && payload === undefined && payloadFile === undefined) return request;

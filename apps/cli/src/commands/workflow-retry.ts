@@ -1,18 +1,20 @@
 import type { JobSpec, RetryResult } from '@synod/client';
-import type { UsageCommand } from '@synod/config';
+import { UsageError, type UsageCommand } from '@synod/config';
 import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { nameOfFile, sourceText } from '../io/text-file.js';
 import type { FilePlace } from '../job-file/file-place.js';
 import type { JobFile } from '../job-file/job-file.js';
+import { placeOfParameter, withParameters } from '../job-file/parameters.js';
 import { readJobFiles } from '../job-file/read-job-files.js';
 import { placeInStep } from '../job-file/steps.js';
+import { parameterFlag, refuseUnknownValues, withValues, type ParameterFlags } from '../job-options/parameter-flag.js';
 import type { CliSession } from '../session/session.js';
 import { plainName } from '../text/field-names.js';
 import { placed } from './submit-files.js';
 
-interface RetryFlags {
+interface RetryFlags extends ParameterFlags {
   readonly from?: string;
   readonly file?: string;
 }
@@ -28,12 +30,18 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     )
     .argument('<id>', 'id of the workflow or array')
     .option('--from <step>', 'instead, rerun this step with all its items, and all steps downstream of it')
-    .option('--file <file>', 'take the corrected workflow from this job file; - reads stdin');
+    .option('--file <file>', 'take the corrected workflow from this job file; - reads stdin')
+    .addOption(parameterFlag('the file of --file'));
   withExamples(command, [
     ['synod workflow retry ID --from load', 'rerun from the step load, without repeating the steps before it'],
     ['synod workflow retry ID --file etl.yaml', 'retry after correcting a step in etl.yaml'],
   ]);
-  command.action(async (jobId: string, { from, file }: RetryFlags) => {
+  command.action(async (jobId: string, flags: RetryFlags) => {
+    const { from, file } = flags;
+    if (file === undefined && flags.param !== undefined) {
+      const message = '--param needs --file: a retry keeps the values of its run';
+      throw new UsageError({ code: 'invalidCombination', option: '--param' }, message);
+    }
     const { state, revision, scheduleId } = await session.client.get(jobId);
     if (from === undefined && state === 'succeeded') {
       return session.show(
@@ -47,10 +55,16 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     if (file === undefined) result = await session.client.retry(target, options);
     else {
       const [parsed] = await readJobFiles(session, [file]);
-      const { spec, place } = workflowIn(parsed as JobFile, nameOfFile(file), scheduleId);
+      const { spec: corrected, place } = workflowIn(parsed as JobFile, nameOfFile(file), scheduleId);
+      refuseUnknownValues([corrected], flags);
+      const spec = withValues(corrected, flags);
       await uploadBundles(session.client, [spec]);
       result = await placed(session.client.retry(target, { ...options, spec, file: sourceText(file) }), (field) =>
-        String(placeInStep(spec, field) ?? place.field(plainName(field.replace(/^spec\.?/, '')))),
+        String(
+          placeInStep(spec, field) ??
+            placeOfParameter(spec.params, field) ??
+            place.field(plainName(field.replace(/^spec\.?/, ''))),
+        ),
       );
     }
     for (const notice of retryNotices(jobId, result)) session.note(notice);
@@ -79,7 +93,11 @@ export function retryNotices(jobId: string, { scheduleChanged, correction }: Ret
 function workflowIn(file: JobFile, name: string, runScheduleId: string): { spec: JobSpec; place: FilePlace } {
   const workflows = [
     ...file.jobs.map((spec, index) => ({ spec, place: file.places[index] as FilePlace, scheduleId: undefined })),
-    ...file.schedules.map(({ spec, place, scheduleId }) => ({ spec: spec.job, place, scheduleId })),
+    ...file.schedules.map(({ spec, place, scheduleId }) => ({
+      spec: withParameters(spec.job, spec.params ?? []),
+      place,
+      scheduleId,
+    })),
   ].filter(({ spec }) => spec.workflow !== undefined);
   const found =
     workflows.find(({ scheduleId }) => scheduleId === runScheduleId) ??

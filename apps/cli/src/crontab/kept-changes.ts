@@ -14,6 +14,7 @@ const RULES = [
   'endAtMs',
   'lateMs',
   'workdays',
+  'params',
 ] as const;
 /** Job fields that the import derives from the crontab line. */
 const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];

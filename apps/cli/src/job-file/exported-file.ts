@@ -1,5 +1,6 @@
 import type {
   JobSpec,
+  Parameter,
   Queue,
   QueueSettings,
   RateLimit,
@@ -14,6 +15,7 @@ import { yamlText } from '../output/json.js';
 import { plainName } from '../text/field-names.js';
 import { taskFields } from './exported-tasks.js';
 import type { Fields } from './fields.js';
+import { parameterFields } from './parameters.js';
 
 interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
   readonly spec: ScheduleSpec;
@@ -68,7 +70,7 @@ function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
     ...timingFields(timing),
     ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),
     ...(catchUp === 'latest' ? {} : { catchUp }),
-    ...fieldsOf('ScheduleSpec', rules),
+    ...fieldsOf('ScheduleSpec', rules, { params: (params) => parameterFields(params as readonly Parameter[]) }),
     ...pauseField(schedule),
     job: jobFields(job),
   };

@@ -22,6 +22,7 @@ import { bytesOrJson } from './json-text.js';
 import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
+import { parseParameters, withParameters } from './parameters.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
 import { Recovery } from './recovery.js';
@@ -116,10 +117,17 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     const areSteps = isWorkflow(listed);
     const hasJobs = listed.length > 0;
     if (isWhole) refuseKeysOfJobs(value, place);
+    if (isWhole && !hasJobs && 'params' in value)
+      throw malformed(place.at('params', ''), 'has params but no jobs: a schedule declares its own, beside its job');
     if (isWhole)
       refuseUnknown(
         value,
-        [...WHOLE_KEYS, ...KEY_FIELDS, ...(hasJobs ? ENVIRONMENT_KEYS : []), ...(areSteps ? WORKFLOW_KEYS : [])],
+        [
+          ...WHOLE_KEYS,
+          ...KEY_FIELDS,
+          ...(hasJobs ? [...ENVIRONMENT_KEYS, 'params'] : []),
+          ...(areSteps ? WORKFLOW_KEYS : []),
+        ],
         place,
       );
     const environment = isWhole ? parseEnvironment(value, place) : {};
@@ -149,13 +157,16 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
       continue;
     }
     refuseTooMany(jobs.length + listed.length, name);
+    const params = isWhole && 'params' in value ? parseParameters(value['params'], place.at('params')) : [];
     for (const { fields: job, place: at } of listed) {
       if (isShownSchedule(job)) {
         recovery.entry(() => schedules.push(parseShownSchedule(job, at)));
         continue;
       }
       const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
-      const isParsed = recovery.entry(() => jobs.push(inEnvironment(parseJob(job, placeOfJob), environment)));
+      const isParsed = recovery.entry(() =>
+        jobs.push(withParameters(inEnvironment(parseJob(job, placeOfJob), environment), params)),
+      );
       if (isParsed) places.push(placeOfJob);
       else malformedJobs += 1;
     }
@@ -213,7 +224,7 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, retry: _retry, ...options } = job;
-  const own = { placementOptions, onFailure: parseJob, ...DEMAND_READERS };
+  const own = { placementOptions, onFailure: parseJob, params: parseParameters, ...DEMAND_READERS };
   const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
   if (job['name'] === undefined) return read;
   return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };

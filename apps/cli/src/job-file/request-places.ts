@@ -1,5 +1,6 @@
 import { plainName } from '../text/field-names.js';
 import type { JobFile } from './job-file.js';
+import { placeOfParameter } from './parameters.js';
 import type { ScheduleOfFile } from './schedules.js';
 import { placeInStep } from './steps.js';
 
@@ -12,7 +13,11 @@ export function placesOf(files: readonly Pick<JobFile, 'jobs' | 'places'>[]): (f
   const places = files.flatMap((file) => file.places);
   return (field) => {
     const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
-    return String(placeInStep(jobs[Number(index)], rest) ?? places[Number(index)]?.field(plainName(rest)) ?? field);
+    const job = jobs[Number(index)];
+    const place = places[Number(index)];
+    return String(
+      placeInStep(job, rest) ?? placeOfParameter(job?.params, rest) ?? place?.field(plainName(rest)) ?? field,
+    );
   };
 }
 
@@ -20,5 +25,5 @@ export function placesOf(files: readonly Pick<JobFile, 'jobs' | 'places'>[]): (f
 export function placeInSchedule({ place, spec }: Pick<ScheduleOfFile, 'place' | 'spec'>, field: string): string {
   // The request nests `timeZone` and `dst` in `cron`, but a job file has them next to it.
   const key = plainName(field).replace(/^cron\./, '');
-  return String(placeInStep(spec.job, field) ?? place.field(key));
+  return String(placeInStep(spec.job, field) ?? placeOfParameter(spec.params, field) ?? place.field(key));
 }

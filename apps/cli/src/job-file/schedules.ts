@@ -16,6 +16,7 @@ import {
 } from './fields.js';
 import type { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs } from './foreign-keys.js';
+import { parseParameters } from './parameters.js';
 
 /** A schedule defined in a job file. */
 export interface ScheduleOfFile {
@@ -114,6 +115,7 @@ function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'>
   const rules = messageOf<Partial<Record<string, unknown>>>('ScheduleSpec', fields, at, {
     startAtMs: bound,
     endAtMs: bound,
+    params: parseParameters,
   });
   const { cron, everyMs: every, offsetMs: offset, dst, catchUpWindowMs } = rules;
   if (cron !== undefined || every !== undefined) needsOne({ cron, every }, ['cron', 'every'], at);

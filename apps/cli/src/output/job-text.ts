@@ -7,6 +7,7 @@ import { paintState, type Paint } from './colours.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { dataLines } from './job-data-text.js';
+import { inputLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
@@ -58,6 +59,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ],
     ['task', taskText(spec)],
     ...fetchLines(spec),
+    ...inputLines(job),
     ...secretLines(spec),
     ...childJobLines(job),
     ['queue', spec.queue ?? ''],

@@ -3,6 +3,7 @@ import { offsetMsAt } from '@synod/cron';
 import { counted } from '../text/counted.js';
 import { sourceLines, taskText } from './job-text.js';
 import { fetchLines } from './fetch-text.js';
+import { declarationLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
@@ -34,6 +35,7 @@ export function scheduleText(schedule: Schedule): string {
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
     ...fetchLines(spec.job),
+    ...declarationLines(spec.params),
     ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],
     ['next', localTime(schedule.nextNominalMs)],

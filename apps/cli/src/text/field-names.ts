@@ -40,6 +40,8 @@ export function plainName(field: string): string {
 
 /** Returns the command's flag or argument that sets an API field, or the field's plain name if there is none. */
 export function flagName(command: Command | undefined, field: string): string {
+  const [, parameter] = /^params\["(.*)"\]$/.exec(field) ?? [];
+  if (parameter !== undefined) return `--param ${parameter}`;
   const plain = plainName(field);
   const path = plain
     .replaceAll(/\[[^\]]*\]/g, '')

@@ -1,5 +1,6 @@
 import type { FieldViolation } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { isMissingValue } from '@synod/contracts';
 import { CliError } from '../errors/failure.js';
 import { packJobFile } from '../files/pack-job-file.js';
 import { Packer } from '../files/packer.js';
@@ -10,6 +11,7 @@ import { parseJobFile, type JobFile } from '../job-file/job-file.js';
 import { Notices } from '../job-file/notices.js';
 import { Recovery } from '../job-file/recovery.js';
 import { placeInSchedule, placesOf } from '../job-file/request-places.js';
+import { withValues, type ParameterFlags } from '../job-options/parameter-flag.js';
 import { plainName } from '../text/field-names.js';
 import { inOrder, problemIn, type Problem } from './problems.js';
 import {
@@ -35,7 +37,7 @@ export interface CheckedJobFiles {
 }
 
 /** The flags of a command that submits the jobs of all files in one request. */
-export interface SubmissionFlags {
+export interface SubmissionFlags extends ParameterFlags {
   readonly idempotencyKey?: string;
   readonly idempotencyKeyLifetime?: number;
 }
@@ -48,6 +50,7 @@ interface NamedFile {
 /**
  * Reads job files and checks everything in them that doesn't depend on a cluster's state. The path `-` means standard
  * input. With `submission`, the limits of one submission apply to all files together, and otherwise to each file.
+ * Only with `submission` do required parameters need their values.
  */
 export async function checkJobFiles(
   io: CliIo,
@@ -64,7 +67,7 @@ export async function checkJobFiles(
     try {
       const parsed = parseJobFile(await readText(io, path), name, notices, new Recovery(report));
       const file = await packJobFile(parsed, path, packer, report);
-      files.push({ name, file });
+      files.push({ name, file: { ...file, jobs: file.jobs.map((job) => withValues(job, submission ?? {})) } });
       for (const message of definitionProblems(file)) report(message);
     } catch (error) {
       if (!(error instanceof CliError || error instanceof UsageError)) throw error;
@@ -95,26 +98,30 @@ function definitionProblems({ queues, notifications, workdays, schedules }: JobF
 }
 
 /** Checks the jobs of files that are submitted in one request. */
-function submissionProblems(files: readonly NamedFile[], flags: SubmissionFlags = {}): Problem[] {
+function submissionProblems(files: readonly NamedFile[], flags: SubmissionFlags | undefined): Problem[] {
   const jobs = files.flatMap(({ file }) => file.jobs);
   if (jobs.length === 0) return [];
   const keyed = files.find(({ file }) => file.idempotencyKey !== undefined)?.file;
   const violations = submissionViolations(jobs, {
-    idempotencyKey: flags.idempotencyKey ?? keyed?.idempotencyKey,
-    idempotencyKeyLifetimeMs: flags.idempotencyKeyLifetime ?? keyed?.idempotencyKeyLifetimeMs,
+    idempotencyKey: flags?.idempotencyKey ?? keyed?.idempotencyKey,
+    idempotencyKeyLifetimeMs: flags?.idempotencyKeyLifetime ?? keyed?.idempotencyKeyLifetimeMs,
   });
   if (violations.length === 0) return [];
   const names = files.map(({ name }) => name).join(', ');
   const ofRequest = violations.filter(({ field }) => !field.startsWith('specs['));
   const placeOf = (field: string) => `${names}: ${field === 'specs' ? 'jobs' : plainName(field)}`;
   // A request reports only its first violations, so each job is checked again on its own.
-  return [...messagesOf(ofRequest, placeOf).map((message) => problemIn(names, message)), ...files.flatMap(jobProblems)];
+  return [
+    ...messagesOf(ofRequest, placeOf).map((message) => problemIn(names, message)),
+    ...files.flatMap((file) => jobProblems(file, flags !== undefined)),
+  ];
 }
 
-function jobProblems({ name, file }: NamedFile): Problem[] {
+function jobProblems({ name, file }: NamedFile, needsValues: boolean): Problem[] {
   return file.jobs.flatMap((job, index) => {
     const placeOf = placesOf([{ jobs: [job], places: file.places.slice(index, index + 1) }]);
-    return messagesOf(submissionViolations([job]), placeOf).map((message) => problemIn(name, message));
+    const violations = submissionViolations([job]).filter((violation) => needsValues || !isMissingValue(violation));
+    return messagesOf(violations, placeOf).map((message) => problemIn(name, message));
   });
 }
 

@@ -1,6 +1,7 @@
 import { CliError, EXIT } from '../errors/failure.js';
 import { refuseFolder } from '../job-file/folder.js';
 import type { JobFile } from '../job-file/job-file.js';
+import { refuseUnknownValues } from '../job-options/parameter-flag.js';
 import type { CliSession } from '../session/session.js';
 import type { SubmissionFlags } from './check-job-files.js';
 
@@ -23,6 +24,10 @@ export async function readValidJobFiles(
     throw new CliError('fileMalformed', `found ${problems.length} problems; nothing was changed`, EXIT.usage);
   }
   if (first !== undefined) throw new CliError('fileMalformed', first.message, EXIT.usage);
+  refuseUnknownValues(
+    files.flatMap(({ jobs }) => jobs),
+    flags,
+  );
   for (const notice of notices) session.note(notice);
   for (const { message } of duplicates) session.note(`${message}; the later definition replaces the earlier one`);
   return files;

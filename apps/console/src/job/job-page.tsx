@@ -13,6 +13,7 @@ import { decoded, pairs, size } from '../text/format.js';
 import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
 import { Attempts } from './attempts.js';
 import { JobActions } from './job-actions.js';
+import { ParameterValues } from './parameter-values.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
@@ -115,6 +116,8 @@ function Origin({ job }: { job: Job }) {
           'Parent job': job.parent && <LinkTo section="jobs" id={job.parent} />,
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
           'For the time': job.nominalMs && timeOf(job.nominalMs),
+          'For the day': job.date,
+          Parameters: spec && spec.params.length > 0 && <ParameterValues spec={spec} />,
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,
           Submitted: timeOf(job.submittedAtMs),
           Started: job.parts && job.startedAtMs && timeOf(job.startedAtMs),

@@ -103,6 +103,9 @@ function Definition({ spec, ...it }: Schedule) {
         of={{
           When: <code>{timingOf(spec)}</code>,
           'Working days': spec?.workdays,
+          Parameters: spec?.params
+            .map((it) => (it.default === undefined ? it.name : `${it.name}=${it.default}`))
+            .join(', '),
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
           Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,

@@ -1,4 +1,5 @@
 import { decodeText, UsageError } from '@synod/config';
+import { quoteParameterValues } from './parameter-literals.js';
 import { HttpError, problemOf } from './problems.js';
 
 /** Parses JSON, and calls `done` with an error or the value. Rejects keys such as `__proto__`. */
@@ -9,12 +10,18 @@ type JsonParser = (text: string, done: (fault: Error | null, json?: unknown) => 
  * represent exactly. The HttpError that it throws tells the user where the mistake is and how to fix it.
  */
 export function readBody(bytes: Uint8Array, parse: JsonParser): unknown {
-  const text = textOf(bytes);
+  const sent = textOf(bytes);
+  const json = parsed(sent, parse);
+  const text = quoteParameterValues(sent);
+  refuseLostDigits(text);
+  refuseDuplicateKeys(text);
+  return text === sent ? json : parsed(text, parse);
+}
+
+function parsed(text: string, parse: JsonParser): unknown {
   let result: { readonly fault: Error | null; readonly json?: unknown } = { fault: null };
   parse(text, (fault, json) => (result = { fault, json }));
   if (result.fault !== null) throw parseError(text);
-  refuseLostDigits(text);
-  refuseDuplicateKeys(text);
   return result.json;
 }
 
