@@ -21,7 +21,7 @@ const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
-  ...names('setWorkdays deleteWorkdays'),
+  ...names('setWorkdays deleteWorkdays uploadBundle'),
 ];
 const OPERATOR = [
   ...SUBMITTER,
@@ -33,6 +33,7 @@ const ADMIN = [
   ...OPERATOR,
   ...WORKER,
   ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),
+  'downloadBundle',
 ];
 
 describe('every method and route of a coordinator with TLS and tokens', () => {
@@ -94,7 +95,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
     );
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
-      ...only([...OF_NO_QUEUE, ...filtered], 'WRONG_QUEUE', 'WRONG_ROLE'),
+      ...only([...OF_NO_QUEUE, ...filtered, 'uploadBundle'], 'WRONG_QUEUE', 'WRONG_ROLE'),
       leaks: false,
     });
   });

@@ -108,6 +108,7 @@ export async function bootstrap(
     httpAddress: http,
     trim: trimOptions(options),
     backupPlan: backups,
+    bundles: options,
     signingPlan: signing,
     featureLevel,
     die: (reason, cause) => {

@@ -8,6 +8,7 @@ import type { Rpcs } from './api/rpc.js';
 import { accessFeature } from './features/access/index.js';
 import type { BackupPlan } from './features/backup/backup-options.js';
 import { backupFeature } from './features/backup/index.js';
+import type { BundleSettings } from './features/bundles/bundle-options.js';
 import { bundlesFeature } from './features/bundles/index.js';
 import { clusterFeature } from './features/cluster/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
@@ -48,6 +49,8 @@ export interface FeatureOptions {
   readonly logArchive?: LogArchive | undefined;
   /** When and where to create scheduled backups. If undefined, none are scheduled. */
   readonly backupPlan?: BackupPlan | undefined;
+  /** The budget and the retention of the files that travel with jobs. If undefined, the defaults apply. */
+  readonly bundles?: BundleSettings | undefined;
   /** The certificate authority's files. If undefined, this coordinator signs no certificates. */
   readonly signingPlan?: SigningPlan | undefined;
   /** The settings for sending email and exporting traces. If undefined, neither is sent. */
@@ -98,7 +101,7 @@ export function createFeatures(
   });
   const schedules = schedulesFeature(kernel, { propose, findJob });
   const queues = queuesFeature(kernel, { propose });
-  const bundles = bundlesFeature();
+  const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });
   const stats = statsFeature(kernel);
   const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
   const notifications = notificationsFeature(kernel, {

@@ -12,6 +12,7 @@ import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './api/access/access-options.js';
 import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
+import { BUNDLE_OPTIONS } from './features/bundles/bundle-options.js';
 import { SIGNING_OPTIONS } from './features/join/signing-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
 import { STORE_OPTIONS } from './features/task-store/store-options.js';
@@ -155,6 +156,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     }),
     ...STORE_OPTIONS,
     ...BACKUP_OPTIONS,
+    ...BUNDLE_OPTIONS,
     ...NOTIFY_OPTIONS,
     ...CONSUL_OPTIONS,
     ...ZOOKEEPER_OPTIONS,

@@ -82,6 +82,7 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
     workerId: 'w9',
     id: 'c9',
     name: 'ops',
+    sha256: 'ab'.repeat(32),
   };
   const job = { queue: 'blue', exec: { command: 'true' } };
   const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };

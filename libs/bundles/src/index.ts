@@ -1,6 +1,6 @@
 export { BundleError } from './errors.js';
 export type { BundleErrorFacts, FileSize } from './errors.js';
-export { BUNDLE_LIMITS, formatSize } from './limits.js';
+export { BUNDLE_LIMITS, describeLargestFiles, formatSize } from './limits.js';
 export type { BundleLimits } from './limits.js';
 export type { Manifest, ManifestEntry } from './manifest.js';
 export { packBundle } from './pack.js';

@@ -1,4 +1,5 @@
 import { BundleError, type FileSize, quotePath } from './errors.js';
+import type { Manifest } from './manifest.js';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -22,17 +23,29 @@ const LARGEST_FILES_NAMED = 5;
 
 /** The refusal for a bundle that exceeds `limit`. It names the largest of `files`. */
 export function tooLarge(limit: keyof BundleLimits, limits: BundleLimits, files: readonly FileSize[]): BundleError {
-  const largest = files
+  const largest = largestOf(files);
+  const sentences = [describeExcess(limit, limits, files)];
+  if (largest.length > 0) sentences.push(nameLargest(largest));
+  sentences.push('Name fewer files, list some in a .gitignore, or let the agent download large ones with "fetch".');
+  return new BundleError({ code: 'BUNDLE_TOO_LARGE', limit, largest }, sentences.join(' '));
+}
+
+/** A sentence that names a bundle's largest files. Empty if the bundle has no files. */
+export function describeLargestFiles({ entries }: Manifest): string {
+  const largest = largestOf(entries.filter((entry) => entry.kind === 'file'));
+  return largest.length === 0 ? '' : nameLargest(largest);
+}
+
+function largestOf(files: readonly FileSize[]): FileSize[] {
+  return files
     .toSorted((left, right) => right.sizeBytes - left.sizeBytes)
     .slice(0, LARGEST_FILES_NAMED)
     .map(({ path, sizeBytes }) => ({ path, sizeBytes }));
-  const sentences = [describeExcess(limit, limits, files)];
-  if (largest.length > 0) {
-    const names = largest.map((file) => `${quotePath(file.path)} (${formatSize(file.sizeBytes)})`);
-    sentences.push(`The largest files are ${names.join(', ')}.`);
-  }
-  sentences.push('Name fewer files, list some in a .gitignore, or let the agent download large ones with "fetch".');
-  return new BundleError({ code: 'BUNDLE_TOO_LARGE', limit, largest }, sentences.join(' '));
+}
+
+function nameLargest(largest: readonly FileSize[]): string {
+  const names = largest.map((file) => `${quotePath(file.path)} (${formatSize(file.sizeBytes)})`);
+  return `The largest files are ${names.join(', ')}.`;
 }
 
 function describeExcess(limit: keyof BundleLimits, limits: BundleLimits, files: readonly FileSize[]): string {

@@ -69,16 +69,19 @@ export class QueuesClient {
     await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resetQueue', { queue }, once), options);
   }
 
-  /** Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call. */
+  /**
+   * Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call.
+   * `filesExpired` counts the jobs that were left out because their files have expired, if there are any.
+   */
   async redrive(
     queue: string,
     { limit = 0, ...options }: CallOptions & { readonly limit?: number } = {},
-  ): Promise<{ readonly redriven: number; readonly more: boolean }> {
-    const { redriven, more } = await this.calls.change(
+  ): Promise<{ readonly redriven: number; readonly more: boolean; readonly filesExpired?: number }> {
+    const { redriven, more, filesExpired } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );
-    return { redriven, more };
+    return { redriven, more, ...(filesExpired > 0 && { filesExpired }) };
   }
 }
 

@@ -2,6 +2,7 @@ import { unreachable } from '@synod/base';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
+import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
 
@@ -86,6 +87,11 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'workdaysInUse':
     case 'tooManyWorkdays':
       return describeWorkdays(refusal);
+    case 'bundleNotUploaded':
+    case 'bundleExpired':
+    case 'bundleUploadLost':
+    case 'bundleBudgetExceeded':
+      return describeBundleRefusal(refusal);
     case 'tooManySchedules':
       return tooMany(
         'TOO_MANY_SCHEDULES',

@@ -88,6 +88,7 @@ export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.j
 export { scheduleTimingFromWire } from './schedule-timing.js';
 export { isMaskViolation } from './secrets.js';
 export { bundleIdFromWire } from './bundles.js';
+export { describeBundleRefusal } from './describe-bundle-refusal.js';
 export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';

@@ -14,6 +14,7 @@ import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
+import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
@@ -29,6 +30,7 @@ const GOLDEN = [
   ...GOLDEN_CHILD_JOB_COMMANDS,
   ...GOLDEN_STAGING_COMMANDS,
   ...GOLDEN_WORKDAYS_COMMANDS,
+  ...GOLDEN_BUNDLE_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -126,6 +126,8 @@ export type {
   ScheduleSpec,
 } from './features/schedules/schedule.js';
 export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
+export { bundlesOf } from './features/bundles/bundles-of-spec.js';
+export type { BundlesView, CommitBundle } from './features/bundles/records.js';
 export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './features/workdays/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './state-machine/state-hash.js';

@@ -2,9 +2,10 @@ const MIB = 1024 * 1024;
 
 /**
  * The size limit of a gRPC message, in bytes. Clients and servers must use the same limit. It is twice the 4 MiB limit
- * of a log entry, so that a Paxos message can carry the largest entry with room to spare.
+ * of a log entry, so that a Paxos message can carry the largest entry with room to spare. The additional bytes are
+ * for the field header of a message that holds a bundle's archive of exactly 8 MiB.
  */
-export const MAX_MESSAGE_BYTES = 8 * MIB;
+export const MAX_MESSAGE_BYTES = 8 * MIB + 5;
 
 /**
  * The HTTP/2 flow-control window of each connection and each stream, in bytes. With HTTP/2's default of 64 KiB, sending

@@ -161,7 +161,7 @@ const TOO_LARGE = /message (?:larger than max|with a size larger than|that decom
 function describeBare(error: ServiceError): StatusDescription {
   const status = statusName(error.code);
   if (status === 'RESOURCE_EXHAUSTED' && TOO_LARGE.test(error.details)) {
-    const limit = `${MAX_MESSAGE_BYTES / (1024 * 1024)} MiB`;
+    const limit = `${Math.floor(MAX_MESSAGE_BYTES / (1024 * 1024))} MiB`;
     return bare(
       status,
       'MESSAGE_TOO_LARGE',

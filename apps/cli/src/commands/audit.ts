@@ -112,6 +112,7 @@ async function printFormer(session: CliSession, sequence: number): Promise<void>
 }
 
 function auditEventText({ subject, target, action, detail, count }: AuditRecord): string {
+  if (subject === 'submission' && action === 'uploaded') return `uploaded ${target}`;
   if (subject === 'submission') return `submitted ${counted(count, 'job', 'jobs')} to ${target}`;
   if (action === 'requested')
     return `asked for ${detail}${target && ` of ${target}`}${count > 1 ? `, ${count} times` : ''}`;

@@ -257,14 +257,20 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   withExamples(redrive, [['synod queue redrive mail --limit 1', 'retry a single job first']]);
   redrive.action(async (name: string, { limit: most = Infinity }: { readonly limit?: number }) => {
     let redriven = 0;
+    let filesExpired: number | undefined;
     for (let more = true; more && redriven < most;) {
       const answer = await session.client.queues.redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) });
       redriven += answer.redriven;
+      filesExpired = answer.filesExpired;
       more = answer.more && answer.redriven > 0;
     }
+    const leftOut =
+      filesExpired === undefined
+        ? ''
+        : `${counted(filesExpired, 'job was', 'jobs were')} left out: the files have expired, so submit again\n`;
     await session.show(
-      { queue: name, redriven },
-      () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n`,
+      { queue: name, redriven, ...(filesExpired !== undefined && { filesExpired }) },
+      () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}`,
     );
   });
 }

@@ -7,6 +7,7 @@ import { SseParser } from '@synod/testkit';
 import type { ReceivedEvent } from '@synod/testkit';
 import type { OpenApiDocument } from '../api/http/document.js';
 import { Coordinator } from '../coordinator.js';
+import type { FeatureOptions } from '../features.js';
 import { openDurable } from '../kernel/storage/data-directory.js';
 import { quiet } from './basics.spec-support.js';
 
@@ -31,7 +32,10 @@ export class HttpBench {
     private readonly directory: string,
   ) {}
 
-  static async start(featureLevel = MAX_FEATURE_LEVEL): Promise<HttpBench> {
+  static async start(
+    featureLevel = MAX_FEATURE_LEVEL,
+    options: Pick<FeatureOptions, 'bundles'> = {},
+  ): Promise<HttpBench> {
     const directory = mkdtempSync(join(tmpdir(), 'synod-http-'));
     const durable = await openDurable(
       { directory, id: 'c1', address: '127.0.0.1:1', clusterName: 'synod', initialMembers: undefined },
@@ -39,6 +43,7 @@ export class HttpBench {
     );
     const coordinator = new Coordinator({
       ...time,
+      ...options,
       durable,
       security: { insecure: true },
       directory,

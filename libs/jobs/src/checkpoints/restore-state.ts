@@ -62,6 +62,7 @@ export class StateRestore {
     this.finishChildren();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
+    if (!state.bundles.isConsistent()) throw checkpointDamaged('', 'a bundle or one of its chunks is missing');
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -81,7 +82,7 @@ export class StateRestore {
   }
 
   private addPage(key: string, value: unknown): void {
-    const { rows, keys, nodes, queues, sessions, schedules } = this.state;
+    const { rows, keys, nodes, queues, sessions, schedules, bundles } = this.state;
     const { letter, number } = parseCheckpointKey(key) ?? { letter: '', number: 0 };
     const isNew = ((): boolean => {
       switch (letter) {
@@ -111,7 +112,9 @@ export class StateRestore {
             for (const { jobId } of row.ledger) {
               check(jobId === undefined || parseJobId(jobId) !== undefined, 'has a decision without its job');
             }
-            return requireRestored(schedules.restore(row));
+            const schedule = requireRestored(schedules.restore(row));
+            bundles.retain(schedule.job);
+            return schedule;
           });
         case 'w':
           return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
@@ -129,6 +132,10 @@ export class StateRestore {
           );
         case 'd':
           return rows.workdays.restore(number, value, (row) => requireRestored(this.state.workdays.restore(row)));
+        case 'f':
+          return rows.archives.restore(number, value, (row) => requireRestored(bundles.restoreArchive(row)));
+        case 'g':
+          return rows.chunks.restore(number, value, (row) => bundles.restoreChunk(row));
         case 'x':
           return rows.access.restore(number, value, (row) => requireRestored(this.state.access.restoreMode(row)));
         case 'y':
@@ -164,6 +171,7 @@ export class StateRestore {
     if (finishedOrder > 0) this.finished.push(job);
     else if (isActive) this.active.push(job);
     if (finishedOrder === 0 && row.part !== undefined) this.liveChildren.push(job);
+    if (finishedOrder === 0 && row.part === undefined) this.state.bundles.retain(row.spec);
     if (state === 'running' && hasChildren(job)) this.state.parents.running.set(job.jobId, job);
     return job;
   }

@@ -13,12 +13,14 @@ export const MAX_TIMERS_PER_COMMAND = 1_000;
 
 /**
  * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a
- * large submission is waiting to become jobs, it also processes one batch of that submission. The work per command is
- * limited, so the reply tells the leader whether to send another `advanceTime` at once.
+ * large submission is waiting to become jobs, it also processes one batch of that submission. Bundles whose time is
+ * over are dropped. The work per command is limited, so the reply tells the leader whether to send another
+ * `advanceTime` at once.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
   if (slice !== undefined) endSlice(state, entry, slice);
+  state.bundles.expire();
   let fired = 0;
   while (fired < MAX_TIMERS_PER_COMMAND) {
     const timed = state.timers.firstDue(entry.timeMs);

@@ -7,6 +7,7 @@ import { neededFeatureLevel } from './feature-levels.js';
 import { createToken, revokeToken, setAccess } from '../features/access/handlers.js';
 import { advanceTime } from './advance-time.js';
 import { assignJobs } from '../features/placement/assign-jobs.js';
+import { commitBundle, stageBundle } from '../features/bundles/handlers.js';
 import { cancelJob } from '../features/jobs/handlers/cancel-job.js';
 import { changeJob, retryJob } from '../features/jobs/handlers/change-job.js';
 import { pauseQueue, redriveQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
@@ -59,7 +60,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'submitJobs':
       return submitJobs(state, entry, body, envelope);
     case 'stageJobs':
-      return stageJobs(state, entry, body);
+      return stageJobs(state, entry, body, envelope);
     case 'cancelJob':
       return cancelJob(state, entry, body);
     case 'openAgentSession':
@@ -87,7 +88,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'release':
       return release(state, entry, body);
     case 'retryJob':
-      return retryJob(state, entry, body, envelope.principal);
+      return retryJob(state, entry, body, envelope);
     case 'changeJob':
       return changeJob(state, entry, body);
     case 'setQueue':
@@ -114,6 +115,10 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return setWorkdays(state, entry, body);
     case 'deleteWorkdays':
       return deleteWorkdays(state, body);
+    case 'stageBundle':
+      return stageBundle(state, body, envelope);
+    case 'commitBundle':
+      return commitBundle(state, body, envelope);
     case 'setAccess':
       return setAccess(state, body);
     case 'createToken':

@@ -1,4 +1,5 @@
 import { accessMode, commandCaller, newToken } from '../features/access/tokens.js';
+import { commitBundleCommand, stageBundleCommand } from '../features/bundles/records.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../features/jobs/job.js';
 import { NOTIFICATION_COMMANDS } from '../features/notifications/commands.js';
 import { workerChoice } from '../features/placement/placement.js';
@@ -44,6 +45,11 @@ const submitJobs = record({
    * level 9.
    */
   staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
+  /**
+   * Set if the job is an exact copy of an earlier job that has bundles. The caller then need not have uploaded them.
+   * Available since feature level 10.
+   */
+  isCopy: optional(only(true)),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 
@@ -457,6 +463,8 @@ export const COMMANDS = {
   ...NOTIFICATION_COMMANDS,
   setWorkdays: setWorkdaysCommand,
   deleteWorkdays: deleteWorkdaysCommand,
+  stageBundle: stageBundleCommand,
+  commitBundle: commitBundleCommand,
 };
 
 export const command = choice('type', COMMANDS);

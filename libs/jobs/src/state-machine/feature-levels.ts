@@ -131,6 +131,11 @@ function usesRunsOnRequest(command: Command): boolean {
   return command.type === 'createToken' && command.token.role === 'runner';
 }
 
+function usesBundles(command: Command): boolean {
+  if (command.type === 'submitJobs') return command.isCopy === true;
+  return command.type === 'stageBundle' || command.type === 'commitBundle';
+}
+
 function usesWorkdays(command: Command): boolean {
   if (command.type === 'setSchedule') return command.spec.workdays !== undefined;
   if (command.type === 'backfillSchedule') return command.dayOffMs !== undefined;
@@ -163,6 +168,7 @@ export function neededFeatureLevel(command: Command): number {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (usesBundles(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesInputs(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesWorkdays(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { checkBundles } from '../features/bundles/bundle-invariants.js';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import { prefetchLimit } from '../features/placement/prefetch.js';
 import type { JobState } from '../features/jobs/job.js';
@@ -33,6 +34,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J11: Only active attempts count against limits.
  * - J12: Active attempts are counted by queue and worker.
  * - J13: Each job is indexed under its queue, its schedule and its workers, and under no others.
+ * - J14: The bundles of unfinished jobs and of schedules are stored whole, and counted as in use.
  */
 export function checkInvariants(state: JobsState): void {
   checkJobs(state);
@@ -46,6 +48,7 @@ export function checkInvariants(state: JobsState): void {
   checkTimers(state);
   checkQueues(state);
   checkWorkflows(state);
+  checkBundles(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }
 

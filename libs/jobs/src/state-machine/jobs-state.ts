@@ -21,6 +21,7 @@ import type { ValueOf } from '../record-declarations/shape.js';
 import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from '../features/access/access-table.js';
 import { ActiveByQueue } from '../features/placement/active-by-queue.js';
 import { AUDIT_ROWS, AuditTable } from '../features/access/audit-table.js';
+import { ARCHIVE_ROWS, BundleTable, CHUNK_ROWS } from '../features/bundles/bundle-table.js';
 import { ClientSessions, SESSION_ROWS } from './client-sessions.js';
 import { HOLD_ROWS, HoldRow } from '../features/backup/hold-row.js';
 import type { Hold } from '../features/backup/hold-row.js';
@@ -71,6 +72,8 @@ export class JobsState {
   private readonly packer = new SpecPacker();
   readonly rows = {
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
+    archives: new RowTable(ARCHIVE_ROWS, this.hash),
+    chunks: new RowTable(CHUNK_ROWS, this.hash),
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
     keys: new RowTable(KEY_ROWS, this.hash),
@@ -94,7 +97,8 @@ export class JobsState {
   >[] = Object.values(this.rows);
 
   readonly specs = new SharedSpecs();
-  readonly staged = new StagedJobs(this.rows.staged);
+  readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, () => this.timeMs);
+  readonly staged = new StagedJobs(this.rows.staged, this.bundles);
   readonly timers = new TimerIndex();
   readonly ready = new ReadyIndex();
   readonly queues: QueueTable;
@@ -164,13 +168,13 @@ export class JobsState {
   }
 
   /**
-   * The earliest time at which a timer fires or a large submission creates its next batch of jobs. Undefined if neither
-   * is pending.
+   * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle expires.
+   * Undefined if none of these is pending.
    */
   get nextDueMs(): number | undefined {
-    const timerMs = this.timers.nextDueMs;
-    const sliceMs = this.staged.nextDueMs;
-    return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
+    const { timers, staged, bundles } = this;
+    const dueMs = Math.min(timers.nextDueMs ?? Infinity, staged.nextDueMs ?? Infinity, bundles.nextDueMs);
+    return dueMs === Infinity ? undefined : dueMs;
   }
 
   /**

@@ -89,6 +89,8 @@ describe('the log of all basic commands', () => {
       'noteRequest',
       'setWorkdays',
       'deleteWorkdays',
+      'stageBundle',
+      'commitBundle',
     ];
     const others = Object.keys(COMMANDS)
       .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))

@@ -80,6 +80,18 @@ const commandRefusal = choice('code', {
   /** A set of working days can't be deleted, because `count` schedules use it. `scheduleIds` names the first few. */
   workdaysInUse: record({ code: only('workdaysInUse'), name: text, scheduleIds: texts, count }),
   tooManyWorkdays: record({ code: only('tooManyWorkdays'), limit: count }),
+  /** The caller has not uploaded this bundle, or not recently. `paths` are the first paths that the job shows for it. */
+  bundleNotUploaded: record({ code: only('bundleNotUploaded'), sha256: text, paths: texts }),
+  /** A finished job can't run again, because this bundle is no longer stored. */
+  bundleExpired: record({ code: only('bundleExpired'), sha256: text, paths: texts }),
+  /** The earlier chunks of an upload were dropped, because the next one came too late. */
+  bundleUploadLost: record({ code: only('bundleUploadLost') }),
+  bundleBudgetExceeded: record({
+    code: only('bundleBudgetExceeded'),
+    sizeBytes: count,
+    usedBytes: count,
+    budgetBytes: count,
+  }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -128,9 +140,10 @@ export const storedReply = choice('type', {
   queueChanged: record({ type: only('queueChanged'), revision: count }),
   /**
    * The reply to a command that retries a queue's failed jobs. `redriven` is the number of jobs that were retried.
-   * `more` is true if the queue still has such failed jobs.
+   * `more` is true if the queue still has such failed jobs. `filesExpired` counts the jobs that were left out because
+   * their bundles are no longer stored.
    */
-  queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag }),
+  queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag, filesExpired: added(count) }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({
     type: only('scheduleTriggered'),
@@ -156,6 +169,9 @@ export const storedReply = choice('type', {
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
   workdaysChanged: record({ type: only('workdaysChanged'), change: scheduleChange }),
+  /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
+  bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),
+  bundleCommitted: record({ type: only('bundleCommitted'), keptUntilMs: count }),
   requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });

@@ -1,3 +1,4 @@
+import type { BundlesView } from '../features/bundles/records.js';
 import type { AccessView } from '../features/access/access-view.js';
 import type { AttemptRef, CommandEnvelope } from './commands.js';
 import type { PartInput } from '../features/workflows/child-input.js';
@@ -80,6 +81,7 @@ export interface JobsView {
    */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
+  readonly bundles: BundlesView;
   readonly notifications: NotificationsView;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */

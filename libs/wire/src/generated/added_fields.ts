@@ -61,6 +61,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ParameterValue.value",
   "Parts.pendingReason",
   "PreviewScheduleRequest.workdays",
+  "RedriveQueueResponse.filesExpired",
   "RemoteFile.executable",
   "RemoteFile.sha256",
   "RemoteFile.to",

@@ -1004,6 +1004,10 @@ const schema: unknown = {
                 "more": {
                   "type": "bool",
                   "id": 2
+                },
+                "filesExpired": {
+                  "type": "uint32",
+                  "id": 50
                 }
               }
             },

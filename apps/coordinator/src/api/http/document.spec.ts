@@ -23,6 +23,7 @@ const WITHOUT_ROUTE = {
   submitStream: 'HTTP has no such streams: submit several at once',
   getMemberStatus: 'one coordinator’s part of GET /v1/cluster, for other coordinators',
   bootstrapToken: 'needs a file on the host of the coordinator: `synod token bootstrap` creates it',
+  downloadAttemptBundle: 'for agents, which use gRPC',
   makeBackup: 'a stream of bytes: `synod cluster backup` writes them into a file',
 };
 
@@ -53,6 +54,7 @@ describe('the OpenAPI document', () => {
       'ClusterService',
       'AccessService',
       'NotificationService',
+      'BundleService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

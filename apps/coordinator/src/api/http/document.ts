@@ -19,7 +19,7 @@ const PROBLEM_TEXTS: Readonly<Record<number, string>> = {
   409: 'Not possible in the current state: the resource has changed, an idempotency key was used for another request, or a member of the cluster runs an older version.',
   410: 'The events after this cursor are no longer kept: `metadata.oldestCursor` is the oldest available cursor.',
   413: 'The body is too large.',
-  415: 'The body must be JSON.',
+  415: 'The body has the wrong media type. Most routes take JSON.',
   429: 'The cluster is overloaded, or a limit is reached.',
   431: 'Path and headers are too large.',
   500: 'A bug: the log of the coordinator has the cause.',
@@ -88,7 +88,7 @@ function sorted<Value>(record: Readonly<Record<string, Value>>): Record<string, 
 }
 
 function operationOf(route: Route): Record<string, unknown> {
-  const { operationId, tag, summary, description, body } = route;
+  const { operationId, tag, summary, description, body, rawBody } = route;
   const parameters = [
     ...parametersOf('path', route.pathParameters, true),
     ...parametersOf('query', route.query),
@@ -108,6 +108,7 @@ function operationOf(route: Route): Record<string, unknown> {
             content: { 'application/json': { schema: body.schema, example: body.example } },
           },
         }),
+    ...(rawBody && { requestBody: { required: true, content: { [rawBody.mediaTypes[0]]: {} } } }),
     responses: responsesOf(route),
   };
 }

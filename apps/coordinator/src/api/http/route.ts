@@ -12,6 +12,8 @@ export interface RouteInput {
   readonly headers: Readonly<Record<string, string | undefined>>;
   /** The parsed JSON body, or an empty object if the request has no body. */
   readonly body: Readonly<Record<string, unknown>>;
+  /** The body's bytes, if the route declares a `rawBody`. Otherwise empty. */
+  readonly rawBody: Buffer;
   /** The value of the `Accept` header. */
   readonly accept: string;
   /** Whether the caller uses TLS, either to this server or to a proxy in front of it. */
@@ -55,6 +57,13 @@ export interface RouteBody {
   readonly formOf?: (body: unknown) => number;
 }
 
+/** A body that is a file rather than JSON. */
+export interface RawBody {
+  /** The accepted media types. The OpenAPI document names the first. */
+  readonly mediaTypes: readonly [string, ...string[]];
+  readonly maxBytes: number;
+}
+
 /**
  * One HTTP method on one path, with its inputs, responses and handler. The OpenAPI document and the request validation
  * are generated from routes.
@@ -72,6 +81,8 @@ export interface Route {
   readonly query?: Readonly<Record<string, Parameter>>;
   readonly headers?: Readonly<Record<string, Parameter>>;
   readonly body?: RouteBody;
+  /** Replaces `body` for a route that receives a file. */
+  readonly rawBody?: RawBody;
   readonly responses: Readonly<Record<number, RouteResponse>>;
   /** The error statuses that this route can return, besides those common to all routes. */
   readonly problems?: readonly number[];

@@ -22,6 +22,7 @@ import type { MemberOrigins } from './member-origins.js';
 import { noSuchPath } from './operations-routes.js';
 import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
 import type { ProblemModules } from './problems.js';
+import { readRawBodies } from './raw-body.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
@@ -75,6 +76,7 @@ const STREAM_HEADER = 'x-accel-buffering';
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 /** How long a client may take to send a request. */
 const REQUEST_TIMEOUT_MS = 30_000;
+const NO_BYTES = Buffer.alloc(0);
 
 /**
  * Creates the HTTP server. It has the same security rules as the gRPC server, and throws RpcSetupError if the address
@@ -118,7 +120,18 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
   addDocs(app);
   addConsole(app, modules.origins);
   const checks = new RequestChecks(modules.document);
-  for (const route of modules.routes) addRoute(app, route, checks, modules, calls);
+  for (const route of modules.routes) {
+    const { rawBody } = route;
+    if (rawBody === undefined) {
+      addRoute(app, route, checks, modules, calls);
+      continue;
+    }
+    // A Fastify plugin has body parsers of its own.
+    void app.register(async (scope) => {
+      readRawBodies(scope, rawBody);
+      addRoute(scope, route, checks, modules, calls);
+    });
+  }
   app.setErrorHandler((error, _request, reply) => sendProblem(reply, toProblem(error, modules)));
   app.setNotFoundHandler((request, reply) => {
     const { json, contentType } = noSuchPath(request.method, request.originalUrl);
@@ -225,7 +238,7 @@ function addRoute(
     method: route.method,
     url: innerPath(route.path),
     exposeHeadRoute: route.tag === OPERATIONS_TAG,
-    ...(route.body?.maxBytes === undefined ? {} : { bodyLimit: route.body.maxBytes }),
+    bodyLimit: (route.rawBody ?? route.body)?.maxBytes ?? BODY_MAX_BYTES,
     config: { path: route.path },
     // Authorize before the body is read, so that an unauthorized caller's body is never parsed.
     onRequest: async (request, reply) => {
@@ -261,7 +274,8 @@ function addRoute(
         });
         const { accept = '', origin = '' } = request.headers;
         const isSecure = request.protocol === 'https' || origin.startsWith('https:');
-        const answer = await route.handle({ ...given, accept, isSecure, call });
+        const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
+        const answer = await route.handle({ ...given, rawBody, accept, isSecure, call });
         const serialized = await serialize(answer);
         if (!reply.sent) void sendAnswer(reply, serialized);
       } catch (error) {

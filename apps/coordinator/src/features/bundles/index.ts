@@ -1,19 +1,23 @@
-import { rpcError, unary } from '@synod/rpc';
-import { ADMIN, SUBMIT_MANY, WORK } from '../../api/access/permissions.js';
-import { defineRpcs } from '../../api/rpc.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
 import type { Feature } from '../feature.js';
+import { addBundleMetrics } from './bundle-metrics.js';
+import { DEFAULT_BUNDLE_SETTINGS } from './bundle-options.js';
+import type { BundleSettings } from './bundle-options.js';
+import { bundleRpcs } from './bundle-rpcs.js';
+import { BundleUploads } from './bundle-uploads.js';
 
-function refuse(): never {
-  throw rpcError('UNIMPLEMENTED', 'UNIMPLEMENTED', 'This coordinator stores no bundles.');
+export interface BundlesOptions {
+  readonly propose: ProposeFor;
+  readonly settings: BundleSettings | undefined;
 }
 
-/** The files that travel with jobs. */
-export function bundlesFeature() {
+/** Stores the files that travel with jobs, and hands them to agents. */
+export function bundlesFeature(kernel: Kernel, { propose, settings = DEFAULT_BUNDLE_SETTINGS }: BundlesOptions) {
+  const { view, reads, timers } = kernel;
+  const uploads = new BundleUploads({ view, propose, timers, settings });
   return {
-    rpcs: defineRpcs({
-      uploadBundle: { permission: SUBMIT_MANY, handler: unary(refuse) },
-      downloadBundle: { permission: ADMIN, handler: unary(refuse) },
-      downloadAttemptBundle: { permission: WORK, handler: unary(refuse) },
-    }),
+    rpcs: bundleRpcs({ view, reads, propose, uploads }),
+    metrics: (registry) => addBundleMetrics(registry, view.bundles, settings),
   } satisfies Feature;
 }

@@ -7,6 +7,7 @@ import {
   submitJobFromWire,
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
+import { bundlesOf } from '@synod/jobs';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
 import { callUnary, encodedBidi, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -158,7 +159,9 @@ export function jobRpcs(modules: JobRpcModules) {
         const submission = resubmitJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const specs = [specToResubmit(await knownJob(modules, jobId, call))];
-        const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
+        // Only a job with bundles is marked as a copy, because coordinators of version 0.2 can't read the mark.
+        const copy = specs.flatMap(bundlesOf).length > 0 ? ({ isCopy: true } as const) : {};
+        const { jobIds, replayed } = await submit(modules, { ...submission, specs, ...copy }, call);
         return { jobId: jobIds[0] ?? '', replayed };
       }),
     },

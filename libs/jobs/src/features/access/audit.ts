@@ -47,6 +47,9 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'submitJobs':
     case 'stageJobs':
       return auditEvent('submission', command.specs[0]?.queue ?? '', 'submitted');
+    case 'stageBundle':
+    case 'commitBundle':
+      return auditEvent('submission', `bundle ${command.sha256}`, 'uploaded');
     case 'cancelJob':
       return auditEvent('job', command.jobId, 'cancelled', command.reason);
     case 'retryJob':

@@ -36,7 +36,7 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'workdaysChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
-  return reply.type === 'refused' || reply.type === 'jobsStaged';
+  return reply.type === 'refused' || reply.type === 'jobsStaged' || reply.type === 'bundleStaged';
 }
 
 /**

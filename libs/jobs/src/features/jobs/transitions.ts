@@ -93,6 +93,7 @@ export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): v
 /** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   state.jobs.reopen(job, entry.timeMs);
+  if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
     resetChildren(job.spec, job.parts, children);
     makeReady(state, entry, job);
@@ -345,6 +346,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
   }
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
+  if (job.part === undefined) state.bundles.release(job.spec);
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });

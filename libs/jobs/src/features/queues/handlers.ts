@@ -1,4 +1,5 @@
 import { coversQueue } from '../access/tokens.js';
+import { refuseExpiredBundles } from '../bundles/check-bundles.js';
 import { queuesOfSpec } from '../workflows/step-graph.js';
 import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
@@ -46,7 +47,8 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 }
 
 /**
- * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried.
+ * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
+ * nor are jobs whose bundles have expired.
  */
 export function redriveQueue(
   state: JobsState,
@@ -59,10 +61,15 @@ export function redriveQueue(
   const room = Math.min(limit, maxUnfinishedJobs - state.unfinishedCount, maxDeadLetters);
   const found: JobEntry[] = [];
   let more = false;
+  let filesExpired = 0;
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
     // Skip workflows that have steps in queues that the caller's token does not cover.
     if (token !== undefined && !queuesOfSpec(job.spec).every((its) => coversQueue(token, its))) continue;
+    if (refuseExpiredBundles(state, job.spec) !== undefined) {
+      filesExpired += 1;
+      continue;
+    }
     if (found.length >= room) {
       more = true;
       break;
@@ -70,7 +77,7 @@ export function redriveQueue(
     found.push(job);
   }
   for (const job of found) reopenJob(state, entry, job);
-  return { type: 'queueRedriven', redriven: found.length, more };
+  return { type: 'queueRedriven', redriven: found.length, more, ...(filesExpired > 0 && { filesExpired }) };
 }
 
 function refusalOf(state: JobsState, queue: string, ifRevision: number | undefined): StoredReply | undefined {

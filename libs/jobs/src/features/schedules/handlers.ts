@@ -7,6 +7,7 @@ import type {
   TriggerSchedule,
 } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
@@ -24,7 +25,7 @@ export function setSchedule(
   state: JobsState,
   entry: EntryContext,
   { scheduleId, spec, ifRevision, paused, source }: SetSchedule,
-  { principal }: CommandEnvelope,
+  { principal, caller }: CommandEnvelope,
 ): StoredReply {
   const { schedules, options, specs } = state;
   const known = schedules.get(scheduleId);
@@ -32,6 +33,8 @@ export function setSchedule(
   if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
+  const refused = refuseForeignBundles(state, spec.job, { caller }, known?.job);
+  if (refused !== undefined) return refused;
   const { spec: job } = specs.share(spec.job);
   const rules = rulesOf(spec);
   if (known === undefined) {
@@ -44,6 +47,7 @@ export function setSchedule(
     created.decidedThroughMs = entry.timeMs;
     created.paused = paused;
     schedules.add(created);
+    state.bundles.retain(job);
     if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(created);
     return changed(state, entry, created, 'created');
   }
@@ -52,6 +56,8 @@ export function setSchedule(
   }
   if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
   if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
+  state.bundles.retain(job);
+  state.bundles.release(known.job);
   known.rules = rules;
   known.job = job;
   known.principal = principal;
@@ -79,6 +85,7 @@ export function deleteSchedule(
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
   state.schedules.remove(schedule);
+  state.bundles.release(schedule.job);
   clearAlert(state, 'failed', scheduleId);
   clearAlert(state, 'late', scheduleId);
   const { revision } = schedule;

@@ -1,9 +1,10 @@
-import type { ChangeJob, RetryJob } from '../../../state-machine/commands.js';
+import type { ChangeJob, CommandEnvelope, RetryJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../../state-machine/entry-context.js';
+import { refuseExpiredBundles, refuseForeignBundles } from '../../bundles/check-bundles.js';
 import { changeDelay } from '../change-delay.js';
 import { FINAL_JOB_STATES } from '../job.js';
-import type { JobId, JobRecord } from '../job.js';
+import type { JobId, JobRecord, JobSpec } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
@@ -15,10 +16,15 @@ import { endWait, reopenJob } from '../transitions.js';
 import { correctWorkflow, isCorrectionOf } from '../../workflows/correct-workflow.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
-export function retryJob(state: JobsState, entry: EntryContext, command: RetryJob, principal: string): StoredReply {
+export function retryJob(
+  state: JobsState,
+  entry: EntryContext,
+  command: RetryJob,
+  envelope: CommandEnvelope,
+): StoredReply {
   const { ended } = command;
   if (ended !== undefined && state.jobs.find(command.jobId) === undefined)
-    return runAgain(state, entry, command, ended, principal);
+    return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
@@ -26,7 +32,9 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
     if (!hasRoom(state)) return tooManyJobs(state);
-    reopen(state, entry, job, command, principal);
+    const refused = refuseByBundles(state, job.spec, command, envelope);
+    if (refused !== undefined) return refused;
+    reopen(state, entry, job, command, envelope.principal);
   } else {
     return unfit(job);
   }
@@ -43,17 +51,30 @@ function runAgain(
   entry: EntryContext,
   command: RetryJob,
   ended: JobRecord,
-  principal: string,
+  envelope: CommandEnvelope,
 ): StoredReply {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
   if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
   if (!mayRunAgain(ended, command)) return unfit(ended);
   if (!hasRoom(state)) return tooManyJobs(state);
+  const refused = refuseByBundles(state, ended.spec, command, envelope);
+  if (refused !== undefined) return refused;
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
-  reopen(state, entry, job, command, principal);
+  reopen(state, entry, job, command, envelope.principal);
   return changed(job);
+}
+
+function refuseByBundles(
+  state: JobsState,
+  spec: JobSpec,
+  { corrected }: RetryJob,
+  envelope: CommandEnvelope,
+): StoredReply | undefined {
+  return corrected === undefined
+    ? refuseExpiredBundles(state, spec)
+    : refuseForeignBundles(state, corrected, envelope, spec);
 }
 
 function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {

@@ -1,4 +1,5 @@
-import type { StageJobs } from '../../../state-machine/commands.js';
+import type { CommandEnvelope, StageJobs } from '../../../state-machine/commands.js';
+import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { createJob } from '../create-job.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
@@ -11,9 +12,16 @@ import { beginJob } from '../transitions.js';
 // or none, and reserves the job ids. Finally, each `advanceTime` command creates the jobs of one batch. Any leader can
 // finish that last step, even if the coordinator that received the submission has died.
 
-export function stageJobs(state: JobsState, entry: EntryContext, { stagingId, specs }: StageJobs): StoredReply {
+export function stageJobs(
+  state: JobsState,
+  entry: EntryContext,
+  { stagingId, specs }: StageJobs,
+  envelope: CommandEnvelope,
+): StoredReply {
   const { maxStagedJobs: limit } = state.options;
   if (state.staged.jobCount + specs.length > limit) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
+  const refused = refuseSubmittedBundles(state, { specs }, envelope);
+  if (refused !== undefined) return refused;
   state.staged.set({ order: state.nextOrder(), stagingId, specs, atMs: entry.timeMs });
   return { type: 'jobsStaged' };
 }

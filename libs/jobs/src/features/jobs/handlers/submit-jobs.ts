@@ -1,4 +1,5 @@
 import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
+import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { createJob } from '../create-job.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../../state-machine/feature-levels.js';
@@ -19,7 +20,7 @@ export function submitJobs(
   state: JobsState,
   entry: EntryContext,
   command: SubmitJobs,
-  { principal }: CommandEnvelope,
+  { principal, caller }: CommandEnvelope,
 ): StoredReply {
   const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged } = command;
   if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
@@ -30,6 +31,7 @@ export function submitJobs(
   const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
   const answer =
     answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
+    refuseSubmittedBundles(state, command, { caller }) ??
     (isWhole ? refusalByLimits(state, entry, count) : STAGED_JOBS_LOST);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);

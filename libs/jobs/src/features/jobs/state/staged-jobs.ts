@@ -1,3 +1,4 @@
+import type { BundleTable } from '../../bundles/bundle-table.js';
 import { jobSource, jobSpec } from '../job.js';
 import { count, optional, text } from '../../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../../record-declarations/records.js';
@@ -57,7 +58,10 @@ export class StagedJobs {
   private first: StagedSlice | undefined = undefined;
   private readonly slices: KeyedRows<number, StagedSlice>;
 
-  constructor(private readonly rows: RowTable<KeyedRow<StagedSlice>>) {
+  constructor(
+    private readonly rows: RowTable<KeyedRow<StagedSlice>>,
+    private readonly bundles: BundleTable,
+  ) {
     this.slices = new KeyedRows(rows, ({ order }) => order);
   }
 
@@ -99,18 +103,21 @@ export class StagedJobs {
    * slow.
    */
   set(slice: StagedSlice): void {
+    if (this.slices.get(slice.order) === undefined) for (const spec of slice.specs) this.bundles.retain(spec);
     this.slices.set(slice);
     this.rows.settle();
     this.recount();
   }
 
   delete(slice: StagedSlice): void {
+    for (const spec of slice.specs) this.bundles.release(spec);
     this.slices.delete(slice);
     this.recount();
   }
 
   /** Restores an uploaded batch of job specs from a checkpoint. Returns undefined if the batch already exists. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
+    for (const spec of slice.specs) this.bundles.retain(spec);
     return this.slices.restore(slice);
   }
 

@@ -4,9 +4,11 @@
 export interface RedriveQueueResponse {
   'redriven'?: (number) | undefined;
   'more'?: (boolean) | undefined;
+  'filesExpired'?: (number) | undefined;
 }
 
 export interface RedriveQueueResponse__Output {
   'redriven': (number);
   'more': (boolean);
+  'filesExpired': (number);
 }

@@ -1,0 +1,24 @@
+import { assert } from '@synod/base';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { FINAL_JOB_STATES } from '../jobs/job.js';
+import type { JobSpec } from '../jobs/job.js';
+import { bundlesOf } from './bundles-of-spec.js';
+import { chargedBytes } from './records.js';
+
+/** Checks invariant J14: the bundles of unfinished jobs and of schedules are stored whole, and counted as in use. */
+export function checkBundles({ bundles, jobs, schedules, staged }: JobsState): void {
+  const expected = new Map<string, number>();
+  const count = (spec: JobSpec): void => {
+    for (const { sha256 } of bundlesOf(spec)) expected.set(sha256, (expected.get(sha256) ?? 0) + 1);
+  };
+  for (const job of jobs.values()) if (job.part === undefined && !FINAL_JOB_STATES.has(job.state)) count(job.spec);
+  for (const { job } of schedules.entries()) count(job);
+  for (const { specs } of staged.all()) specs.forEach(count);
+
+  const uses = bundles.useCounts();
+  assert(uses.size === expected.size, 'J14 only bundles in use are counted');
+  for (const [sha256, times] of expected) assert(uses.get(sha256) === times, 'J14 uses are counted', () => sha256);
+  assert(bundles.isConsistent(), 'J14 a bundle in use is stored, with all of its chunks');
+  const usedBytes = bundles.archives().reduce((sum, { sizeBytes }) => sum + chargedBytes(sizeBytes), 0);
+  assert(usedBytes === bundles.usedBytes, 'J14 the budget counts every archive');
+}
