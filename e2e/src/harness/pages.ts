@@ -17,6 +17,7 @@ export const FOLLOWED = {
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',
+    'docs/using/files.md',
     'docs/using/placement.md',
     'apps/cli/README.md',
     // Keep README.md last in this list, because its commands kill the cluster's leader.

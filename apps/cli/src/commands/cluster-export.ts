@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
 import { VERSION } from '@synod/base';
 import { UsageError, type UsageCommand } from '@synod/config';
+import { exportBundles } from '../files/export-bundles.js';
 import { withExamples } from '../flags/flags.js';
 import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
@@ -19,7 +20,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .description(
       'Writes schedules, working days and queue settings as YAML that `synod submit` accepts, for review or for moving them to ' +
         'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
-        'as secret. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
+        'as secret. The files that scheduled jobs send are written to the folder NAME.files beside the file, which ' +
+        'only admins may do. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
         'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
     )
     .argument('[file]', 'file to write (default: standard output)');
@@ -45,7 +47,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     }
     const workdays = await listWorkdays(session);
     const isPrinted = file === undefined || file === '-';
-    const text = exportedFile(queues, schedules, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
+    const exported = await exportBundles(session, schedules, isPrinted ? undefined : file);
+    const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
     if (text === undefined) {
       const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';
       throw new UsageError({ code: 'invalidCombination', option: '--output' }, message);

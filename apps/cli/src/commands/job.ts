@@ -1,8 +1,10 @@
 import type { UsageCommand } from '@synod/config';
 import { describeFailure, EXIT } from '../errors/failure.js';
+import { unsentFileHint } from '../files/unsent-file-hint.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { failedChildText, jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
+import { printable } from '../text/printable.js';
 import { failedChildOf } from '../waiting/failed-child.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
@@ -35,11 +37,13 @@ function addShow(job: UsageCommand, session: CliSession): void {
       const changes = await changesText(session, 'job', found.jobId);
       const child = session.structured ? undefined : await failedChildOf(session.client, found);
       const failure = child === undefined ? '' : failedChildText(child.name, child.job, session.paint);
+      const hint = unsentFileHint(found, child?.job);
+      const advice = hint === undefined ? '' : `${printable(hint)}\n`;
       const progress = await latestProgress(session.client, found);
       const warning = await stepWarning(session.client, found);
       await session.show(
         { ...found, ...(progress && { progress }), ...(warning && { warning }) },
-        (shown) => jobText(shown, session.paint, shown.progress, shown.warning) + failure + changes,
+        (shown) => jobText(shown, session.paint, shown.progress, shown.warning) + failure + advice + changes,
       );
     }),
   );

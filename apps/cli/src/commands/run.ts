@@ -2,6 +2,7 @@ import { readHttpResult, SynodClientError, type Job, type JobSpec } from '@synod
 import type { UsageCommand } from '@synod/config';
 import { OUTPUT_LOST } from '@synod/wire';
 import { EXIT } from '../errors/failure.js';
+import { unsentFileHint } from '../files/unsent-file-hint.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
@@ -131,6 +132,8 @@ class JobRun {
     }
     const missesOutput = this.isIncomplete || job.attempts.at(-1)?.errorType === OUTPUT_LOST;
     const status = reportOutcome(this.session, job, missesOutput);
+    const hint = unsentFileHint(job);
+    if (hint !== undefined) this.session.note(hint);
     return status === EXIT.ok && missesOutput ? EXIT.failure : status;
   }
 

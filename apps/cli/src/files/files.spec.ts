@@ -100,6 +100,12 @@ describe('--with', () => {
     expect(cli.cluster.bundles.uploads).toEqual([bundle?.sha256]);
   });
 
+  it('is shown by job show', async () => {
+    await cli.run('submit', '--with', 'extract.py', '--with', 'etl/lib/', '--', 'ls');
+    await cli.run('job', 'show', cli.io.stdout.text.trim());
+    expect(cli.io.stdout.text).toMatch(/^files: +extract.py etl\/lib\/ \(bundle [0-9a-f]{12}\)$/m);
+  });
+
   it('uploads nothing with plan', async () => {
     expect(await cli.run('plan', '--with', 'extract.py', '--', 'ls')).toBe(0);
     expect(cli.cluster.bundles.uploads).toEqual([]);

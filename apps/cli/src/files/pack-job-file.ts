@@ -50,9 +50,8 @@ export async function packJobFile(
 async function packListed(bundle: Bundle, directory: string, packer: Packer): Promise<Bundle> {
   const source = localSourceOf(bundle);
   if (source === undefined) return bundle;
-  const { paths = [] } = bundle;
   const origin = String(source.place);
   return source.archive === undefined
-    ? packer.pack(directory, paths, origin)
-    : packer.load(directory, source.archive, paths, origin);
+    ? packer.pack(directory, bundle.paths ?? [], origin)
+    : packer.load(directory, source.archive, bundle, origin);
 }

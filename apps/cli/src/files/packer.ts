@@ -31,13 +31,14 @@ export class Packer {
     return withContent(content, paths);
   }
 
-  /** Reads a ready archive. `paths` is only for display. @throws CliError `filesRefused` */
-  async load(directory: string, name: string, paths: readonly string[], origin: string): Promise<Bundle> {
+  /** Reads a ready archive for `bundle`, whose id it must have unless that is empty. @throws CliError `filesRefused` */
+  async load(directory: string, name: string, bundle: Bundle, origin: string): Promise<Bundle> {
+    const { sha256, paths = [] } = bundle;
     const { BUNDLE_LIMITS, verifyBundle } = await import('@synod/bundles');
-    const content = await this.once([resolve(directory), name], origin, async () => {
+    const content = await this.once([resolve(directory), name, sha256], origin, async () => {
       // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
       const archive = readArchive(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin);
-      return { ...(await verifyBundle(archive)), archive };
+      return { ...(await verifyBundle(archive, { sha256: sha256 || undefined })), archive };
     });
     return withContent(content, paths);
   }

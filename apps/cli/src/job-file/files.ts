@@ -1,5 +1,5 @@
 import type { Bundle } from '@synod/client';
-import { isFields, malformed, needsOne, refuseUnknown, scalar } from './fields.js';
+import { isFields, malformed, refuseUnknown, scalar } from './fields.js';
 import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
@@ -32,7 +32,7 @@ export function parseFiles(files: unknown, place: FilePlace): Bundle[] {
     }
     if (paths === undefined) {
       paths = [];
-      bundles.push(localBundle(paths, { place }));
+      bundles.push(localBundle({ sha256: '', paths }, { place }));
     }
     paths.push(scalar(item, at));
   }
@@ -46,16 +46,15 @@ export function localSourceOf(bundle: Bundle): LocalSource | undefined {
 
 function parseBundle(fields: Fields, place: FilePlace): Bundle {
   refuseUnknown(fields, BUNDLE_KEYS, place);
-  needsOne(fields, ['archive', 'sha256'], place);
   const paths = [fields['paths'] ?? []].flat().map((path) => scalar(path, place.at('paths')));
-  if (fields['sha256'] !== undefined) return { sha256: scalar(fields['sha256'], place.at('sha256')), paths };
-  const archive = scalar(fields['archive'], place.at('archive'));
-  if (archive === '') throw malformed(place.at('archive'), 'is empty: name a .tar.gz file');
-  return localBundle(paths, { place, archive });
+  const sha256 = fields['sha256'] === undefined ? '' : scalar(fields['sha256'], place.at('sha256'));
+  if (fields['archive'] !== undefined)
+    return localBundle({ sha256, paths }, { place, archive: scalar(fields['archive'], place.at('archive')) });
+  if (sha256 === '') throw malformed(place, 'needs a list of paths, or of mappings with the key archive or sha256');
+  return { sha256, paths };
 }
 
-function localBundle(paths: readonly string[], source: LocalSource): Bundle {
-  const bundle = { sha256: '', paths };
+function localBundle(bundle: Bundle, source: LocalSource): Bundle {
   sources.set(bundle, source);
   return bundle;
 }

@@ -6,6 +6,7 @@ import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
+import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
 import { inputLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
@@ -58,6 +59,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
         (job.parts?.pendingReason ? ', but no child job can start' : ''),
     ],
     ['task', taskText(spec)],
+    ...filesLines(spec),
     ...fetchLines(spec),
     ...inputLines(job),
     ...secretLines(spec),

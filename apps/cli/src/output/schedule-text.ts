@@ -1,6 +1,7 @@
 import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
 import { counted } from '../text/counted.js';
+import { filesLines } from './files-text.js';
 import { sourceLines, taskText } from './job-text.js';
 import { fetchLines } from './fetch-text.js';
 import { declarationLines } from './parameter-text.js';
@@ -34,6 +35,7 @@ export function scheduleText(schedule: Schedule): string {
     ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
+    ...filesLines(spec.job),
     ...fetchLines(spec.job),
     ...declarationLines(spec.params),
     ...secretLines(spec.job),

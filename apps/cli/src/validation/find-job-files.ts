@@ -2,16 +2,18 @@ import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError, EXIT } from '../errors/failure.js';
 import { FILE_NAME } from '../job-file/job-file.js';
+import { withoutSentData } from './sent-data-files.js';
 
 /**
  * Replaces each folder in `paths` with the job files in it and in its subfolders, sorted by name. Hidden entries and
- * `node_modules` are skipped. A file that is reached twice is listed once. Any other path is kept, even if it doesn't
- * exist, so that reading it reports the error. @throws CliError `fileUnreadable`
+ * `node_modules` are skipped, and so is data that the job files send with their jobs. A file that is reached twice is
+ * listed once. Any other path is kept, even if it doesn't exist, so that reading it reports the error.
+ * @throws CliError `fileUnreadable`
  */
 export function findJobFiles(paths: readonly string[]): string[] {
   const byRealPath = new Map<string, string>();
   for (const path of paths) {
-    const files = path !== '-' && isFolder(path) ? filesIn(path, new Set()) : [path];
+    const files = path !== '-' && isFolder(path) ? withoutSentData(filesIn(path, new Set())) : [path];
     if (files.length === 0)
       throw new CliError('fileUnreadable', `${path} has no .yaml, .yml or .json file`, EXIT.usage);
     for (const file of files) {

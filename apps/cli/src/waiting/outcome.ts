@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import type { Job } from '@synod/client';
 import { EXIT } from '../errors/failure.js';
+import { unsentFileHint } from '../files/unsent-file-hint.js';
 import { stepWarnings } from '../output/child-jobs-text.js';
 import { failureTail, outputTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
@@ -86,6 +87,8 @@ export async function reportOutcomeAndTail(
     session.note(`job ${child.name} ${how}; the end of its ${tail.stream}:`);
     session.quote(tail.lines);
   }
+  const hint = unsentFileHint(job, child?.job);
+  if (hint !== undefined) session.note(hint);
   return status;
 }
 

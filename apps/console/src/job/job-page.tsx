@@ -7,7 +7,7 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
-import { outcomeOf, stateOf, taskOf } from '../text/jobs.js';
+import { filesOf, outcomeOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { decoded, pairs, size } from '../text/format.js';
 import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
@@ -125,6 +125,7 @@ function Origin({ job }: { job: Job }) {
           By: job.submitter,
           Caller: job.principal,
           File: job.file,
+          'Files sent': filesOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
           Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,

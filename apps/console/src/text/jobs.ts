@@ -1,6 +1,8 @@
 import type { Attempt, Job, JobSpec } from '../api/types.js';
 import { spaced } from './format.js';
 
+const SHOWN_HASH_DIGITS = 12;
+
 /** A one-line description of what a job runs. Commands are quoted so that they can be pasted into a shell. */
 export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
@@ -9,6 +11,16 @@ export function taskOf(spec: JobSpec | undefined): string {
   const { command, script, args } = spec.exec;
   if (script) return script;
   return shellLineOf(spec) ?? [command, ...args].map(quoted).join(' ');
+}
+
+/** Describes the distinct bundles of a command, or of a workflow's steps. Empty if there are none. */
+export function filesOf(spec: JobSpec | undefined): string {
+  const bundles = spec?.exec?.files ?? spec?.workflow?.steps.flatMap(({ job }) => job?.exec?.files ?? []) ?? [];
+  const texts = bundles.map(({ sha256, paths }) => {
+    const id = `bundle ${sha256.slice(0, SHOWN_HASH_DIGITS)}`;
+    return paths.length === 0 ? id : `${paths.map(quoted).join(' ')} (${id})`;
+  });
+  return [...new Set(texts)].join(', ');
 }
 
 /** Returns LINE if the job's command is `sh -c LINE`, or the same with another shell. */

@@ -3,7 +3,7 @@ import { filterBody, filterOf } from '../jobs/job-filter.js';
 import { readable, splitAt } from '../output/line-text.js';
 import { clockChanges } from '../schedules/clock-changes.js';
 import { exactly, parseDuration } from './durations.js';
-import { taskOf } from './jobs.js';
+import { filesOf, taskOf } from './jobs.js';
 
 describe('texts of the console', () => {
   it.each([0, 1, 1_500, 90_000, 86_400_000])('a duration of %d ms reads back as it was written', (ms) => {
@@ -38,4 +38,13 @@ describe('texts of the console', () => {
       times.map((time, index) => ({ atMs: Date.parse(time), isForward: index === 0 })),
     );
   });
+});
+
+it("names each bundle of a workflow's steps once", () => {
+  const shared = { sha256: 'a'.repeat(64), paths: ['extract.py', 'my lib/'] };
+  const unnamed = { sha256: 'b'.repeat(64), paths: [] };
+  const steps = [{ job: { exec: { files: [shared] } } }, { job: { exec: { files: [shared, unnamed] } } }, { job: {} }];
+  expect(filesOf({ workflow: { steps } } as unknown as JobSpec)).toBe(
+    "extract.py 'my lib/' (bundle aaaaaaaaaaaa), bundle bbbbbbbbbbbb",
+  );
 });
