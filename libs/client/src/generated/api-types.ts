@@ -913,7 +913,8 @@ export interface AuditRecord {
   readonly subject: AuditSubject | 'unknown';
   /**
    * The id of the job, schedule or other object that the action applied to. If the action is a job submission,
-   * this is the name of the first submitted job's queue.
+   * this is the name of the first submitted job's queue. For an upload of files, it is `bundle` followed by the
+   * bundle's id.
    */
   readonly target: string;
   /** What the caller did, such as `cancelled`, `paused` or `deleted`. */
