@@ -29,6 +29,7 @@ const ENUMS = {
   PlacementPolicy: {},
   PlacementVerdict: { fallback: 'unknown' },
   TokenRole: {},
+  WebhookVerification: {},
   WorkerScheduling: { fallback: 'unknown' },
   WorkerState: { fallback: 'unknown' },
 };
@@ -142,6 +143,7 @@ const INPUTS = {
   StepSpec: { from: 'Step', required: ['name', 'job'], types: { needs: 'Readonly<Record<string, NeededEnd>>' } },
   TokenRequest: { from: 'CreateTokenRequest', required: ['role'], allowUndefined: true },
   Ulimit: { required: ['name', 'soft', 'hard'] },
+  WebhookSpec: { required: ['verify'] },
   WorkflowTaskSpec: { from: 'WorkflowTask', required: ['steps'] },
 };
 

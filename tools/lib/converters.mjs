@@ -40,6 +40,7 @@ const ALWAYS_PRESENT = {
   Parameter: ['name'],
   PlacementOptions: [],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],
+  WebhookSpec: ['verify'],
   ScheduleSpec: ['timing', 'job', 'overlap', 'catchUp'],
 };
 
@@ -79,6 +80,7 @@ const UNKNOWN = {
   'ScheduleSpec.overlap': 'skip',
   'TransferLeadershipResponse.outcome': 'transferred',
   'TriggerScheduleResponse.outcome': 'skipped',
+  'WebhookSpec.verify': 'token',
 };
 
 const INT64 = new Set(['int64', 'uint64', 'sint64', 'fixed64', 'sfixed64']);

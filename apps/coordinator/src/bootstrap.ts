@@ -12,6 +12,7 @@ import { signingPlan } from './features/join/signing-options.js';
 import { openLogArchive } from './features/logs/open-log-archive.js';
 import { notifySettings } from './features/notifications/notify-options.js';
 import { checkStores } from './features/task-store/store-options.js';
+import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess } from './kernel/death.js';
 import { closeDurable } from './kernel/storage/data-directory.js';
 import { openMember } from './open-member.js';
@@ -47,6 +48,7 @@ export async function bootstrap(
   if (http !== undefined) httpsCredentials(http, security);
   const backups = backupPlan(options);
   const notify = notifySettings(options);
+  const webhooks = webhookSettings(options, security);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
   // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
@@ -102,6 +104,7 @@ export async function bootstrap(
     taskStore: options,
     logArchive,
     notify,
+    webhooks,
     address,
     directory,
     version: VERSION,

@@ -10,7 +10,8 @@ import { timedProposals } from './api/command-metrics.js';
 import { errorDescriber } from './api/describe-refusal.js';
 import { createGrpcApi } from './api/grpc/grpc-api.js';
 import { createHttpApi } from './api/http/http-api.js';
-import type { HttpServer } from './api/http/server.js';
+import type { HttpServer } from './api/http/listener.js';
+import { createWebhookServer } from './api/http/webhook-server.js';
 import type { Rpcs } from './api/rpc.js';
 import { createFeatures } from './features.js';
 import type { FeatureOptions } from './features.js';
@@ -57,9 +58,11 @@ export class Coordinator {
   private readonly accessCheck: AccessCheck;
   private readonly grpc: RpcServer;
   private readonly http: HttpServer | undefined;
+  private readonly webhookServer: HttpServer | undefined;
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
+  private boundWebhooks: string | undefined;
   private ownUrl: string | undefined;
 
   constructor(private readonly options: CoordinatorOptions) {
@@ -84,16 +87,18 @@ export class Coordinator {
     const accessCheck = createAccessCheck(kernel, { directory, security });
     const propose = proposeForCallers(timedProposals(kernel.propose, metrics, clock), kernel.view);
     const ownUrl = () => this.ownUrl;
-    const { features, rpcs } = createFeatures(kernel, { propose, accessCheck, transport, ownUrl }, options);
+    const { features, rpcs, webhooks } = createFeatures(kernel, { propose, accessCheck, transport, ownUrl }, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);
 
     const describe = errorDescriber(kernel);
     this.grpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security });
+    const starting = () => !this.started;
     if (httpAddress !== undefined) {
       this.http = createHttpApi(kernel, {
         rpcs,
         routeOrder: ROUTE_ORDER,
+        webhooks,
         accessCheck,
         describe,
         metrics,
@@ -103,10 +108,12 @@ export class Coordinator {
         version,
         ownUrl,
         consoleUrl: options.notify?.consoleUrl,
-        starting: () => !this.started,
+        starting,
         stopping: () => this.stopping !== undefined,
       });
     }
+    const listener = options.webhooks?.listener;
+    this.webhookServer = listener && createWebhookServer({ ...listener, webhooks, starting, describe, timers, logger });
     this.rpcs = rpcs;
     this.transport = transport;
     this.disk = disk;
@@ -117,6 +124,11 @@ export class Coordinator {
   /** The bound address of the HTTP server, once it listens. */
   get httpAddress(): string | undefined {
     return this.boundHttp;
+  }
+
+  /** The bound address of the server that serves only webhooks, once it listens. */
+  get webhookAddress(): string | undefined {
+    return this.boundWebhooks;
   }
 
   /**
@@ -131,6 +143,7 @@ export class Coordinator {
     // a while.
     this.boundHttp = await http?.listen();
     if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
+    this.boundWebhooks = await this.webhookServer?.listen();
 
     const recovered = await kernel.load();
     await kernel.prepareFeatures();
@@ -147,7 +160,13 @@ export class Coordinator {
 
     const { appliedSlot } = kernel.view;
     logger.info(
-      { address: bound, httpAddress: this.boundHttp, members: kernel.members.members, appliedSlot },
+      {
+        address: bound,
+        httpAddress: this.boundHttp,
+        webhookAddress: this.boundWebhooks,
+        members: kernel.members.members,
+        appliedSlot,
+      },
       'coordinator started',
     );
     return bound;
@@ -168,7 +187,12 @@ export class Coordinator {
     const { durable, logger } = this.options;
     await kernel.handOver();
     try {
-      await Promise.all([kernel.drain(), this.grpc.stop(STOP_GRACE_MS), this.http?.stop(STOP_GRACE_MS)]);
+      await Promise.all([
+        kernel.drain(),
+        this.grpc.stop(STOP_GRACE_MS),
+        this.http?.stop(STOP_GRACE_MS),
+        this.webhookServer?.stop(STOP_GRACE_MS),
+      ]);
     } finally {
       kernel.stopReplica();
       this.transport.stop();

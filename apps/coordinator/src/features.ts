@@ -2,6 +2,7 @@ import type { RpcSecurity } from '@synod/rpc';
 import type { AccessCheck } from './api/access/access-check.js';
 import type { Permissions } from './api/access/permissions.js';
 import { permissionsOf } from './api/api-permissions.js';
+import type { WebhookReceiver } from './api/http/webhook-route.js';
 import type { ProposeFor } from './api/rpc-context.js';
 import { mergeRpcs } from './api/rpc.js';
 import type { Rpcs } from './api/rpc.js';
@@ -30,6 +31,8 @@ import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
 import { telemetryFeature } from './features/telemetry/index.js';
+import { webhooksFeature } from './features/webhooks/index.js';
+import type { WebhookSettings } from './features/webhooks/webhook-options.js';
 import { workersFeature } from './features/workers/index.js';
 import { workflowsFeature } from './features/workflows/index.js';
 import type { Kernel, KernelInternals } from './kernel/kernel.js';
@@ -55,6 +58,8 @@ export interface FeatureOptions {
   readonly signingPlan?: SigningPlan | undefined;
   /** The settings for sending email and exporting traces. If undefined, neither is sent. */
   readonly notify?: NotifySettings | undefined;
+  /** The settings for incoming webhooks. If undefined, they have the default rate and no listener of their own. */
+  readonly webhooks?: WebhookSettings | undefined;
 }
 
 /** Services of the coordinator process that features can use, such as its connections to the other members. */
@@ -74,7 +79,7 @@ export function createFeatures(
   kernel: Kernel & KernelInternals,
   { propose, accessCheck, transport, ownUrl }: FeatureHost,
   options: FeatureOptions,
-): { readonly features: readonly Feature[]; readonly rpcs: Rpcs } {
+): { readonly features: readonly Feature[]; readonly rpcs: Rpcs; readonly webhooks: WebhookReceiver } {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
   const { gate } = accessCheck;
 
@@ -100,6 +105,7 @@ export function createFeatures(
     failed: (call, status) => gate.failed(call, status),
   });
   const schedules = schedulesFeature(kernel, { propose, findJob });
+  const webhooks = webhooksFeature(kernel, options.webhooks?.ratePerSecond);
   const queues = queuesFeature(kernel, { propose });
   const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });
   const stats = statsFeature(kernel);
@@ -156,6 +162,7 @@ export function createFeatures(
     placement,
     jobs,
     schedules,
+    webhooks,
     queues,
     bundles,
     stats,
@@ -171,5 +178,5 @@ export function createFeatures(
   // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.
   const rpcs: Rpcs = mergeRpcs(features);
   const permissions: Permissions = permissionsOf(rpcs);
-  return { features, rpcs };
+  return { features, rpcs, webhooks: webhooks.exports };
 }

@@ -16,6 +16,7 @@ import { BUNDLE_OPTIONS } from './features/bundles/bundle-options.js';
 import { SIGNING_OPTIONS } from './features/join/signing-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
 import { STORE_OPTIONS } from './features/task-store/store-options.js';
+import { WEBHOOK_OPTIONS } from './features/webhooks/webhook-options.js';
 import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
 import type { Member } from './kernel/members/member.js';
 import { DEFAULT_TRIM_OPTIONS } from './kernel/replica/trim-policy.js';
@@ -158,6 +159,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     ...BACKUP_OPTIONS,
     ...BUNDLE_OPTIONS,
     ...NOTIFY_OPTIONS,
+    ...WEBHOOK_OPTIONS,
     ...CONSUL_OPTIONS,
     ...ZOOKEEPER_OPTIONS,
     ...PEER_OPTIONS,

@@ -171,7 +171,12 @@ function assemble(inputs: AgentInputs): AgentProcess {
       host: inputs.host,
       runsParts: () => guard.supports('results'),
       // A script is saved beside the result file, which the guard provides.
-      features: () => (guard.supports('results') ? ['params', 'prefetch', 'scripts'] : ['params', 'prefetch']),
+      features: () => [
+        'params',
+        'prefetch',
+        ...(guard.supports('results') ? (['scripts'] as const) : []),
+        ...(guard.supports('webhooks') ? (['webhooks'] as const) : []),
+      ],
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },

@@ -14,6 +14,7 @@ export const FOLLOWED = {
     'libs/client/README.md',
     'docs/using/from-cron.md',
     'docs/using/schedules.md',
+    'docs/using/webhooks.md',
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',

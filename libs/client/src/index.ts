@@ -94,6 +94,8 @@ export type {
   TokenRole,
   Ulimit,
   UnsentMessage,
+  WebhookSpec,
+  WebhookVerification,
   Worker,
   WorkerChoice,
   WorkerEffect,
@@ -128,7 +130,9 @@ export type {
   ScheduleSpec,
   ScheduleTiming,
   OnRequest,
+  SetScheduleResult,
   TriggerResult,
+  WebhookDelivery,
 } from './schedule-types.js';
 export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
 export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';

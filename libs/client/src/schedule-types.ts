@@ -6,6 +6,7 @@ import type {
   JobState,
   OverlapPolicy,
   Parameter,
+  WebhookSpec,
 } from './generated/api-types.js';
 import type { JobSpec, ParameterValues } from './types.js';
 
@@ -67,8 +68,10 @@ export interface ScheduleSpec {
   readonly lateMs?: number;
   /** The name of a set of working days (see `client.workdays`). Scheduled times on other days are skipped. */
   readonly workdays?: string;
-  /** The parameters of the job. In a schedule with a timing, each needs a default. */
+  /** The parameters of the job. In a schedule with a timing or a webhook, each needs a default. */
   readonly params?: readonly Parameter[];
+  /** Lets a verified request to `POST /v1/hooks/SCHEDULE_ID` trigger the schedule. */
+  readonly webhook?: WebhookSpec;
 }
 
 export interface Schedule {
@@ -94,6 +97,8 @@ export interface Schedule {
    * Undefined if the schedule is not late.
    */
   readonly lateSinceMs?: number | undefined;
+  /** If the webhook's key was replaced with a grace period, when that period ends or has ended. */
+  readonly previousWebhookKeyUntilMs?: number | undefined;
   /**
    * The schedule's recent history, oldest first: whether each run was started, skipped or missed. Empty in the results
    * of `list`.
@@ -119,6 +124,26 @@ export interface CalendarRow {
   /** The next scheduled times, at most 200. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];
   readonly moreComing: boolean;
+}
+
+/** A request to a schedule's webhook. Each text is empty if the request lacks its header. */
+export interface WebhookDelivery {
+  /** The request's body, byte for byte. */
+  readonly body: Uint8Array;
+  /** The sender's id for the delivery. */
+  readonly deliveryId: string;
+  /** The header `X-GitHub-Event` or `X-Gitlab-Event`. */
+  readonly event: string;
+  readonly contentType: string;
+}
+
+/** The outcome of setting a schedule. */
+export interface SetScheduleResult {
+  readonly revision: number;
+  /** `created`, `updated` or `unchanged`. */
+  readonly change: string;
+  /** The webhook's key, if this call generated it. No other call returns the key. */
+  readonly webhookKey?: string;
 }
 
 /** The outcome of a trigger. */

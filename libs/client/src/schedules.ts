@@ -20,6 +20,7 @@ import type {
   ScheduleDefinition,
   ScheduleSpec,
   ScheduleTiming,
+  SetScheduleResult,
   TriggerResult,
 } from './schedule-types.js';
 import { submitUnderKey } from './own-keys.js';
@@ -71,16 +72,16 @@ export class Schedules {
     scheduleId: string,
     spec: ScheduleDefinition | ScheduleSpec,
     { ifRevision, paused = false, file = '', ...options }: SetScheduleOptions = {},
-  ): Promise<{ readonly revision: number; readonly change: string }> {
+  ): Promise<SetScheduleResult> {
     const { submitter } = this;
     const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
-    const { revision, change } = await this.calls.change(
+    const { revision, change, webhookKey } = await this.calls.change(
       ({ schedules }, once) =>
         callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
       options,
     );
-    return { revision: Number(revision), change };
+    return { revision: Number(revision), change, ...(webhookKey === undefined ? {} : { webhookKey }) };
   }
 
   /**

@@ -89,6 +89,7 @@ export { scheduleTimingFromWire } from './schedule-timing.js';
 export { isMaskViolation } from './secrets.js';
 export { bundleIdFromWire } from './bundles.js';
 export { describeBundleRefusal } from './describe-bundle-refusal.js';
+export { newWebhookKey, standardKeyBytes } from './webhook.js';
 export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';

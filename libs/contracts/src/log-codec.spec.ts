@@ -15,6 +15,7 @@ import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-suppor
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
+import { GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
@@ -31,6 +32,7 @@ const GOLDEN = [
   ...GOLDEN_STAGING_COMMANDS,
   ...GOLDEN_WORKDAYS_COMMANDS,
   ...GOLDEN_BUNDLE_COMMANDS,
+  ...GOLDEN_WEBHOOK_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -9,7 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
-import { ON_REQUEST_TIMING, withoutSecrets } from '@synod/jobs';
+import { ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
 import { ENUM_NAMES, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
 import type {
   GivenTiming,
@@ -35,6 +35,7 @@ import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedul
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
+import { readWebhook } from './webhook.js';
 import { readWorkdays } from './workdays.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
@@ -92,6 +93,7 @@ function readSpec(
   if (wire.job === null) violations.add('spec', 'job', 'is missing: say what to run');
   const params = readParameters(wire.params, 'spec', violations);
   if (when !== undefined) requireDefaults(params, 'the schedule has a timing', violations);
+  else if (wire.webhook) requireDefaults(params, 'the schedule has a webhook', violations);
   if (wire.job) refuseParameters(wire.job, 'spec.job', 'declare parameters on the schedule', violations);
   const job = readJobSpec(
     wire.job ?? ({} as WireJobSpec),
@@ -115,6 +117,7 @@ function readSpec(
     ...readLate(wire, violations),
     ...readWorkdays(wire.workdays, 'spec', violations),
     ...(params.length === 0 ? {} : { params }),
+    ...readWebhook(wire.webhook, violations),
   };
   return { when, rest };
 }
@@ -313,6 +316,7 @@ export function scheduleToWire(
     ...record.results,
     ...counts,
     spec: undefined,
+    previousWebhookKeyUntilMs: record.previousWebhookKey?.validUntilMs,
     nextNominalMs,
     ledger: jobs && record.ledger,
     activeJobIds: jobs?.active,
@@ -324,7 +328,7 @@ export function scheduleToWire(
 
 export function scheduleSpecToWire(spec: ScheduleSpec, timing: TimingFields | undefined): WireScheduleSpecInput {
   const when = spec.timing === ON_REQUEST_TIMING ? { onRequest: true } : timing && givenTiming(timing);
-  const given = { ...spec, timing: when, job: undefined };
+  const given = { ...withoutWebhookKey(spec), timing: when, job: undefined };
   return { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(spec.job)) };
 }
 

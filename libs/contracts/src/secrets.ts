@@ -13,7 +13,7 @@ type Texts = Readonly<Record<string, string>>;
 /** Matches a single path segment that is not a hidden file. */
 const FILE_NAME = /^\w[\w.-]{0,254}$/;
 const NO_FILE_NAME = 'must name a file in the --secrets directory of agents: letters, digits, "_", "." or "-"';
-const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
+export const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
 
 /** Whether a violation is about a value that is the placeholder of a secret. */
 export function isMaskViolation({ description }: FieldViolation): boolean {

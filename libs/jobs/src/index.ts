@@ -125,6 +125,8 @@ export type {
   ScheduleRecord,
   ScheduleSpec,
 } from './features/schedules/schedule.js';
+export { withoutWebhookKey } from './features/webhooks/webhook-keys.js';
+export type { DeliverWebhook, WebhookDelivery, WebhookSpec, WebhookVerification } from './features/webhooks/webhook.js';
 export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
 export { bundlesOf } from './features/bundles/bundles-of-spec.js';
 export type { BundlesView, CommitBundle } from './features/bundles/records.js';

@@ -105,6 +105,14 @@ export const STATUS_RANGES_MAX = 32;
 export const REQUEST_TIMEOUT_DEFAULT_MS = 30_000;
 export const REDIRECTS_MAX = 20;
 
+/** The maximum size of a webhook delivery's body. Like a payload, the body is stored with its job. */
+export const WEBHOOK_BODY_MAX_BYTES = PAYLOAD_MAX_BYTES;
+/** The shortest key that a webhook may have. Wrong guesses are not limited, so a key must be too long to guess. */
+export const WEBHOOK_KEY_MIN_CHARACTERS = 16;
+export const WEBHOOK_KEY_MAX_CHARACTERS = 256;
+/** The longest time for which a webhook's key may stay valid after it was replaced. */
+export const WEBHOOK_KEY_GRACE_MAX_MS = 30 * 86_400_000;
+
 /** The maximum jitter: the extra delay that a schedule may add to each scheduled run. */
 export const JITTER_MAX_MS = 86_400_000;
 

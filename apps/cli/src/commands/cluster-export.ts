@@ -61,7 +61,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     }
     for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
     for (const { scheduleId, spec } of schedules) {
-      const hidden = secretFieldNames(spec.job).join(', ');
+      const hidden = [...secretFieldNames(spec.job), ...(spec.webhook ? ['webhook key'] : [])].join(', ');
       if (hidden !== '')
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }

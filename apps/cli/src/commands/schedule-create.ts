@@ -8,6 +8,7 @@ import { jobOptions } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
+import { editedWebhook, webhookFields, withNewKey } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
@@ -41,10 +42,16 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       const timing = timingOf(flags) ?? { onRequest: true as const };
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
+      const webhook = await webhookFields(session.io, flags);
       for (const line of doubtfulBounds(timing, flags)) session.note(line);
       const before = await findSchedule(session, id);
       const onFailure = job.onFailure ?? before?.spec.job.onFailure;
-      const spec: ScheduleSpec = { timing, job: { ...job, ...(onFailure && { onFailure }) }, ...rulesOf(flags) };
+      const spec: ScheduleSpec = {
+        timing,
+        job: { ...job, ...(onFailure && { onFailure }) },
+        ...rulesOf(flags),
+        ...editedWebhook(undefined, webhook),
+      };
       const { ifRevision, paused = false } = flags;
       await uploadBundles(session.client, [job]);
       const set = await session.client.schedules.set(id, spec, {
@@ -54,7 +61,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       await reportScheduleChange(
         session,
         id,
-        set,
+        withNewKey(set, flags, webhook),
         before?.spec,
         spec,
         '; to change single things: synod schedule edit',

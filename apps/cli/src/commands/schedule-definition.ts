@@ -1,12 +1,14 @@
-import type { ScheduleSpec } from '@synod/client';
+import type { ScheduleSpec, SetScheduleResult } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked } from '../flags/flags.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
+import { webhookKeyText } from '../output/webhook-text.js';
 import { removedSettings } from '../schedule-options/removed-settings.js';
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { addRulesFlags, addTimingFlags } from '../schedule-options/schedule-options.js';
+import { addWebhookFlags } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
 
 export interface RevisionFlags {
@@ -25,6 +27,7 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
   command.addOption(new Option('--if-revision <n>', ifRevision).argParser(checked('--if-revision', revision)));
   addTimingFlags(command);
   addRulesFlags(command);
+  addWebhookFlags(command);
   addJobFlags(addHttpFlags(command));
 }
 
@@ -35,12 +38,13 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
 export async function reportScheduleChange(
   session: CliSession,
   id: string,
-  set: { readonly change: string; readonly revision: number },
+  set: SetScheduleResult,
   before: ScheduleSpec | undefined,
   spec: ScheduleSpec,
   advice = '',
 ): Promise<void> {
-  await session.show({ scheduleId: id, ...set }, () => `${id} is ${set.change} (revision ${set.revision})\n`);
+  const keyLine = set.webhookKey === undefined ? '' : `${webhookKeyText(id, set.webhookKey)}\n`;
+  await session.show({ scheduleId: id, ...set }, () => `${id} is ${set.change} (revision ${set.revision})\n${keyLine}`);
   if (before === undefined || set.change !== 'updated') return;
   const gone = removedSettings(before, spec, (await session.client.schedules.get(id)).spec);
   if (gone.length > 0) session.note(`${id} no longer has ${gone.join(', ')}${advice}`);

@@ -8,6 +8,7 @@ import { withMovedSteps } from '../schedule-options/moved-steps.js';
 import { withoutFlags } from '../schedule-options/removed-settings.js';
 import { edited, editsOf, type DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds } from '../schedule-options/schedule-options.js';
+import { withNewKey } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
@@ -54,7 +55,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             const when = isOnRequest ? 'only on request' : 'at its own times';
             session.note(`${id} now runs ${when}, and keeps --overlap ${spec.overlap}`);
           }
-          return await reportScheduleChange(session, id, set, left, spec);
+          return await reportScheduleChange(session, id, withNewKey(set, given, edits.webhook), left, spec);
         } catch (error) {
           // `aborted` means that someone else changed the schedule meanwhile. Read it again and reapply the edits.
           const isLate = error instanceof SynodClientError && error.code === 'aborted';

@@ -9,6 +9,7 @@ import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { keyOptions } from '../job-options/job-options.js';
 import type { ParameterFlags } from '../job-options/parameter-flag.js';
 import { toJson } from '../output/json.js';
+import { webhookKeyText } from '../output/webhook-text.js';
 import type { CliSession } from '../session/session.js';
 import { plainName, violationsText } from '../text/field-names.js';
 import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
@@ -100,7 +101,8 @@ async function setUp(
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
     const placeOf = (field: string) => placeInSchedule({ place, spec }, field);
     const options = { paused: paused === true, file: sourceText(name) };
-    const { change } = await placed(schedules.set(scheduleId, spec, options), placeOf);
+    const { change, webhookKey } = await placed(schedules.set(scheduleId, spec, options), placeOf);
+    if (webhookKey !== undefined) session.note(webhookKeyText(scheduleId, webhookKey));
     if (paused === true) await schedules.pause(scheduleId, { reason: pauseReason ?? reason });
     else if (paused === false) await schedules.resume(scheduleId);
     session.note(`schedule ${scheduleId} is ${change}`);

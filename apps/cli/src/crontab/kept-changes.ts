@@ -15,6 +15,7 @@ const RULES = [
   'lateMs',
   'workdays',
   'params',
+  'webhook',
 ] as const;
 /** Job fields that the import derives from the crontab line. */
 const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];

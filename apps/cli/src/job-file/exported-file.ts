@@ -70,7 +70,10 @@ function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
     ...timingFields(timing),
     ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),
     ...(catchUp === 'latest' ? {} : { catchUp }),
-    ...fieldsOf('ScheduleSpec', rules, { params: (params) => parameterFields(params as readonly Parameter[]) }),
+    ...fieldsOf('ScheduleSpec', rules, {
+      params: (params) => parameterFields(params as readonly Parameter[]),
+      webhook: (webhook) => fieldsOf('WebhookSpec', webhook as object),
+    }),
     ...pauseField(schedule),
     job: jobFields(job),
   };

@@ -17,6 +17,7 @@ import {
 import type { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs } from './foreign-keys.js';
 import { parseParameters } from './parameters.js';
+import { parseWebhook } from './webhook.js';
 
 /** A schedule defined in a job file. */
 export interface ScheduleOfFile {
@@ -116,6 +117,7 @@ function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'>
     startAtMs: bound,
     endAtMs: bound,
     params: parseParameters,
+    webhook: parseWebhook,
   });
   const { cron, everyMs: every, offsetMs: offset, dst, catchUpWindowMs } = rules;
   if (cron !== undefined || every !== undefined) needsOne({ cron, every }, ['cron', 'every'], at);

@@ -7,6 +7,7 @@ import { fetchLines } from './fetch-text.js';
 import { declarationLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
+import { webhookLines } from './webhook-text.js';
 
 /** Formats a schedule's cron expression or interval in one line. */
 export function timingText(timing: ScheduleSpec['timing']): string {
@@ -33,6 +34,7 @@ export function scheduleText(schedule: Schedule): string {
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing)],
     ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
+    ...webhookLines(schedule),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
     ...filesLines(spec.job),

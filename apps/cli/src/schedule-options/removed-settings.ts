@@ -10,7 +10,17 @@ type Fields = Readonly<Record<string, unknown>>;
  * The schedule fields whose values are nested messages with fixed field names. Any other object in a schedule, such as
  * `labels`, is a map with user-defined keys.
  */
-const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
+const MESSAGES = new Set([
+  'timing',
+  'job',
+  'exec',
+  'http',
+  'handler',
+  'limits',
+  'retry',
+  'placementOptions',
+  'webhook',
+]);
 /**
  * The schedule fields that say when the schedule is due and what it runs. The CLI warns about settings that an update
  * of a schedule removed. It doesn't warn about these fields, because every update replaces them. The exception is a
@@ -38,6 +48,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   policy: ['--limits-policy'],
   expectedStatuses: ['--expect-status'],
   files: ['--with'],
+  keyGraceMs: ['--webhook-key-grace'],
   retry: ['--retries'],
   notRetriedExitCodes: ['--final-exit'],
   secretEnv: ['--env', '--secret-env'],
@@ -98,7 +109,7 @@ export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: 
     Object.entries(had).flatMap(([key, value]) => {
       const [givenValue, now] = [given, has].map((it) => (isMapping(it) ? it[key] : undefined));
       if (isDeepStrictEqual(value, now) || (isReplaced(path, key) && !isMapping(value))) return [];
-      const isMessage = MESSAGES.has(key) && key !== 'retry';
+      const isMessage = MESSAGES.has(key) && key !== 'retry' && key !== 'webhook';
       if (isMapping(value) && (isMessage || isMapping(givenValue)))
         return lost(value, givenValue, now, `${path}${key}.`, !MESSAGES.has(key));
       if (givenValue !== undefined) return [];

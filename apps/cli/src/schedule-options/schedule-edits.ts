@@ -1,4 +1,4 @@
-import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec } from '@synod/client';
+import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec, WebhookSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { execFields } from '../job-options/exec-options.js';
 import { httpFields, methodFor, type HttpFlags } from '../job-options/http-options.js';
@@ -8,9 +8,10 @@ import type { CliSession } from '../session/session.js';
 import { plainName } from '../text/field-names.js';
 import { isMapping, SECRET_NAMES } from './removed-settings.js';
 import { rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
+import { editedWebhook, webhookFields, type WebhookFlags } from './webhook-options.js';
 
 /** Flags that define a schedule. */
-export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags {
+export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags, WebhookFlags {
   readonly handler?: string;
   readonly payload?: string;
 }
@@ -31,6 +32,7 @@ export interface Edits {
   readonly flags: DefinitionFlags;
   readonly options: JobOptions;
   readonly retry: Partial<RetryPolicy>;
+  readonly webhook: Partial<WebhookSpec>;
   readonly tasks: Readonly<Record<TaskKind, Fields>>;
 }
 
@@ -45,7 +47,8 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
       ...(flags.secretPayload ? { secretPayload: true } : {}),
     },
   };
-  return { flags, options: plainOptions(flags), retry: retryFields(flags), tasks };
+  const webhook = await webhookFields(session.io, flags);
+  return { flags, options: plainOptions(flags), retry: retryFields(flags), webhook, tasks };
 }
 
 /**
@@ -57,7 +60,13 @@ export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
   const rules = rulesOf(edits.flags);
   const { catchUpWindowMs: _, ...others } = before;
   const kept = (rules.catchUp ?? 'window') === 'window' ? before : others;
-  return { ...kept, ...rules, timing, job: editedJob(before.job, edits) };
+  return {
+    ...kept,
+    ...rules,
+    ...editedWebhook(before.webhook, edits.webhook),
+    timing,
+    job: editedJob(before.job, edits),
+  };
 }
 
 /**

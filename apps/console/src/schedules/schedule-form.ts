@@ -48,7 +48,8 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
   const job = { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') };
   // All other settings of a schedule need a timing.
-  if (form.by === 'request') return { timing: { onRequest: true }, overlap, job, params: before?.params };
+  if (form.by === 'request')
+    return { timing: { onRequest: true }, overlap, job, params: before?.params, webhook: before?.webhook };
   return {
     ...before,
     timing: timingOfForm(form),

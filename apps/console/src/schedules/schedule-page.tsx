@@ -13,7 +13,7 @@ import { CATCH_UPS, OVERLAPS, reasonOf, statusOf, timingOf } from './schedule-te
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
 
-const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill' };
+const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill', webhook: 'webhook' };
 
 const LEDGER: readonly Column<Decision>[] = [
   {
@@ -107,6 +107,11 @@ function Definition({ spec, ...it }: Schedule) {
             .map((it) => (it.default === undefined ? it.name : `${it.name}=${it.default}`))
             .join(', '),
           'Files sent': filesOf(spec?.job),
+          Webhook: spec?.webhook && (
+            <>
+              <code>POST /v1/hooks/{it.scheduleId}</code>, verify {spec.webhook.verify}
+            </>
+          ),
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
           Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,

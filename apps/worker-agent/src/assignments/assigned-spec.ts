@@ -1,11 +1,13 @@
 import { asJson, parameterVariable } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
-import type { WireAssignment, WireParameterValue, WirePartInput } from '@synod/wire';
+import type { WireAssignment, WireParameterValue, WirePartInput, WireWebhookDelivery } from '@synod/wire';
 
 /** A job spec combined with the extra inputs that came with its assignment. */
 export interface AssignedSpec extends JobSpec {
   /** For a workflow step: the results of earlier steps, by step name. */
   readonly results?: Readonly<Record<string, string>>;
+  /** For a run that a webhook started: the request's body, in base64. */
+  readonly webhookBody?: string;
 }
 
 /** The host's properties that decide how an attempt gets its resources. */
@@ -37,18 +39,21 @@ export function assignedSpec(
   const params = inputs?.params ?? [];
   const hasInputs = Boolean(part) || params.length > 0;
   if (task.kind === 'http' && hasInputs) return { ...spec, task: requestOf(task, part, params) };
-  if (task.kind !== 'exec' || (!hasInputs && resources === undefined)) return spec;
+  const webhook = inputs?.webhook;
+  if (task.kind !== 'exec' || (!hasInputs && !webhook && resources === undefined)) return spec;
   const devices = gpus.map((index) => host.gpuNames[index] ?? index).join();
   const env = {
     ...task.env,
     ...(part && variablesOf(part)),
     ...Object.fromEntries(params.map(({ name, value }) => [parameterVariable(name), value])),
+    ...(webhook && webhookVariables(webhook)),
     ...(devices === '' ? {} : { SYNOD_GPUS: devices, CUDA_VISIBLE_DEVICES: devices }),
   };
   return {
     ...spec,
     task: { ...task, env, ...(host.canLimit ? limitsOf(task, resources) : {}) },
     ...(part?.step ? { results: part.results } : {}),
+    ...(webhook && { webhookBody: webhook.body.toString('base64') }),
   };
 }
 
@@ -59,6 +64,10 @@ function variablesOf({ parent, step, index, size, item }: WirePartInput): Record
     ...(size === 0 ? {} : { SYNOD_ARRAY_INDEX: String(index), SYNOD_ARRAY_SIZE: String(size) }),
     ...(item === undefined ? {} : { SYNOD_ITEM: item }),
   };
+}
+
+function webhookVariables({ deliveryId, event, contentType }: WireWebhookDelivery): Record<string, string> {
+  return { SYNOD_WEBHOOK_ID: deliveryId, SYNOD_WEBHOOK_EVENT: event, SYNOD_WEBHOOK_CONTENT_TYPE: contentType };
 }
 
 /** Turns reserved CPU and memory into limits. Limits that the job sets explicitly take precedence. */

@@ -75,6 +75,7 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
     ...secretsOf(task, rules),
     ...(spec.results === undefined ? {} : { results: spec.results }),
+    ...(spec.webhookBody === undefined ? {} : { webhookBody: spec.webhookBody }),
     ...(task.kind === 'http' ? { request: requestOf(task, rules.http) } : {}),
   };
 }

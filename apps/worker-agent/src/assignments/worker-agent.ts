@@ -383,10 +383,11 @@ export class WorkerAgent {
    * Whether the guard process is too old to run this job. That can happen because the guard keeps running while the
    * agent is upgraded.
    */
-  #lacks({ task }: AssignedSpec): boolean {
+  #lacks({ task, webhookBody }: AssignedSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
+    if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
     if (task.kind === 'http') return !guard.supports('http');
     if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');

@@ -252,7 +252,7 @@ function attemptEnvironment(
  * directory, where that user can reach them.
  */
 async function resultFiles(
-  { results }: StartOrder,
+  { results, webhookBody }: StartOrder,
   work: string,
   files: AttemptDirectory,
   user: HostUser | undefined,
@@ -262,6 +262,7 @@ async function resultFiles(
   if (owner !== undefined) mkdirSync(directory, { mode: 0o700 });
   const prepared = new ResultFiles(directory, owner);
   if (results !== undefined) await prepared.provide(results);
+  if (webhookBody !== undefined) await prepared.provideWebhookBody(Buffer.from(webhookBody, 'base64'));
   if (owner !== undefined) chownSync(directory, owner.uid, owner.gid);
   return prepared;
 }
@@ -280,8 +281,8 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   } catch (cause) {
     // The working directory for the job's user could not be created. A job that sets `cwd` can run without that
     // directory, although it can't write a result file. A workflow step can't run, because the files with the earlier
-    // steps' results would be placed there.
-    if (order.cwd !== '' && order.results === undefined) return files.work;
+    // steps' results would be placed there. The same holds for a webhook's body.
+    if (order.cwd !== '' && order.results === undefined && order.webhookBody === undefined) return files.work;
     // Wrap the error, or an ENOENT would be reported as "command not found".
     throw isShortage(cause)
       ? cause

@@ -17,18 +17,19 @@ interface Owner {
   readonly gid: number;
 }
 
-/** Manages an attempt's `$SYNOD_RESULT` file and `$SYNOD_RESULTS` directory. */
+/** Manages an attempt's `$SYNOD_RESULT` file, `$SYNOD_RESULTS` directory and `$SYNOD_WEBHOOK_BODY` file. */
 export class ResultFiles {
   private readonly own: string;
   private readonly earlier: string;
   private hasEarlier = false;
+  private webhookBody: string | undefined;
 
   /**
    * `directory` is private to the attempt and writable by its command. `owner` is the user that the command runs as. It
    * is undefined if the command runs as the same user as this process.
    */
   constructor(
-    directory: string,
+    private readonly directory: string,
     private readonly owner: Owner | undefined,
   ) {
     this.own = join(directory, 'result');
@@ -36,7 +37,11 @@ export class ResultFiles {
   }
 
   get variables(): Readonly<Record<string, string>> {
-    return { SYNOD_RESULT: this.own, ...(this.hasEarlier ? { SYNOD_RESULTS: this.earlier } : {}) };
+    return {
+      SYNOD_RESULT: this.own,
+      ...(this.hasEarlier ? { SYNOD_RESULTS: this.earlier } : {}),
+      ...(this.webhookBody === undefined ? {} : { SYNOD_WEBHOOK_BODY: this.webhookBody }),
+    };
   }
 
   /**
@@ -52,6 +57,13 @@ export class ResultFiles {
       await this.handOver(path);
     }
     await this.handOver(this.earlier);
+  }
+
+  /** Writes the body of a webhook's delivery for the command to read. Like `provide`, call it before the command starts. */
+  async provideWebhookBody(body: Buffer): Promise<void> {
+    this.webhookBody = join(this.directory, 'webhook-body');
+    await writeFile(this.webhookBody, body, { mode: 0o600 });
+    await this.handOver(this.webhookBody);
   }
 
   /**

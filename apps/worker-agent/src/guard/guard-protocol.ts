@@ -17,7 +17,7 @@ export const MAX_LINE_BYTES = 16 * 1024 * 1024;
  * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
  * its capabilities in its `welcome` message.
  */
-export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results'] as const;
+export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach. */
@@ -108,6 +108,11 @@ export interface StartOrder {
    * message supports this field.
    */
   readonly results?: Readonly<Record<string, string>>;
+  /**
+   * The content of the file `$SYNOD_WEBHOOK_BODY`, in base64. Only a guard that lists `webhooks` in its `welcome` message
+   * supports this field.
+   */
+  readonly webhookBody?: string;
   /**
    * The HTTP request to send instead of starting a process. Only a guard that lists `http` in its `welcome` message
    * supports this field.

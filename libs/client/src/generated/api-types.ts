@@ -214,6 +214,14 @@ export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfi
 export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin' | 'runner';
 
 /**
+ * How the sender of a webhook proves that it has the key.
+ * - `token`: The request carries the key itself, in `Authorization: Bearer KEY` or in `X-Gitlab-Token`.
+ * - `github`: The header `X-Hub-Signature-256` holds an HMAC-SHA256 of the body, as GitHub sends it.
+ * - `standard`: The request is signed as the Standard Webhooks specification says.
+ */
+export type WebhookVerification = 'token' | 'github' | 'standard';
+
+/**
  * Whether a worker may receive new attempts.
  * - `active`: The worker receives new attempts.
  * - `cordoned`: The worker receives no new attempts. Running attempts continue.
@@ -798,6 +806,23 @@ export interface Ulimit {
   readonly hard: number;
 }
 
+/** Lets senders outside the cluster trigger a schedule with `POST /v1/hooks/SCHEDULE_ID`. */
+export interface WebhookSpec {
+  /** How senders prove that they have the key. Required. */
+  readonly verify: WebhookVerification;
+  /**
+   * The secret that is shared with senders: 16 to 256 characters. Responses show `[synod:secret]` in its place.
+   * If the key is left out, the schedule keeps its key. If the schedule has none, the cluster generates one and
+   * returns it once.
+   */
+  readonly key?: string;
+  /**
+   * How long a key stays valid after it was replaced, in milliseconds, at most 30 days. By default, a replaced
+   * key is invalid at once.
+   */
+  readonly keyGraceMs?: number;
+}
+
 /**
  * A task that runs other jobs as steps, in the order of their dependencies. The steps inherit the workflow's
  * `queue`, `labels`, `workerLabels` and `priority`. The workflow's `startToCloseTimeoutMs` applies to the whole
@@ -1168,7 +1193,7 @@ export interface FenceCheck {
 
 /** A record of what a schedule did at one scheduled time, or at several consecutive times with the same outcome. */
 export interface FiringDecision {
-  readonly origin: 'timer' | 'trigger' | 'backfill';
+  readonly origin: 'timer' | 'trigger' | 'backfill' | 'webhook';
   readonly outcome: FiringOutcome;
   /**
    * A code that explains `outcome`, such as `due`, `waitsForOthers`, `endsOthers`, `overlap`, `bufferFull`,

@@ -217,5 +217,5 @@ function inputsOf({ params, paramValues }: WireJobSpec): WireRunInputs {
     const value = Object.hasOwn(paramValues, name) ? paramValues[name] : fallback;
     return value === undefined ? [] : [{ name, type, value }];
   });
-  return { params: values, date: '' };
+  return { params: values, date: '', webhook: null };
 }

@@ -4,6 +4,7 @@ import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, type WireAssignment } fro
 import { specFromWire } from '../convert/spec.js';
 import { resultValue } from '../job-result.js';
 import { progressLine } from '../progress-line.js';
+import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
 import { AttemptLog } from './attempt-log.js';
 import { typedValue } from './parameters.js';
@@ -55,6 +56,8 @@ export interface HandlerContext {
   readonly paramTexts: Readonly<Record<string, string>>;
   /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
   readonly date: string | undefined;
+  /** The request that started the run, if it came through the schedule's webhook. */
+  readonly webhook: WebhookDelivery | undefined;
   /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
   readonly gpus: readonly number[];
   /**
@@ -162,6 +165,10 @@ export class HeldAttempt implements HandlerContext {
 
   get date(): string | undefined {
     return this.assignment.inputs?.date || undefined;
+  }
+
+  get webhook(): WebhookDelivery | undefined {
+    return this.assignment.inputs?.webhook ?? undefined;
   }
 
   get gpus(): readonly number[] {

@@ -19,6 +19,7 @@ function context(payload: string | Uint8Array): HandlerContext {
     params: {},
     paramTexts: {},
     date: undefined,
+    webhook: undefined,
     gpus: [],
     log: () => undefined,
     progress: () => undefined,

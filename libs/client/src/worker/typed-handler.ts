@@ -114,6 +114,10 @@ class CheckedContext<Payload> implements TypedContext<Payload> {
     return this.context.date;
   }
 
+  get webhook(): HandlerContext['webhook'] {
+    return this.context.webhook;
+  }
+
   get gpus(): HandlerContext['gpus'] {
     return this.context.gpus;
   }

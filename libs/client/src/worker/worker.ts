@@ -185,7 +185,7 @@ export class SynodWorker {
       capacity: this.capacity,
       runsExec: false,
       runsParts: true,
-      features: ['params'],
+      features: ['params', 'webhooks'],
       resources: this.options.resources,
       handlers: this.phase === 'draining' ? [] : [...this.handlers.keys()].sort(),
       version: VERSION,

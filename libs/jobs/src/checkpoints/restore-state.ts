@@ -63,6 +63,7 @@ export class StateRestore {
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
     if (!state.bundles.isConsistent()) throw checkpointDamaged('', 'a bundle or one of its chunks is missing');
+    state.deliveries.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -104,6 +105,8 @@ export class StateRestore {
           });
         case 'q':
           return rows.queues.restore(number, value, (row) => requireRestored(queues.restore(row)));
+        case 'z':
+          return rows.deliveries.restore(number, value, (row) => this.state.deliveries.restore(row));
         case 's':
           return rows.sessions.restore(number, value, (row) => requireRestored(sessions.restore(row)));
         case 't':

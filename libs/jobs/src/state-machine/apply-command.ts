@@ -28,6 +28,7 @@ import {
   setSchedule,
   triggerSchedule,
 } from '../features/schedules/handlers.js';
+import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
 import { setFeatureLevel } from './set-feature-level.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
@@ -107,6 +108,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return pauseSchedule(state, entry, body);
     case 'triggerSchedule':
       return triggerSchedule(state, entry, body);
+    case 'deliverWebhook':
+      return deliverWebhook(state, entry, body);
     case 'backfillSchedule':
       return backfillSchedule(state, entry, body);
     case 'fireSchedules':

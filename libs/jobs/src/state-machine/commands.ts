@@ -20,6 +20,7 @@ import {
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
+import { deliverWebhookCommand } from '../features/webhooks/webhook.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../features/workdays/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
 
@@ -465,6 +466,7 @@ export const COMMANDS = {
   deleteWorkdays: deleteWorkdaysCommand,
   stageBundle: stageBundleCommand,
   commitBundle: commitBundleCommand,
+  deliverWebhook: deliverWebhookCommand,
 };
 
 export const command = choice('type', COMMANDS);

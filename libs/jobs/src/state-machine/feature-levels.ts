@@ -136,6 +136,10 @@ function usesBundles(command: Command): boolean {
   return command.type === 'stageBundle' || command.type === 'commitBundle';
 }
 
+function usesWebhook(command: Command): boolean {
+  return command.type === 'deliverWebhook' || (command.type === 'setSchedule' && command.spec.webhook !== undefined);
+}
+
 function usesWorkdays(command: Command): boolean {
   if (command.type === 'setSchedule') return command.spec.workdays !== undefined;
   if (command.type === 'backfillSchedule') return command.dayOffMs !== undefined;
@@ -170,6 +174,7 @@ export function neededFeatureLevel(command: Command): number {
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesBundles(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesInputs(command)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (usesWebhook(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesWorkdays(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;

@@ -43,6 +43,7 @@ import { SharedSpecs } from '../features/jobs/state/shared-specs.js';
 import { SpecPacker } from '../features/jobs/state/spec-packer.js';
 import { STAGED_ROWS, StagedJobs } from '../features/jobs/state/staged-jobs.js';
 import { TimerIndex } from '../collections/timer-index.js';
+import { DELIVERY_ROWS, DeliveryTable } from '../features/webhooks/delivery-table.js';
 import { workdaySet } from '../features/workdays/workdays.js';
 import { WORKER_ROWS } from '../features/workers/worker-entry.js';
 import { WorkerTable } from '../features/workers/worker-table.js';
@@ -83,6 +84,7 @@ export class JobsState {
     outbox: new RowTable(keyedRowKind('o', outboxMessage), this.hash),
     staged: new RowTable(STAGED_ROWS, this.hash),
     queues: new RowTable(QUEUE_ROWS, this.hash),
+    deliveries: new RowTable(DELIVERY_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
     audit: new RowTable(AUDIT_ROWS, this.hash),
@@ -113,6 +115,7 @@ export class JobsState {
   readonly members: MembersRow;
   readonly held: HoldRow;
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);
+  readonly deliveries = new DeliveryTable(this.rows.deliveries);
   readonly audit = new AuditTable(this.rows.audit);
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);

@@ -87,6 +87,7 @@ describe('the log of all basic commands', () => {
       'createToken',
       'revokeToken',
       'noteRequest',
+      'deliverWebhook',
       'setWorkdays',
       'deleteWorkdays',
       'stageBundle',

@@ -83,6 +83,8 @@ export interface JobsView {
   readonly access: AccessView;
   readonly bundles: BundlesView;
   readonly notifications: NotificationsView;
+  /** Returns the job that an earlier webhook delivery with one of these fingerprints started, if it is remembered. */
+  jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */
   workdaySets(): readonly WorkdaySet[];

@@ -335,6 +335,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.schedules.list(afterScheduleId, limit);
   }
 
+  jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined {
+    return this.state.deliveries.jobOf(scheduleId, fingerprints, nowMs);
+  }
+
   scheduleJobs(scheduleId: string): ScheduleJobs {
     return this.state.schedules.jobsOf(scheduleId);
   }

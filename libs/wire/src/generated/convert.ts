@@ -121,6 +121,8 @@ import type {
   WireUlimit,
   WireUlimitInput,
   WireUnsentMessage,
+  WireWebhookSpec,
+  WireWebhookSpecInput,
   WireWorker,
   WireWorkerChoice,
   WireWorkerEffect,
@@ -157,6 +159,7 @@ const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
+const WEBHOOK_VERIFICATION = /* @__PURE__ */ wordsByName(ENUM_NAMES.WebhookVerification);
 const WORKER_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerState);
 const WORKER_SCHEDULING = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerScheduling);
 const MEMBER_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.MemberRole);
@@ -1262,6 +1265,7 @@ export interface ReadSchedule {
   readonly lastResult: ReadScheduleResult | undefined;
   readonly lastSuccessMs: number | undefined;
   readonly lateSinceMs: number | undefined;
+  readonly previousWebhookKeyUntilMs: number | undefined;
 }
 
 export function readSchedule(wire: WireSchedule): ReadSchedule {
@@ -1288,6 +1292,7 @@ export function readSchedule(wire: WireSchedule): ReadSchedule {
     lastResult: wire.lastResult ? readScheduleResult(wire.lastResult) : undefined,
     lastSuccessMs: wire.lastSuccessMs === undefined ? undefined : Number(wire.lastSuccessMs),
     lateSinceMs: wire.lateSinceMs === undefined ? undefined : Number(wire.lateSinceMs),
+    previousWebhookKeyUntilMs: wire.previousWebhookKeyUntilMs === undefined ? undefined : Number(wire.previousWebhookKeyUntilMs),
   };
 }
 
@@ -1308,6 +1313,7 @@ export interface ReadScheduleSpec {
   readonly lateMs?: number;
   readonly workdays?: string;
   readonly params?: readonly (ReadParameter)[];
+  readonly webhook?: ReadWebhookSpec;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -1325,6 +1331,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.lateMs !== undefined) read.lateMs = Number(wire.lateMs);
   if (wire.workdays !== undefined) read.workdays = wire.workdays;
   if (wire.params.length > 0) read.params = wire.params.map(readParameter);
+  if (wire.webhook) read.webhook = readWebhookSpec(wire.webhook);
   return read;
 }
 
@@ -1366,6 +1373,19 @@ export function readIntervalTiming(wire: WireIntervalTiming): ReadIntervalTiming
     everyMs: Number(wire.everyMs),
     offsetMs: Number(wire.offsetMs),
   };
+}
+
+export interface ReadWebhookSpec {
+  readonly verify: Word<'WebhookVerification'> | 'token';
+  readonly key?: string;
+  readonly keyGraceMs?: number;
+}
+
+export function readWebhookSpec(wire: WireWebhookSpec): ReadWebhookSpec {
+  const read: Writable<ReadWebhookSpec> = { verify: WEBHOOK_VERIFICATION[wire.verify] ?? 'token' };
+  if (wire.key) read.key = wire.key;
+  if (wire.keyGraceMs !== '0') read.keyGraceMs = Number(wire.keyGraceMs);
+  return read;
 }
 
 export interface ReadScheduleResult {
@@ -2449,6 +2469,7 @@ export interface GivenScheduleSpec {
   readonly lateMs?: number | string | undefined;
   readonly workdays?: string | undefined;
   readonly params?: readonly (GivenParameter)[] | undefined;
+  readonly webhook?: GivenWebhookSpec | null | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -2469,6 +2490,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     lateMs: given.lateMs,
     workdays: given.workdays,
     params: given.params?.map(writeParameter),
+    webhook: given.webhook && writeWebhookSpec(given.webhook),
   };
 }
 
@@ -2512,6 +2534,21 @@ export function writeIntervalTiming(given: GivenIntervalTiming): WireIntervalTim
   return {
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenWebhookSpec {
+  readonly verify?: Word<'WebhookVerification'> | undefined;
+  readonly key?: string | undefined;
+  readonly keyGraceMs?: number | string | undefined;
+}
+
+export function writeWebhookSpec(given: GivenWebhookSpec): WireWebhookSpecInput {
+  return {
+    verify: given.verify && ENUM_NAMES.WebhookVerification[given.verify],
+    key: given.key,
+    keyGraceMs: given.keyGraceMs,
   };
 }
 
@@ -2970,6 +3007,7 @@ export interface GivenSchedule {
   readonly lastResult?: GivenScheduleResult | null | undefined;
   readonly lastSuccessMs?: number | string | undefined;
   readonly lateSinceMs?: number | string | undefined;
+  readonly previousWebhookKeyUntilMs?: number | string | undefined;
 }
 
 export function writeSchedule(given: GivenSchedule): WireScheduleInput {
@@ -2996,6 +3034,7 @@ export function writeSchedule(given: GivenSchedule): WireScheduleInput {
     lastResult: given.lastResult && writeScheduleResult(given.lastResult),
     lastSuccessMs: given.lastSuccessMs,
     lateSinceMs: given.lateSinceMs,
+    previousWebhookKeyUntilMs: given.previousWebhookKeyUntilMs,
   };
 }
 

@@ -2327,6 +2327,30 @@ const schema: unknown = {
                 }
               }
             },
+            "WebhookVerification": {
+              "values": {
+                "WEBHOOK_VERIFICATION_UNSPECIFIED": 0,
+                "WEBHOOK_VERIFICATION_TOKEN": 1,
+                "WEBHOOK_VERIFICATION_GITHUB": 2,
+                "WEBHOOK_VERIFICATION_STANDARD": 3
+              }
+            },
+            "WebhookSpec": {
+              "fields": {
+                "verify": {
+                  "type": "WebhookVerification",
+                  "id": 1
+                },
+                "key": {
+                  "type": "string",
+                  "id": 2
+                },
+                "keyGraceMs": {
+                  "type": "uint64",
+                  "id": 3
+                }
+              }
+            },
             "ScheduleSpec": {
               "oneofs": {
                 "_startAtMs": {
@@ -2459,6 +2483,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Parameter",
                   "id": 60
+                },
+                "webhook": {
+                  "type": "WebhookSpec",
+                  "id": 70
                 }
               }
             },
@@ -2467,7 +2495,8 @@ const schema: unknown = {
                 "FIRING_ORIGIN_UNSPECIFIED": 0,
                 "FIRING_ORIGIN_TIMER": 1,
                 "FIRING_ORIGIN_TRIGGER": 2,
-                "FIRING_ORIGIN_BACKFILL": 3
+                "FIRING_ORIGIN_BACKFILL": 3,
+                "FIRING_ORIGIN_WEBHOOK": 70
               }
             },
             "FiringOutcome": {
@@ -2545,6 +2574,11 @@ const schema: unknown = {
                 "_lateSinceMs": {
                   "oneof": [
                     "lateSinceMs"
+                  ]
+                },
+                "_previousWebhookKeyUntilMs": {
+                  "oneof": [
+                    "previousWebhookKeyUntilMs"
                   ]
                 }
               },
@@ -2648,6 +2682,13 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "previousWebhookKeyUntilMs": {
+                  "type": "int64",
+                  "id": 70,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2706,6 +2747,13 @@ const schema: unknown = {
               }
             },
             "SetScheduleResponse": {
+              "oneofs": {
+                "_webhookKey": {
+                  "oneof": [
+                    "webhookKey"
+                  ]
+                }
+              },
               "fields": {
                 "revision": {
                   "type": "uint64",
@@ -2714,6 +2762,13 @@ const schema: unknown = {
                 "change": {
                   "type": "string",
                   "id": 2
+                },
+                "webhookKey": {
+                  "type": "string",
+                  "id": 70,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3664,6 +3719,30 @@ const schema: unknown = {
                 "date": {
                   "type": "string",
                   "id": 2
+                },
+                "webhook": {
+                  "type": "WebhookDelivery",
+                  "id": 70
+                }
+              }
+            },
+            "WebhookDelivery": {
+              "fields": {
+                "body": {
+                  "type": "bytes",
+                  "id": 1
+                },
+                "deliveryId": {
+                  "type": "string",
+                  "id": 2
+                },
+                "event": {
+                  "type": "string",
+                  "id": 3
+                },
+                "contentType": {
+                  "type": "string",
+                  "id": 4
                 }
               }
             },

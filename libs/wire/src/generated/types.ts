@@ -78,6 +78,8 @@ export type { CatchUpPolicy as WireCatchUpPolicyInput, CatchUpPolicy__Output as 
 export type { CronTiming as WireCronTimingInput, CronTiming__Output as WireCronTiming } from './synod/v1/CronTiming.js';
 export type { IntervalTiming as WireIntervalTimingInput, IntervalTiming__Output as WireIntervalTiming } from './synod/v1/IntervalTiming.js';
 export type { Timing as WireTimingInput, Timing__Output as WireTiming } from './synod/v1/Timing.js';
+export type { WebhookVerification as WireWebhookVerificationInput, WebhookVerification__Output as WireWebhookVerification } from './synod/v1/WebhookVerification.js';
+export type { WebhookSpec as WireWebhookSpecInput, WebhookSpec__Output as WireWebhookSpec } from './synod/v1/WebhookSpec.js';
 export type { ScheduleSpec as WireScheduleSpecInput, ScheduleSpec__Output as WireScheduleSpec } from './synod/v1/ScheduleSpec.js';
 export type { FiringOrigin as WireFiringOriginInput, FiringOrigin__Output as WireFiringOrigin } from './synod/v1/FiringOrigin.js';
 export type { FiringOutcome as WireFiringOutcomeInput, FiringOutcome__Output as WireFiringOutcome } from './synod/v1/FiringOutcome.js';
@@ -132,6 +134,7 @@ export type { Welcome as WireWelcomeInput, Welcome__Output as WireWelcome } from
 export type { Assignments as WireAssignmentsInput, Assignments__Output as WireAssignments } from './synod/v1/Assignments.js';
 export type { Assignment as WireAssignmentInput, Assignment__Output as WireAssignment } from './synod/v1/Assignment.js';
 export type { RunInputs as WireRunInputsInput, RunInputs__Output as WireRunInputs } from './synod/v1/RunInputs.js';
+export type { WebhookDelivery as WireWebhookDeliveryInput, WebhookDelivery__Output as WireWebhookDelivery } from './synod/v1/WebhookDelivery.js';
 export type { ParameterValue as WireParameterValueInput, ParameterValue__Output as WireParameterValue } from './synod/v1/ParameterValue.js';
 export type { PartInput as WirePartInputInput, PartInput__Output as WirePartInput } from './synod/v1/PartInput.js';
 export type { Cancellations as WireCancellationsInput, Cancellations__Output as WireCancellations } from './synod/v1/Cancellations.js';

@@ -114,10 +114,16 @@ export const ENUM_NAMES = {
     all: 'CATCH_UP_POLICY_ALL',
     window: 'CATCH_UP_POLICY_WINDOW',
   },
+  WebhookVerification: {
+    token: 'WEBHOOK_VERIFICATION_TOKEN',
+    github: 'WEBHOOK_VERIFICATION_GITHUB',
+    standard: 'WEBHOOK_VERIFICATION_STANDARD',
+  },
   FiringOrigin: {
     timer: 'FIRING_ORIGIN_TIMER',
     trigger: 'FIRING_ORIGIN_TRIGGER',
     backfill: 'FIRING_ORIGIN_BACKFILL',
+    webhook: 'FIRING_ORIGIN_WEBHOOK',
   },
   FiringOutcome: {
     fired: 'FIRING_OUTCOME_FIRED',

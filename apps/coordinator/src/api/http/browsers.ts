@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { checkOrigin } from './guards.js';
 import type { MemberOrigins } from './member-origins.js';
 import { HttpError, problemOf } from './problems.js';
+import { isWebhookRequest } from './webhook-route.js';
 
 const TICKET_KEY_BYTES = 48;
 const PREFLIGHT = {
@@ -20,9 +21,13 @@ const PREFLIGHT = {
 export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
-  app.addHook('onRequest', async ({ method, headers: { host, origin } }, reply) => {
+  app.addHook('onRequest', async (request, reply) => {
+    const { host, origin } = request.headers;
+    const { method } = request;
     // Forbid content sniffing. Otherwise another site could load a job's output in a script tag and execute it.
     reply.header('x-content-type-options', 'nosniff');
+    // A webhook checks its own key, which a page can't borrow from the browser. Its sender may use any name for this host.
+    if (isWebhookRequest(request)) return;
     const isConsole = origin !== undefined && origins.known().includes(origin);
     checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);
     if (!isConsole) return;

@@ -1,6 +1,6 @@
 import type { JsonSchema } from './message-schemas.js';
 import { PROBLEM_TYPE } from './problems.js';
-import type { Parameter, Route, RouteResponse } from './route.js';
+import type { Operation, Parameter, RouteResponse } from './route.js';
 
 /** An OpenAPI 3.1 document. Only the fields that this code reads have precise types. */
 export interface OpenApiDocument {
@@ -54,7 +54,7 @@ const PROBLEM_SCHEMA: JsonSchema = {
 
 /** Builds the OpenAPI document for the routes. Requests are validated against the schemas in this same document. */
 export function buildDocument(
-  routes: readonly Route[],
+  routes: readonly Operation[],
   schemas: Readonly<Record<string, JsonSchema>>,
   version: string,
 ): OpenApiDocument {
@@ -87,7 +87,7 @@ function sorted<Value>(record: Readonly<Record<string, Value>>): Record<string, 
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function operationOf(route: Route): Record<string, unknown> {
+function operationOf(route: Operation): Record<string, unknown> {
   const { operationId, tag, summary, description, body, rawBody } = route;
   const parameters = [
     ...parametersOf('path', route.pathParameters, true),
@@ -123,7 +123,7 @@ function parametersOf(place: string, parameters: Readonly<Record<string, Paramet
   }));
 }
 
-function responsesOf({ method, responses, problems = [], body }: Route): Record<string, unknown> {
+function responsesOf({ method, responses, problems = [], body }: Operation): Record<string, unknown> {
   const own = Object.entries(responses).map(([status, response]) => [status, responseOf(response)] as const);
   // The body of a GET is never read, so it can't be too large or of the wrong type.
   const withBody = body === undefined && method === 'GET' ? [] : [413, 415];

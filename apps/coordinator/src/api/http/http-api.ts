@@ -11,16 +11,18 @@ import type { RouteTools, RpcName, Rpcs } from '../rpc.js';
 import { buildDocument } from './document.js';
 import type { OpenApiDocument } from './document.js';
 import type { HealthModules } from './health.js';
+import type { HttpServer } from './listener.js';
 import { MemberOrigins } from './member-origins.js';
 import { MessageSchemas } from './message-schemas.js';
 import { operationsRoutes } from './operations-routes.js';
 import { toProblem } from './problems.js';
 import type { Route } from './route.js';
 import { createHttpServer } from './server.js';
-import type { HttpServer } from './server.js';
 import { sessionRoutes } from './session-routes.js';
 import { UnaryRoutes } from './unary-route.js';
 import type { UnaryRoute } from './unary-route.js';
+import { WEBHOOK_OPERATION } from './webhook-operation.js';
+import type { WebhookReceiver } from './webhook-route.js';
 
 export interface HttpApiOptions {
   readonly rpcs: Rpcs;
@@ -29,6 +31,7 @@ export interface HttpApiOptions {
    * come last.
    */
   readonly routeOrder: readonly string[];
+  readonly webhooks: WebhookReceiver;
   readonly accessCheck: AccessCheck;
   readonly describe: DescribeError;
   readonly metrics: ExposedMetrics;
@@ -63,10 +66,11 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
     ...sessionRoutes(clusterId),
     ...operationsRoutes({ health, metrics, document: () => document }),
   ];
-  const document: OpenApiDocument = buildDocument(routes, schemas.schemas, options.version);
+  const document: OpenApiDocument = buildDocument([...routes, WEBHOOK_OPERATION], schemas.schemas, options.version);
   return createHttpServer({
     routes,
     document,
+    webhooks: options.webhooks,
     permissions: permissionsOf(rpcs),
     gate: accessCheck.gate,
     handshakeRefused: accessCheck.handshakeRefused,

@@ -90,6 +90,9 @@ export interface Route {
   readonly handle: (input: RouteInput) => Promise<RouteAnswer> | RouteAnswer;
 }
 
+/** What the OpenAPI document says about a route. */
+export type Operation = Omit<Route, 'handle'>;
+
 /** The size limit of a JSON body, unless the route sets its own. */
 export const BODY_MAX_BYTES = 1024 * 1024;
 

@@ -1,11 +1,9 @@
-import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { Server as TlsServer } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { formatAddress } from '@synod/base';
 import type { Histogram, Logger, Timers } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
-import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, RpcSetupError } from '@synod/rpc';
+import { httpsCredentials, onHandshakeRefused, onHttpsRenewed } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
 import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
@@ -18,18 +16,22 @@ import type { OpenApiDocument } from './document.js';
 import { isLoopbackAddress } from './guards.js';
 import { httpCall } from './http-call.js';
 import { readBody } from './json-body.js';
+import { FastifyHttpServer } from './listener.js';
+import type { HttpServer } from './listener.js';
 import type { MemberOrigins } from './member-origins.js';
 import { noSuchPath } from './operations-routes.js';
-import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
-import type { ProblemModules } from './problems.js';
+import { toProblem } from './problems.js';
 import { readRawBodies } from './raw-body.js';
+import { answerUnreadable, lineOf, REQUEST_TIMEOUT_MS, sendProblem, stillStarting } from './responses.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
 import { RequestChecks } from './validation.js';
+import { addWebhookRoute, WEBHOOK_PATH_PREFIX } from './webhook-route.js';
+import type { WebhookRouteModules } from './webhook-route.js';
 import fastify from 'fastify';
 
-export interface HttpServerModules extends ProblemModules {
+export interface HttpServerModules extends WebhookRouteModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
   /** The permission that a caller needs for each route, keyed by the route's OpenAPI `operationId`. */
@@ -54,19 +56,6 @@ export interface HttpServerModules extends ProblemModules {
   readonly starting: () => boolean;
 }
 
-export interface HttpServer {
-  /** The Fastify instance. It is exposed so that tests can inject requests without opening a connection. */
-  readonly app: FastifyInstance;
-  readonly scheme: 'http' | 'https';
-  /**
-   * Starts listening, and resolves with the bound address. Rejects with RpcSetupError `addressInUse` or
-   * `addressUnavailable`.
-   */
-  listen(): Promise<string>;
-  /** Ends streams, stops accepting requests, and gives requests in progress `graceMs` to finish. Safe to call twice. */
-  stop(graceMs: number): Promise<void>;
-}
-
 /**
  * The name of the header that turns off buffering in proxies. Streaming responses set it, so that events are not
  * delayed.
@@ -74,8 +63,6 @@ export interface HttpServer {
 const STREAM_HEADER = 'x-accel-buffering';
 /** The bucket bounds of the histogram of request durations, in seconds. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
-/** How long a client may take to send a request. */
-const REQUEST_TIMEOUT_MS = 30_000;
 const NO_BYTES = Buffer.alloc(0);
 
 /**
@@ -132,6 +119,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
       addRoute(scope, route, checks, modules, calls);
     });
   }
+  addWebhookRoute(app, modules);
   app.setErrorHandler((error, _request, reply) => sendProblem(reply, toProblem(error, modules)));
   app.setNotFoundHandler((request, reply) => {
     const { json, contentType } = noSuchPath(request.method, request.originalUrl);
@@ -144,58 +132,8 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
   app.addHook('onClose', async () => {
     stopRenewing();
   });
-  return new FastifyHttpServer(app, tls === undefined ? 'http' : 'https', address, calls, modules.timers);
-}
-
-class FastifyHttpServer implements HttpServer {
-  private stopping: Promise<void> | undefined;
-
-  constructor(
-    readonly app: FastifyInstance,
-    readonly scheme: HttpServer['scheme'],
-    private readonly address: string,
-    /** One abort controller for each request in progress. */
-    private readonly calls: ReadonlySet<AbortController>,
-    private readonly timers: Timers,
-  ) {}
-
-  async listen(): Promise<string> {
-    const { host, port } = parseAddress(this.address);
-    try {
-      await this.app.listen({ host: host.toLowerCase() === 'localhost' ? '127.0.0.1' : host, port });
-    } catch (cause) {
-      throw listenError(this.address, cause as NodeJS.ErrnoException);
-    }
-    const bound = this.app.server.address();
-    const boundPort = bound !== null && typeof bound === 'object' ? bound.port : port;
-    return formatAddress({ host, port: boundPort });
-  }
-
-  stop(graceMs: number): Promise<void> {
-    this.stopping ??= this.stopOnce(graceMs);
-    return this.stopping;
-  }
-
-  private async stopOnce(graceMs: number): Promise<void> {
-    for (const call of this.calls) call.abort();
-    const cancel = this.timers.after(graceMs, () => {
-      this.app.server.closeAllConnections();
-    });
-    try {
-      await this.app.close();
-    } finally {
-      cancel();
-    }
-  }
-}
-
-function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupError {
-  if (cause.code === 'EADDRINUSE') {
-    const message = `The HTTP address ${address} is in use by another process: stop that one, or choose another with --http-listen (off: no HTTP).`;
-    return new RpcSetupError({ code: 'addressInUse', address }, message, { cause });
-  }
-  const message = `HTTP can't be served at ${address} (${cause.code ?? cause.message}): choose another address with --http-listen.`;
-  return new RpcSetupError({ code: 'addressUnavailable', address }, message, { cause });
+  const scheme = tls === undefined ? 'http' : 'https';
+  return new FastifyHttpServer(app, { scheme, address, flag: '--http-listen' }, calls, modules.timers);
 }
 
 /**
@@ -211,6 +149,8 @@ const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 const COLLECTION_ACTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
 function innerUrl(method: string, url: string): string {
+  // A webhook has no actions, so a colon in its path is part of the schedule's id.
+  if (url.startsWith(WEBHOOK_PATH_PREFIX)) return url;
   return url.replace(method === 'POST' ? ACTION : COLLECTION_ACTION, '$1/~$2$3');
 }
 
@@ -302,11 +242,6 @@ function fail(
   else void sendProblem(reply, problem);
 }
 
-function stillStarting(): HttpError {
-  const detail = 'This coordinator is still loading its state: ask another one, or try again in a moment.';
-  return new HttpError(problemOf(503, 'STARTING', 'Not available now', detail, { retryAfterMs: 1_000 }));
-}
-
 function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<string, string> {
   const given: Record<string, string> = {};
   for (const name of Object.keys(headers)) {
@@ -338,33 +273,6 @@ function sendAnswer(reply: FastifyReply, answer: SerializedAnswer): FastifyReply
     .header(STREAM_HEADER, 'no')
     .type(answer.contentType)
     .send(Readable.from(answer.chunks, { objectMode: false }));
-}
-
-/** Serializes JSON with a trailing newline, because responses are also read in terminals. */
-function lineOf(json: unknown): string {
-  return `${JSON.stringify(json)}\n`;
-}
-
-function sendProblem(reply: FastifyReply, problem: ReturnType<typeof toProblem>): FastifyReply {
-  if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
-  const retryAfter = retryAfterHeader(problem);
-  if (retryAfter !== undefined) reply.header('retry-after', retryAfter);
-  return reply.status(problem.status).header('cache-control', 'no-store').type(PROBLEM_TYPE).send(lineOf(problem));
-}
-
-/** Answers input that isn't a valid HTTP request directly on the socket, in the same format as other errors. */
-function answerUnreadable(error: Error & { readonly code: string }, socket: Socket): void {
-  if (error.code === 'ECONNRESET' || socket.destroyed) return;
-  const problem = unreadable(error.code);
-  const body = lineOf(problem);
-  const head = [
-    `HTTP/1.1 ${String(problem.status)} ${problem.title}`,
-    `Content-Type: ${PROBLEM_TYPE}`,
-    `Content-Length: ${String(Buffer.byteLength(body))}`,
-    'Connection: close',
-  ];
-  if (socket.writable) socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
-  socket.destroy(error);
 }
 
 /** Records the number and duration of requests by route. A stream is counted when it ends. */

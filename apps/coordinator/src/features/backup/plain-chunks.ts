@@ -21,7 +21,7 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
     return chunk;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
-    'Jobs, schedules or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
+    'Jobs, schedules, webhooks or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
   );
 }
 

@@ -6,6 +6,7 @@ import { ScheduleLoop } from './schedule-loop.js';
 import { addScheduleMetrics } from './schedule-metrics.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 
+export { datesOf } from './run-dates.js';
 export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
 export { timingOfRecord } from './schedule-timing.js';

@@ -75,9 +75,12 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await refuseDroppedFields({ view, readPoint }, request, call);
-        const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
+        const { reply, webhookKey } = await setSchedule(
+          { view, readPoint, propose: (command) => propose(command, call) },
+          request,
+        );
         const { revision, change: what } = expectReply(reply, 'scheduleChanged');
-        return { revision, change: what };
+        return { revision, change: what, webhookKey };
       }),
     },
 

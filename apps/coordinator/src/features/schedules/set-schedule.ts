@@ -1,5 +1,6 @@
-import { hasMasks, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
+import { hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
 import { formatTiming } from '@synod/cron';
+import { SECRET_MASK } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { timesOfRequest } from './schedule-timing.js';
@@ -15,21 +16,26 @@ export interface SetScheduleModules {
 
 /**
  * Creates or replaces a schedule. Clients see a schedule's secrets only as masked placeholders. If the request contains
- * such a placeholder, the existing schedule's secret is kept in its place.
+ * such a placeholder, the existing schedule's secret is kept in its place. A webhook without a key also keeps the
+ * existing key, or else gets a new one, which is returned as `webhookKey`.
  */
 export async function setSchedule(
   { view, readPoint, propose }: SetScheduleModules,
   request: WireSetScheduleRequest,
-): Promise<CommandReply> {
+): Promise<{ readonly reply: CommandReply; readonly webhookKey?: string | undefined }> {
   const { spec } = request;
-  if (!spec?.job || !hasMasks(spec.job)) return propose(await commandOf(view, request));
+  const lacksKey = spec?.webhook?.key === '' || spec?.webhook?.key === SECRET_MASK;
+  if (!spec?.job || !(lacksKey || hasMasks(spec.job))) return { reply: await propose(await commandOf(view, request)) };
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
-  const command = await commandOf(view, { ...request, spec: { ...spec, job } });
+  const keptKey = lacksKey ? kept?.spec.webhook?.key : undefined;
+  const webhookKey = spec.webhook?.key === '' && keptKey === undefined ? newWebhookKey() : undefined;
+  const webhook = spec.webhook && { ...spec.webhook, key: keptKey ?? webhookKey ?? spec.webhook.key };
+  const command = await commandOf(view, { ...request, spec: { ...spec, job, webhook } });
   // The new spec contains secrets copied from the existing schedule. `ifRevision` makes the command fail if that
   // schedule has changed since. Otherwise the command could undo someone's concurrent update of a secret.
-  return propose({ ifRevision: kept?.revision ?? 0, ...command });
+  return { reply: await propose({ ifRevision: kept?.revision ?? 0, ...command }), webhookKey };
 }
 
 async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promise<SetSchedule> {

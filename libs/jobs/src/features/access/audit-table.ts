@@ -3,6 +3,7 @@ import type { AuditRecord, AuditSubject } from './audit.js';
 import { writeOne } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
+import { DELIVERY_AUDIT_ACTION } from '../webhooks/webhook.js';
 
 // The two limits below apply separately to each category of audit record. That way, a flood of records about job
 // submissions can't push out the records about access tokens.
@@ -32,6 +33,8 @@ export const AUDIT_ROWS: RowKind<AuditEntry, AuditRecord> = {
   rowsPerPage: 16,
 };
 
+type AuditCategory = AuditSubject | 'delivery';
+
 interface Section {
   /** The audit records of one category, oldest first. */
   readonly entries: AuditEntry[];
@@ -40,7 +43,7 @@ interface Section {
 
 /** The audit log: a bounded list of the most recent actions by users. */
 export class AuditTable {
-  private readonly sections = new Map<AuditSubject, Section>();
+  private readonly sections = new Map<AuditCategory, Section>();
   /**
    * The newest audit record for each {@link foldKey}, a key that is equal for repeats of the same action. A repeat
    * increases that record's `count` instead of adding a new record.
@@ -94,8 +97,9 @@ export class AuditTable {
 
   private file(entry: AuditEntry): Section {
     const { record } = entry;
-    const section = this.sections.get(record.subject) ?? { entries: [], characters: 0 };
-    this.sections.set(record.subject, section);
+    const category = record.action === DELIVERY_AUDIT_ACTION ? 'delivery' : record.subject;
+    const section = this.sections.get(category) ?? { entries: [], characters: 0 };
+    this.sections.set(category, section);
     section.entries.push(entry);
     section.characters += entry.characters;
     this.lastSequence = record.sequence;
@@ -114,10 +118,12 @@ export class AuditTable {
 }
 
 /**
- * Returns the key by which repeated actions are merged into one audit record. Only submissions and requests are merged,
- * because they repeat in large numbers. Other actions get an empty key and stay separate, because their order matters.
+ * Returns the key by which repeated actions are merged into one audit record. Only submissions, requests and webhook
+ * deliveries are merged, because they repeat in large numbers. Other actions get an empty key and stay separate,
+ * because their order matters.
  */
 function foldKey({ principal, address, action, target, detail }: Omit<AuditRecord, 'sequence'>): string {
+  if (action === DELIVERY_AUDIT_ACTION) return `${address}\n${target}`;
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';
 }
 

@@ -6,6 +6,7 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { scheduleSpec } from '../schedules/schedule.js';
 import { excerpt } from '../workflows/result-values.js';
+import { DELIVERY_AUDIT_ACTION } from '../webhooks/webhook.js';
 
 const auditSubject = word('submission', 'job', 'queue', 'schedule', 'worker', 'token', 'cluster');
 export type AuditSubject = ValueOf<typeof auditSubject>;
@@ -77,6 +78,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
     case 'triggerSchedule':
       return auditEvent('schedule', command.scheduleId, 'triggered', valuesText(command));
+    case 'deliverWebhook':
+      return auditEvent('schedule', command.scheduleId, DELIVERY_AUDIT_ACTION);
     case 'backfillSchedule':
       return auditEvent('schedule', command.scheduleId, 'backfilled', valuesText(command));
     case 'setWorkerScheduling':

@@ -3,6 +3,7 @@ import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.j
 import type { StoredReply } from '../../state-machine/replies.js';
 import { withoutSecrets } from '../jobs/secrets.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { withoutWebhookKey } from '../webhooks/webhook-keys.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { stepsOf } from '../workflows/step-graph.js';
 import { auditEventOf } from './audit.js';
@@ -20,6 +21,7 @@ export function recordAuditEvent(
   const detail = [childOf(state, body), auditEvent.detail].filter((text) => text !== '').join(': ');
   const reply = apply();
   if (changedNothing(reply)) return reply;
+  if (body.type === 'deliverWebhook' && reply.type === 'scheduleTriggered' && reply.jobId === undefined) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
   // Use the later of the state machine's time and the command's timestamp. The state machine's time stands still while
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
@@ -56,7 +58,8 @@ function childOf(state: JobsState, command: Command): string {
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {
   if (command.type === 'setSchedule' || command.type === 'deleteSchedule') {
     const schedule = state.schedules.get(command.scheduleId);
-    return schedule === undefined ? {} : { formerSchedule: { ...schedule.rules, job: withoutSecrets(schedule.job) } };
+    if (schedule === undefined) return {};
+    return { formerSchedule: { ...withoutWebhookKey(schedule.rules), job: withoutSecrets(schedule.job) } };
   }
   if (command.type !== 'setQueue' && command.type !== 'resetQueue') return {};
   const formerQueue = state.queues.find(command.queue)?.setup?.settings;

@@ -22,6 +22,7 @@ const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
   'redriveQueue',
   'fireSchedules',
   'triggerSchedule',
+  'deliverWebhook',
   'backfillSchedule',
   'advanceTime',
 ]);

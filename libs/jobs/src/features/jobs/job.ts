@@ -367,11 +367,11 @@ export const attemptEnd = record({
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;
 
-export const FIRING_ORIGINS = ['timer', 'trigger', 'backfill'] as const;
+export const FIRING_ORIGINS = ['timer', 'trigger', 'backfill', 'webhook'] as const;
 export const firingOrigin = word(...FIRING_ORIGINS);
 /**
- * What caused a schedule to submit a job: the schedule's timer, a manual trigger, or a user's request to make up for
- * past scheduled times (a backfill).
+ * What caused a schedule to submit a job: the schedule's timer, a manual trigger, a user's request to make up for
+ * past scheduled times (a backfill), or a request to the schedule's webhook.
  */
 export type FiringOrigin = ValueOf<typeof firingOrigin>;
 

@@ -1,6 +1,7 @@
 import { added, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { webhookDelivery } from '../webhooks/webhook.js';
 
 const parameterType = word('string', 'integer', 'number', 'boolean', 'date');
 export type ParameterType = ValueOf<typeof parameterType>;
@@ -32,6 +33,8 @@ export const runInputs = hashedOnce(
      * instead, so that the jobs of a schedule without parameters still share one spec.
      */
     date: added(text),
+    /** The request that started the run, if it came through the schedule's webhook. */
+    webhook: added(webhookDelivery),
   }),
 );
 /**

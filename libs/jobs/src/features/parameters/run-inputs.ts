@@ -13,8 +13,11 @@ export function withInputs(spec: JobSpec, inputs: RunInputs | undefined): JobSpe
 }
 
 /** The date needs no feature, because the coordinator adds it to the task that it sends to the worker. */
-function featuresOf({ params }: RunInputs): readonly WorkerFeature[] {
-  return params === undefined ? [] : ['params'];
+function featuresOf({ params, webhook }: RunInputs): readonly WorkerFeature[] {
+  const features: WorkerFeature[] = [];
+  if (params !== undefined) features.push('params');
+  if (webhook !== undefined) features.push('webhooks');
+  return features;
 }
 
 /** Returns all inputs of a job that is not a child job, including the date of its firing. */

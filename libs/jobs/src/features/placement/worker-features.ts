@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts' | 'params' | 'prefetch' | 'files' | 'fetch';
+export type WorkerFeature = 'scripts' | 'params' | 'webhooks' | 'prefetch' | 'files' | 'fetch';
 
 const FEATURE_PREFIX = '!supports.';
 

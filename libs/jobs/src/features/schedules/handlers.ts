@@ -13,6 +13,7 @@ import { jobSpec } from '../jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
+import { previousKeyAfterChange } from '../webhooks/webhook-keys.js';
 import { workdaysUnknown } from '../workdays/workdays-unknown.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
@@ -58,6 +59,12 @@ export function setSchedule(
   if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
   state.bundles.retain(job);
   state.bundles.release(known.job);
+  known.previousWebhookKey = previousKeyAfterChange(
+    known.rules.webhook,
+    rules.webhook,
+    known.previousWebhookKey,
+    entry.timeMs,
+  );
   known.rules = rules;
   known.job = job;
   known.principal = principal;
@@ -86,6 +93,7 @@ export function deleteSchedule(
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
   state.schedules.remove(schedule);
   state.bundles.release(schedule.job);
+  state.deliveries.forgetSchedule(scheduleId);
   clearAlert(state, 'failed', scheduleId);
   clearAlert(state, 'late', scheduleId);
   const { revision } = schedule;

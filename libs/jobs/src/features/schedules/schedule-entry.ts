@@ -14,6 +14,8 @@ import type {
 } from './schedule.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind } from '../../checkpoints/rows.js';
+import { previousWebhookKey } from '../webhooks/webhook.js';
+import type { PreviousWebhookKey } from '../webhooks/webhook.js';
 import { ScheduleLedger } from './schedule-ledger.js';
 
 const scheduleRow = record({
@@ -31,6 +33,7 @@ const scheduleRow = record({
   ledger: list(firingDecision),
   source: added(jobSource),
   results: added(scheduleResults),
+  previousWebhookKey: added(previousWebhookKey),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -50,6 +53,7 @@ export class ScheduleEntry extends Row {
   /** Who submitted the schedule's definition and from which file, as the client reported it. */
   source: JobSource | undefined = undefined;
   results: ScheduleResults | undefined = undefined;
+  previousWebhookKey: PreviousWebhookKey | undefined = undefined;
   decidedThroughMs = 0;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
   ledger = ScheduleLedger.EMPTY;
@@ -85,6 +89,7 @@ export class ScheduleEntry extends Row {
       principal: this.principal,
       source: this.source,
       results: this.results,
+      previousWebhookKey: this.previousWebhookKey,
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
       // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
@@ -97,10 +102,15 @@ export class ScheduleEntry extends Row {
 
   toRow(): ScheduleRow {
     const { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs } = this;
-    const { principal, decidedThroughMs, counts, source, results } = this;
+    const { principal, decidedThroughMs, counts, source, results, previousWebhookKey } = this;
     const set = { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs };
     const row = { ...set, principal, decidedThroughMs, counts, ledger: this.ledger.decisions() };
-    return { ...row, ...(source && { source }), ...(results && { results }) };
+    return {
+      ...row,
+      ...(source && { source }),
+      ...(results && { results }),
+      ...(previousWebhookKey && { previousWebhookKey }),
+    };
   }
 
   /** Rebuilds a schedule from its stored form, as produced by `toRow`. */

@@ -4,6 +4,8 @@ import { parameter } from '../parameters/records.js';
 import { added, count, integer, optional, orUndefined, text, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { webhookSpec } from '../webhooks/webhook.js';
+import type { PreviousWebhookKey } from '../webhooks/webhook.js';
 
 export const overlapPolicy = word(
   /** The new run is skipped if an earlier job of the schedule is still unfinished. */
@@ -84,7 +86,9 @@ const workdays = added(text);
 /** The parameters of the schedule's job. If present, the list is not empty. Available since feature level 10. */
 const params = added(list(parameter));
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params });
+const webhook = added(webhookSpec);
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -95,6 +99,7 @@ export const scheduleSpec = record({
   lateMs,
   workdays,
   params,
+  webhook,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
@@ -207,6 +212,7 @@ export interface ScheduleRecord {
   /** The number of scheduled runs with each outcome since the schedule was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
   readonly results?: ScheduleResults | undefined;
+  readonly previousWebhookKey?: PreviousWebhookKey | undefined;
   /** The outcomes of the most recent scheduled runs, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
   readonly ledger: readonly FiringDecision[];
 }

@@ -5,6 +5,7 @@ export const FiringOrigin = {
   FIRING_ORIGIN_TIMER: 'FIRING_ORIGIN_TIMER',
   FIRING_ORIGIN_TRIGGER: 'FIRING_ORIGIN_TRIGGER',
   FIRING_ORIGIN_BACKFILL: 'FIRING_ORIGIN_BACKFILL',
+  FIRING_ORIGIN_WEBHOOK: 'FIRING_ORIGIN_WEBHOOK',
 } as const;
 
 export type FiringOrigin =
@@ -16,5 +17,7 @@ export type FiringOrigin =
   | 2
   | 'FIRING_ORIGIN_BACKFILL'
   | 3
+  | 'FIRING_ORIGIN_WEBHOOK'
+  | 70
 
 export type FiringOrigin__Output = typeof FiringOrigin[keyof typeof FiringOrigin]

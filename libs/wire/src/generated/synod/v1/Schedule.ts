@@ -28,9 +28,11 @@ export interface Schedule {
   'lastResult'?: (_synod_v1_ScheduleResult | null) | undefined;
   'lastSuccessMs'?: (number | string | Long) | undefined;
   'lateSinceMs'?: (number | string | Long) | undefined;
+  'previousWebhookKeyUntilMs'?: (number | string | Long) | undefined;
   '_nextNominalMs'?: "nextNominalMs" | undefined;
   '_lastSuccessMs'?: "lastSuccessMs" | undefined;
   '_lateSinceMs'?: "lateSinceMs" | undefined;
+  '_previousWebhookKeyUntilMs'?: "previousWebhookKeyUntilMs" | undefined;
 }
 
 export interface Schedule__Output {
@@ -56,7 +58,9 @@ export interface Schedule__Output {
   'lastResult': (_synod_v1_ScheduleResult__Output | null);
   'lastSuccessMs'?: (string);
   'lateSinceMs'?: (string);
+  'previousWebhookKeyUntilMs'?: (string);
   '_nextNominalMs'?: "nextNominalMs";
   '_lastSuccessMs'?: "lastSuccessMs";
   '_lateSinceMs'?: "lateSinceMs";
+  '_previousWebhookKeyUntilMs'?: "previousWebhookKeyUntilMs";
 }

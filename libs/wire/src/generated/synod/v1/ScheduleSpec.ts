@@ -6,6 +6,7 @@ import type { OverlapPolicy as _synod_v1_OverlapPolicy, OverlapPolicy__Output as
 import type { CatchUpPolicy as _synod_v1_CatchUpPolicy, CatchUpPolicy__Output as _synod_v1_CatchUpPolicy__Output } from '../../synod/v1/CatchUpPolicy.js';
 import type { DstRule as _synod_v1_DstRule, DstRule__Output as _synod_v1_DstRule__Output } from '../../synod/v1/DstRule.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
+import type { WebhookSpec as _synod_v1_WebhookSpec, WebhookSpec__Output as _synod_v1_WebhookSpec__Output } from '../../synod/v1/WebhookSpec.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ScheduleSpec {
@@ -25,6 +26,7 @@ export interface ScheduleSpec {
   'lateMs'?: (number | string | Long) | undefined;
   'workdays'?: (string) | undefined;
   'params'?: readonly (_synod_v1_Parameter)[] | undefined;
+  'webhook'?: (_synod_v1_WebhookSpec | null) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -52,6 +54,7 @@ export interface ScheduleSpec__Output {
   'lateMs'?: (string);
   'workdays'?: (string);
   'params': (_synod_v1_Parameter__Output)[];
+  'webhook': (_synod_v1_WebhookSpec__Output | null);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";

@@ -5,9 +5,13 @@ import type { Long } from '@grpc/proto-loader';
 export interface SetScheduleResponse {
   'revision'?: (number | string | Long) | undefined;
   'change'?: (string) | undefined;
+  'webhookKey'?: (string) | undefined;
+  '_webhookKey'?: "webhookKey" | undefined;
 }
 
 export interface SetScheduleResponse__Output {
   'revision': (string);
   'change': (string);
+  'webhookKey'?: (string);
+  '_webhookKey'?: "webhookKey";
 }

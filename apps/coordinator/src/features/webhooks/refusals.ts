@@ -1,0 +1,44 @@
+import type { FiringReason } from '@synod/jobs';
+import { HttpError, problemOf } from '../../api/http/problems.js';
+
+const TOO_MANY_JOBS_RETRY_MS = 30_000;
+
+/** The one answer to a sender without the key, whether or not the schedule exists and has a webhook. */
+export function unverified(): HttpError {
+  const detail =
+    'There is no webhook at this path, or the token or signature is missing or wrong: compare the sender with `synod schedule show`.';
+  return new HttpError(problemOf(401, 'WEBHOOK_UNVERIFIED', 'Credentials are missing or wrong', detail));
+}
+
+export function untimely(): HttpError {
+  const detail =
+    "webhook-timestamp is not within 5 minutes of this server's time: sign the delivery again, and check both clocks.";
+  return new HttpError(problemOf(401, 'WEBHOOK_TIMESTAMP_INVALID', 'Credentials are missing or wrong', detail));
+}
+
+export function tooFast(retryAfterMs: number): HttpError {
+  const detail = 'Deliveries to this webhook arrive too fast: send this one again later.';
+  return new HttpError(problemOf(429, 'WEBHOOK_RATE_LIMITED', 'Too much at the moment', detail, { retryAfterMs }));
+}
+
+export function keepsChanging(): HttpError {
+  const detail = 'The schedule was changed several times during this request: send the delivery again.';
+  return new HttpError(problemOf(503, 'SCHEDULE_CHANGING', 'Not available now', detail));
+}
+
+/** The answer to a verified delivery that started no job. */
+export function skipped(reason: FiringReason): HttpError {
+  const title = 'Not possible in this state';
+  if (reason === 'paused') {
+    const detail = 'The schedule is paused, so no job was started: resume it, and send the delivery again.';
+    return new HttpError(problemOf(409, 'SCHEDULE_PAUSED', title, detail));
+  }
+  if (reason === 'tooManyJobs') {
+    const detail = 'The schedule or the cluster has too many unfinished jobs: send the delivery again later.';
+    const retry = { retryAfterMs: TOO_MANY_JOBS_RETRY_MS };
+    return new HttpError(problemOf(429, 'TOO_MANY_JOBS', 'Too much at the moment', detail, retry));
+  }
+  const detail =
+    "The schedule's overlap policy skipped this run: send the delivery again when its earlier jobs have ended.";
+  return new HttpError(problemOf(409, 'DELIVERY_SKIPPED', title, detail, { metadata: { reason } }));
+}

@@ -1,0 +1,52 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import { DecisionWriter, fire, scheduledInputs } from '../schedules/firing.js';
+import type { DeliverWebhook } from './webhook.js';
+
+/**
+ * While a schedule has this many unfinished jobs, its webhook refuses deliveries. Each job holds a request's body in
+ * memory. All replicas must use the same limit, so changing it needs a new feature level.
+ */
+export const MAX_UNFINISHED_WEBHOOK_JOBS = 1_000;
+
+/**
+ * Submits a schedule's job for a delivery, or returns the job of the earlier delivery that it repeats. A delivery that
+ * starts no job is not remembered, so its sender can try again.
+ */
+export function deliverWebhook(
+  state: JobsState,
+  entry: EntryContext,
+  { scheduleId, revision, fingerprints, delivery, date }: DeliverWebhook,
+): StoredReply {
+  const { schedules, deliveries } = state;
+  const schedule = schedules.get(scheduleId);
+  // The key may have changed since the coordinator verified the request.
+  if (schedule?.rules.webhook === undefined || schedule.revision !== revision) {
+    return { type: 'refused', refusal: { code: 'revisionMismatch', revision: schedule?.revision ?? 0 } };
+  }
+  const earlierJobId = deliveries.jobOf(scheduleId, fingerprints, entry.timeMs);
+  if (earlierJobId !== undefined) {
+    return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId: earlierJobId, replayed: true };
+  }
+  if (schedule.paused) return { type: 'scheduleTriggered', outcome: 'skipped', reason: 'paused', jobId: undefined };
+  if (schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) >= MAX_UNFINISHED_WEBHOOK_JOBS) {
+    return { type: 'scheduleTriggered', outcome: 'skipped', reason: 'tooManyJobs', jobId: undefined };
+  }
+  const decision = fire(state, entry, schedule, {
+    origin: 'webhook',
+    nominalMs: entry.timeMs,
+    outcome: 'fired',
+    overlap: schedule.rules.overlap,
+    date,
+    inputs: { ...scheduledInputs(schedule), webhook: delivery },
+  });
+  const writer = new DecisionWriter(state, entry, schedule);
+  writer.add(decision);
+  writer.flush();
+  const { outcome, reason, jobId } = decision;
+  if (jobId !== undefined && fingerprints.length > 0) {
+    deliveries.add({ scheduleId, fingerprints, jobId, atMs: entry.timeMs, order: state.nextOrder() });
+  }
+  return { type: 'scheduleTriggered', outcome, reason, jobId };
+}

@@ -1,0 +1,20 @@
+// Original file: synod/v1/schedule_service.proto
+
+export const WebhookVerification = {
+  WEBHOOK_VERIFICATION_UNSPECIFIED: 'WEBHOOK_VERIFICATION_UNSPECIFIED',
+  WEBHOOK_VERIFICATION_TOKEN: 'WEBHOOK_VERIFICATION_TOKEN',
+  WEBHOOK_VERIFICATION_GITHUB: 'WEBHOOK_VERIFICATION_GITHUB',
+  WEBHOOK_VERIFICATION_STANDARD: 'WEBHOOK_VERIFICATION_STANDARD',
+} as const;
+
+export type WebhookVerification =
+  | 'WEBHOOK_VERIFICATION_UNSPECIFIED'
+  | 0
+  | 'WEBHOOK_VERIFICATION_TOKEN'
+  | 1
+  | 'WEBHOOK_VERIFICATION_GITHUB'
+  | 2
+  | 'WEBHOOK_VERIFICATION_STANDARD'
+  | 3
+
+export type WebhookVerification__Output = typeof WebhookVerification[keyof typeof WebhookVerification]
