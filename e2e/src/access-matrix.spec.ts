@@ -19,7 +19,7 @@ const READER = [
 const RUNNER = [...READER, 'triggerSchedule'];
 const SUBMITTER = [
   ...READER,
-  ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
+  ...names(`submitJob submitJobs submitStream cancelJob retryJob signalJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
   ...names('setWorkdays deleteWorkdays uploadBundle'),
 ];

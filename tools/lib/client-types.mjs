@@ -28,6 +28,7 @@ const ENUMS = {
   PartState: {},
   PlacementPolicy: {},
   PlacementVerdict: { fallback: 'unknown' },
+  SignalOutcome: { fallback: 'unknown' },
   TokenRole: {},
   WebhookVerification: {},
   WorkerScheduling: { fallback: 'unknown' },
@@ -61,7 +62,7 @@ const RESULTS = {
   Incident: {},
   Invitation: { from: 'InviteMemberResponse' },
   Job: {
-    optional: ['parent', 'part', 'skipped', 'parts', 'startedAtMs', 'durationMs', 'date'],
+    optional: ['parent', 'part', 'skipped', 'parts', 'startedAtMs', 'durationMs', 'date', 'signal'],
     types: { spec: 'JobSpec' },
   },
   JobCounts: { from: 'CountJobsResponse' },
@@ -88,11 +89,13 @@ const RESULTS = {
   PreferredWorker: {},
   Queue: { types: { settings: 'QueueSettings' } },
   RefusedCaller: {},
+  Signal: {},
+  SignalResult: { from: 'SignalJobResponse' },
   SnapshotProgress: {},
   StatsPoint: {},
   RetryResult: { from: 'RetryJobResponse', optional: ['correction'] },
   WorkflowCorrection: {},
-  StepStatus: { optional: ['always'] },
+  StepStatus: { optional: ['always', 'awaitedSignal', 'signal'] },
   StoreStatus: {},
   TestedReceiver: {},
   UnsentMessage: {},
@@ -120,7 +123,7 @@ const INPUTS = {
   JobFilter: { from: 'ListJobsRequest', omit: ['pageToken'] },
   JobOptions: {
     from: 'JobSpec',
-    omit: ['exec', 'handler', 'http', 'workflow'],
+    omit: ['exec', 'handler', 'http', 'workflow', 'wait'],
     types: { array: 'ArraySpec | number', resources: 'Resources', paramValues: 'ParameterValues' },
   },
   LinesQuery: { from: 'GetJobLinesRequest', omit: ['jobId'], allowUndefined: true },
@@ -144,6 +147,7 @@ const INPUTS = {
   TokenRequest: { from: 'CreateTokenRequest', required: ['role'], allowUndefined: true },
   Ulimit: { required: ['name', 'soft', 'hard'] },
   WebhookSpec: { required: ['verify'] },
+  WaitTaskSpec: { from: 'WaitTask' },
   WorkflowTaskSpec: { from: 'WorkflowTask', required: ['steps'] },
 };
 

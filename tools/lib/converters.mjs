@@ -11,7 +11,7 @@ const READ =
   `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
-  GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);
+  GetCallerResponse GetAccessReportResponse SignalJobResponse AuditRecord`.split(/\s+/);
 
 /**
  * The protobuf messages for which an encoding function is generated. Messages nested in these are included
@@ -34,6 +34,7 @@ const ALWAYS_PRESENT = {
   WorkflowTask: ['steps'],
   Step: ['name', 'job'],
   ArraySpec: [],
+  WaitTask: [],
   HandlerTask: ['handler', 'payload'],
   HttpTask: ['url', 'method'],
   RetryPolicy: ['maxAttempts', 'maxMs', 'notRetriedExitCodes', 'notRetriedErrors'],

@@ -13,6 +13,7 @@ import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
 import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
 import { SCHEDULER_RULE_MUTANTS } from './catalogue/scheduler-rules.mjs';
 import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
+import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 
@@ -33,6 +34,7 @@ export const MUTANTS = Object.freeze([
     ...STORAGE_MUTANTS,
     ...LIVENESS_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
+    ...SIGNAL_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...PREFETCH_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),

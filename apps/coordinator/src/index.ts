@@ -5,6 +5,7 @@ export type { EventLog } from './features/events/event-log.js';
 export { eventsFeature } from './features/events/index.js';
 export { cancelJob, changeJob, retryJob } from './features/jobs/ended-jobs.js';
 export type { EndedJobModules } from './features/jobs/ended-jobs.js';
+export { signalStep, workflowsFeature } from './features/workflows/index.js';
 export { jobsFeature } from './features/jobs/index.js';
 export { answerForwarded } from './features/peers/forwarding.js';
 export { forwardingOf } from './features/peers/index.js';

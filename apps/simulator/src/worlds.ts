@@ -3,6 +3,7 @@ import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
 import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
+import { signalsWorld } from './scheduler/signals-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
 
@@ -17,6 +18,7 @@ export const WORLDS: readonly World[] = [
   consensus,
   scheduler,
   rollingRestartWorld(),
+  signalsWorld(),
   workflowsWorld(),
   prefetchWorld(),
   mixedWorld('all', [

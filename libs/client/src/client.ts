@@ -46,6 +46,7 @@ import type {
   PlannedJob,
   RetryResult,
   ShowPlacementQuery,
+  SignalResult,
   SimulatePlacementQuery,
   Worker,
 } from './generated/api-types.js';
@@ -61,6 +62,7 @@ import { readStream } from './read-stream.js';
 import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
 import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
+import { signalJob, type SignalOptions } from './signals.js';
 import { Workdays } from './workdays.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
@@ -347,6 +349,15 @@ export class SynodClient {
       ...(delayMs === undefined ? {} : { delayMs }),
     };
     await this.calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+  }
+
+  /**
+   * Approves or rejects a `wait` step, such as `ID.approve`. A signal that comes before the step's turn is kept, and
+   * repeating a signal changes nothing. Rejects with `failedPrecondition` if the step already has a different signal,
+   * or has ended without one.
+   */
+  signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {
+    return signalJob(this.calls, jobId, this.submittedBy, options);
   }
 
   /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */

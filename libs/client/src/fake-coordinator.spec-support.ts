@@ -108,6 +108,7 @@ export class FakeCoordinator {
       cancelJob: unary(async () => ({ alreadyFinal: false })),
       retryJob: unimplemented,
       changeJob: unimplemented,
+      signalJob: unimplemented,
       countJobs: unimplemented,
       getStats: unimplemented,
       getJobLines: unimplemented,

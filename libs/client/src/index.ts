@@ -81,6 +81,9 @@ export type {
   RetryPolicy,
   RetryResult,
   ShowPlacementQuery,
+  Signal,
+  SignalOutcome,
+  SignalResult,
   SimulatePlacementQuery,
   SnapshotProgress,
   StatsPoint,
@@ -103,6 +106,7 @@ export type {
   WorkerScheduling,
   WorkerSearch,
   WorkerState,
+  WaitTaskSpec,
   WorkflowCorrection,
   WorkflowTaskSpec,
 } from './generated/api-types.js';
@@ -164,5 +168,6 @@ export type { SynodWorkerOptions } from './worker/worker.js';
 export type { QueuesClient } from './queues.js';
 export type { JobChange } from './client.js';
 export type { AccessClient } from './access.js';
-export { workflow } from './workflow.js';
+export type { SignalOptions } from './signals.js';
+export { waitForSignal, workflow } from './workflow.js';
 export type { StepOptions, WorkflowOptions, Workflow } from './workflow.js';

@@ -4,7 +4,7 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from './generated/api-types.js';
 
-export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster';
+export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster' | 'signal';
 
 /** Defines which alerts are sent, and to which receivers. */
 export interface NotificationSpec {

@@ -1,4 +1,11 @@
-import type { ExecTaskSpec, HttpTaskSpec, JobOptions, JobState, WorkflowTaskSpec } from './generated/api-types.js';
+import type {
+  ExecTaskSpec,
+  HttpTaskSpec,
+  JobOptions,
+  JobState,
+  WaitTaskSpec,
+  WorkflowTaskSpec,
+} from './generated/api-types.js';
 
 /** A task that calls the function which a {@link SynodWorker} registered under the name `handler`. */
 export interface HandlerTaskSpec {
@@ -17,14 +24,18 @@ export interface HandlerTaskSpec {
   readonly secretPayload?: boolean;
 }
 
-/** Describes a job: its options, and exactly one of the tasks `exec`, `http`, `handler` and `workflow`. */
-export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'>);
+/**
+ * Describes a job: its options, and exactly one of the tasks `exec`, `http`, `handler` and `workflow`. The job of a
+ * workflow step may have the task `wait` instead.
+ */
+export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'> | Only<'wait'>);
 
 interface Tasks {
   readonly exec: ExecTaskSpec;
   readonly handler: HandlerTaskSpec;
   readonly http: HttpTaskSpec;
   readonly workflow: WorkflowTaskSpec;
+  readonly wait: WaitTaskSpec;
 }
 
 type Only<Kind extends keyof Tasks> = Pick<Tasks, Kind> & {
@@ -40,6 +51,7 @@ export type HandlerJob<Result = unknown> = JobOptions & {
   readonly exec?: undefined;
   readonly http?: undefined;
   readonly workflow?: undefined;
+  readonly wait?: undefined;
   readonly '~result'?: Result;
 };
 

@@ -1,6 +1,6 @@
 import type { SynodClient } from './client.js';
 import { invalid } from './convert/checks.js';
-import type { JobOptions, StepSpec, WorkflowTaskSpec } from './generated/api-types.js';
+import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from './generated/api-types.js';
 import { JobFailedError, resultOf } from './job-result.js';
 import type { JobSpec, NeededEnd } from './types.js';
 import type { HandlerContext } from './worker/attempt.js';
@@ -114,6 +114,14 @@ export class Workflow<Results = object> {
 /** Starts building a workflow. `options` apply to the workflow as a whole. */
 export function workflow(options: WorkflowOptions = {}): Workflow {
   return new Workflow(options, []);
+}
+
+/**
+ * Returns the job of a step that waits for {@link SynodClient.signal}. `Data` is the type of the signal's data, which
+ * becomes the step's result. It is not checked at run time.
+ */
+export function waitForSignal<Data = unknown>(wait: WaitTaskSpec = {}): JobSpec & { readonly '~result'?: Data } {
+  return { wait };
 }
 
 interface PlainOptions {

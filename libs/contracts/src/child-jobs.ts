@@ -1,6 +1,6 @@
 import { graphOf, ChildStates, resultWarning, stagesOf } from '@synod/jobs';
 import type { ChildrenRecord, Step } from '@synod/jobs';
-import { ENUM_NAMES } from '@synod/wire';
+import { ENUM_NAMES, writeWaitTask } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 
 const MAX_RANGES = 100;
@@ -19,8 +19,10 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
-    const { jobId, reason, result = '' } = notes.get(index) ?? {};
+    const { jobId, reason, result = '', signal } = notes.get(index) ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
+    const { task } = step.job;
+    const isAwaiting = task.kind === 'wait' && states.get(index) === 'ready';
     return {
       name,
       state,
@@ -30,6 +32,8 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
       jobId,
       reason,
       warning: resultWarning(step, result),
+      awaitedSignal: isAwaiting ? writeWaitTask(task) : undefined,
+      signal: signal && { ...signal, data: '' },
     };
   });
 }

@@ -124,6 +124,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
           : `Job ${refusal.jobId} is ${refusal.state}: only a job that has ended or waits can be retried, only one that no worker has can be changed, and only one that waits or is ready can be delayed.`,
         { metadata: { jobId: refusal.jobId, state: refusal.state } },
       );
+    case 'jobAwaitsSignal':
+      return status(
+        'FAILED_PRECONDITION',
+        'JOB_STATE_UNFIT',
+        `Job ${refusal.jobId} waits for a signal, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId, state: 'waiting' } },
+      );
     case 'tooManyQueues':
       return tooMany(
         'TOO_MANY_QUEUES',

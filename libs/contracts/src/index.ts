@@ -179,3 +179,5 @@ export type { Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
 export { checkScheduleValues, isMissingValue } from './parameter-values.js';
+export { signalRequestFromWire } from './signals.js';
+export type { SignalRequest } from './signals.js';

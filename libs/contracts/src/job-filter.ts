@@ -20,14 +20,19 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   const schedule = violations.text(prefix, 'schedule', wire.schedule, FILTER_VALUE_RULE);
   const worker = violations.text(prefix, 'worker', wire.worker, FILTER_VALUE_RULE);
   const text = violations.text(prefix, 'text', wire.text, FILTER_VALUE_RULE).toLowerCase();
+  if (wire.awaitingSignal && states.some((state) => state !== 'waiting')) {
+    violations.add(prefix, 'states', 'can only be waiting for steps that await a signal: leave it out');
+  }
   return {
-    states,
+    // Naming the state keeps the search out of the job history.
+    states: wire.awaitingSignal ? ['waiting'] : states,
     queue,
     ...(wire.sinceMs === undefined ? {} : { sinceMs: violations.unsigned(prefix, 'since_ms', wire.sinceMs) }),
     ...(wire.untilMs === undefined ? {} : { untilMs: violations.unsigned(prefix, 'until_ms', wire.untilMs) }),
     ...(schedule === '' ? {} : { schedule }),
     ...(worker === '' ? {} : { worker }),
     ...(wire.childJobs ? { childJobs: true } : {}),
+    ...(wire.awaitingSignal ? { awaitingSignal: true } : {}),
     ...(text === '' ? {} : { text }),
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
   };

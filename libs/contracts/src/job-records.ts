@@ -27,6 +27,7 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   if (record.waitsUntilMs !== undefined) wire.waitsUntilMs = record.waitsUntilMs;
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;
   if (record.finishedAtMs !== undefined) wire.finishedAtMs = record.finishedAtMs;
+  if (record.signal !== undefined) wire.signal = record.signal;
   const startMs = startedAtMs(record);
   if (startMs !== undefined) wire.startedAtMs = startMs;
   const tookMs = durationMs(record);
@@ -74,7 +75,8 @@ export function summaryOf(record: JobRecord): JobRecord {
     const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
     return { ...attempt, end };
   });
-  return { ...record, spec: { ...spec, task: taskSummary(spec.task) }, attempts };
+  const signal = record.signal && { signal: { ...record.signal, data: '' } };
+  return { ...record, spec: { ...spec, task: taskSummary(spec.task) }, attempts, ...signal };
 }
 
 function taskSummary(task: Task): Task {
@@ -85,6 +87,8 @@ function taskSummary(task: Task): Task {
       return { ...task, headers: {}, body: '' };
     case 'handler':
       return { ...task, payload: '' };
+    case 'wait':
+      return task;
     case 'workflow':
       return { ...task, steps: [] };
     default:

@@ -9,7 +9,14 @@ import {
   SECRETS_LABELS,
   withInputs,
 } from '@synod/jobs';
-import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
+import {
+  NEEDS_PARTS_LABEL,
+  writeExecTask,
+  writeHandlerTask,
+  writeHttpTask,
+  writeJobSpec,
+  writeWaitTask,
+} from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import { withInheritedFiles } from './bundles.js';
 import { constraints, wantedResources } from './demands.js';
@@ -43,6 +50,7 @@ import { readRetryPolicy } from './retry-policy.js';
 import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } from './rules.js';
 import { specParametersToWire } from './run-inputs.js';
 import { unmasked } from './secrets.js';
+import { checkWait, readWaitTask } from './signals.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { pathOf, Violations } from './violations.js';
 import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTask } from './workflow-task.js';
@@ -99,7 +107,18 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     resources: wantedResources,
     constraints,
   },
-  ['exec', 'handler', 'http', 'workflow', 'placement', 'placementOptions', 'onFailure', 'params', 'paramValues'],
+  [
+    'exec',
+    'handler',
+    'http',
+    'workflow',
+    'wait',
+    'placement',
+    'placementOptions',
+    'onFailure',
+    'params',
+    'paramValues',
+  ],
 );
 
 const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
@@ -110,17 +129,19 @@ const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
 
 /**
  * Validates and converts a job spec, like {@link jobSpecFromWire}, but doesn't throw. Each problem is added to
- * `violations`, and the result is valid only if no problem was added. `isLoop` is true if the spec belongs to a
- * workflow step that runs once for each item of a list. `scheduleParameters` are those of the job's schedule.
+ * `violations`, and the result is valid only if no problem was added. `step` is given if the spec belongs to a
+ * workflow step. Its `isLoop` is true if the step runs once for each item of a list.
+ * `scheduleParameters` are those of the job's schedule.
  */
 export function readJobSpec(
   wire: WireJobSpec,
   prefix: string,
   violations: Violations,
   defaults: SpecDefaults = CLUSTER_DEFAULTS,
-  isLoop = false,
+  step?: { readonly isLoop: boolean },
   scheduleParameters?: readonly Parameter[],
 ): JobSpec {
+  const isLoop = step?.isLoop ?? false;
   const task = readTask(wire, prefix, violations, defaults);
   const fields = readFields(wire, prefix, violations);
   const lostAfterMs = fields.lostAfterMs || defaults(fields.queue).lostAfterMs;
@@ -137,6 +158,10 @@ export function readJobSpec(
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   checkTogether(spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
+  if (task.kind === 'wait') {
+    if (step === undefined) violations.add(prefix, 'wait', 'is only for the steps of a workflow: make it a named step');
+    else checkWait(spec, isLoop, prefix, violations);
+  }
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
     checkReferences(task.steps, scheduleParameters ?? own?.declared ?? [], pathOf(prefix, 'workflow'), violations);
@@ -176,22 +201,26 @@ function checkTogether(spec: JobSpec, prefix: string, violations: Violations): v
 const NO_TASK: Task = { kind: 'handler', handler: '', payload: '' };
 
 function readTask(wire: WireJobSpec, prefix: string, violations: Violations, defaults: SpecDefaults): Task {
-  const { exec, handler, http, workflow } = wire;
-  if (Number(Boolean(exec)) + Number(Boolean(handler)) + Number(Boolean(http)) + Number(Boolean(workflow)) > 1) {
-    const named = Object.entries({ exec, handler, http, workflow }).flatMap(([name, task]) => (task ? [name] : []));
+  const { exec, handler, http, workflow, wait } = wire;
+  const workerTasks = Number(Boolean(exec)) + Number(Boolean(handler)) + Number(Boolean(http));
+  if (workerTasks + Number(Boolean(workflow)) + Number(Boolean(wait)) > 1) {
+    const named = Object.entries({ exec, handler, http, workflow, wait }).flatMap(([name, task]) =>
+      task ? [name] : [],
+    );
     violations.add(prefix, '', `names ${named.join(' and ')}: keep one`);
     return NO_TASK;
   }
   if (exec) return readExecTask(exec, pathOf(prefix, 'exec'), violations);
   if (handler) return readHandlerTask(handler, pathOf(prefix, 'handler'), violations);
   if (http) return readHttpTask(http, pathOf(prefix, 'http'), violations);
+  if (wait) return readWaitTask(wait, pathOf(prefix, 'wait'), violations);
   if (workflow) return readWorkflowTask(wire, prefix, violations, stepJobReader(defaults));
   violations.add(prefix, '', 'one of exec, http and handler must say what to run');
   return NO_TASK;
 }
 
 function stepJobReader(defaults: SpecDefaults): StepJobReader {
-  return (job, prefix, violations, isLoop) => readJobSpec(job, prefix, violations, defaults, isLoop);
+  return (job, prefix, violations, isLoop) => readJobSpec(job, prefix, violations, defaults, { isLoop });
 }
 
 /**
@@ -256,6 +285,7 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   if (task.kind === 'exec') wire.exec = writeExecTask(task);
   else if (task.kind === 'handler') wire.handler = writeHandlerTask(task);
   else if (task.kind === 'http') wire.http = writeHttpTask(task);
+  else if (task.kind === 'wait') wire.wait = writeWaitTask(task);
   else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
   if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
   wire.workerLabels = without(CHILD_JOBS_LABEL, wire.workerLabels);

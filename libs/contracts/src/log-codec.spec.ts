@@ -13,6 +13,7 @@ import { GOLDEN_LEVEL_5_COMMANDS } from './golden-level-5.spec-support.js';
 import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
+import { GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
@@ -33,6 +34,7 @@ const GOLDEN = [
   ...GOLDEN_WORKDAYS_COMMANDS,
   ...GOLDEN_BUNDLE_COMMANDS,
   ...GOLDEN_WEBHOOK_COMMANDS,
+  ...GOLDEN_SIGNAL_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

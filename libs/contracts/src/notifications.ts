@@ -10,6 +10,8 @@ export type Receiver =
   | { readonly kind: 'slack' | 'webhook'; readonly url: URL };
 
 const MAX_RECEIVERS = 16;
+/** A wanted signal is not a problem, and usually has other receivers, so it must be asked for. */
+const DEFAULT_ALERTS = ALERTS.filter((alert) => alert !== 'signal');
 const NAME_RULE = { ...QUEUE_RULE, required: true };
 const KEY_RULE = {
   maxCharacters: 94,
@@ -57,7 +59,7 @@ export function notificationSpecFromWire({ spec }: WireSetNotificationRequest): 
   const labels = readLabels(violations, 'spec', 'labels', spec?.labels);
   const hasFilter = queue !== '' || schedule !== '' || Object.keys(labels).length > 0;
   const given = readAlerts(spec?.on ?? [], violations);
-  const on: readonly Alert[] = given.length > 0 ? given : hasFilter ? ['failed', 'late'] : ALERTS;
+  const on: readonly Alert[] = given.length > 0 ? given : hasFilter ? ['failed', 'late'] : DEFAULT_ALERTS;
   const signingKey = violations.text('spec', 'signing_key', spec?.signingKey, KEY_RULE);
   violations.throwIfAny();
   return { to, on, queue, schedule, labels, ...(signingKey === '' ? {} : { signingKey }) };

@@ -100,7 +100,7 @@ function readSpec(
     'spec.job',
     wire.job === null ? new Violations() : violations,
     CLUSTER_DEFAULTS,
-    false,
+    undefined,
     params,
   );
   if (job.runAtMs !== undefined) {

@@ -45,7 +45,7 @@ export function boundOfSteps(steps: readonly Step[]): number {
  * character is escaped in JSON, but base64 fields never need escaping.
  */
 function savedBytes({ task, onFailure }: JobSpec): number {
-  if (task.kind === 'workflow') return 0;
+  if (task.kind === 'workflow' || task.kind === 'wait') return 0;
   const base64 = task.kind === 'exec' ? task.stdin : task.kind === 'handler' ? task.payload : task.body;
   return base64.length * (ESCAPED_BYTES - 1) + (onFailure === undefined ? 0 : savedBytes(onFailure));
 }

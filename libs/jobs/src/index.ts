@@ -198,6 +198,10 @@ export { coversQueue, tokenState } from './features/access/tokens.js';
 export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './features/access/tokens.js';
 export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './features/placement/constraints.js';
 export type { InnerSpec, Step, WorkflowTask } from './features/jobs/job.js';
+export { isSameSignal, signalText } from './features/signals/records.js';
+export type { Signal, SignalJob, WaitTask } from './features/signals/records.js';
+export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
+export { timeoutText } from './features/signals/timeout-text.js';
 export { resultWarning } from './features/workflows/altered-results.js';
 export { comparisonsOf, parseResultPath } from './features/workflows/conditions.js';
 export type { Comparison, ResultPath } from './features/workflows/conditions.js';
@@ -214,7 +218,7 @@ export { retriedSteps, retriesAllItems } from './features/workflows/retry-childr
 export { isParent } from './features/workflows/children-entry.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './features/workflows/records.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './features/workflows/records.js';
-export { asJson } from './features/workflows/result-values.js';
+export { asJson, isJson } from './features/workflows/result-values.js';
 export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './features/workflows/step-graph.js';
 export type { WorkerChoice } from './features/placement/placement.js';
 export {

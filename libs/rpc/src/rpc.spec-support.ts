@@ -26,6 +26,7 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     cancelJob: none,
     retryJob: none,
     changeJob: none,
+    signalJob: none,
     countJobs: none,
     getStats: none,
     getJobLines: none,

@@ -15,6 +15,7 @@ import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
 import { latestProgress } from './job-progress.js';
+import { addSignal } from './job-signal.js';
 import { stepWarning } from './step-warning.js';
 
 export function addJobCommand(root: UsageCommand, session: CliSession): void {
@@ -24,6 +25,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
   addLines(job, session);
   addCancel(job, session);
   addWait(job, session);
+  addSignal(job, session);
   addCheckFence(job, session);
   addJobChangeCommands(job, session);
 }

@@ -4,6 +4,7 @@ import { withExamples } from '../flags/flags.js';
 import { progressText, stepWarnings } from '../output/child-jobs-text.js';
 import { graphSvg } from '../output/graph-svg.js';
 import { graphText } from '../output/graph-text.js';
+import { signalCommands } from '../output/signal-text.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching } from '../waiting/watch.js';
 import type { WatchFlags } from '../waiting/watch.js';
@@ -27,7 +28,8 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
   ]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags & { readonly svg?: boolean }) =>
     watching(session, flags, async () => {
-      const { parts, state } = await session.client.get(jobId);
+      const job = await session.client.get(jobId);
+      const { parts, state } = job;
       if (parts === undefined || parts.steps.length === 0) {
         throw new UsageError(
           { code: 'invalidValue', option: '<id>' },
@@ -35,10 +37,13 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
         );
       }
       if (flags.svg) return session.print(graphSvg(parts.steps));
-      const warnings = stepWarnings(parts).map((warning) => `warning: ${warning}\n`);
+      const notes = [
+        ...stepWarnings(parts).map((warning) => `warning: ${warning}\n`),
+        ...signalCommands(job).map((command) => `to go on: ${command}\n`),
+      ];
       await session.show(
         { jobId, state, ...parts },
-        ({ steps }) => `${graphText(steps, session.paint)}${warnings.join('')}${state}: ${progressText(parts)}\n`,
+        ({ steps }) => `${graphText(steps, session.paint)}${notes.join('')}${state}: ${progressText(parts)}\n`,
       );
     }),
   );

@@ -135,6 +135,7 @@ const OPTIONS = {
 const STEPS = [
   { name: 'a', job: { exec: EXEC, queue: 'default' }, items: ['007', '{"n":1}'] },
   { name: 'b', job: { http: HTTP }, needs: { a: 'finished' }, when: 'a.length > 0', forEach: 'a' },
+  { name: 'c', job: { wait: { prompt: 'Apply?', timeoutMs: 259_200_000 } } },
 ] as const;
 const SETTINGS = {
   maxRunning: 4,
@@ -161,7 +162,7 @@ describe('an exported file', () => {
       messageShape(message)
         .fields.map(({ name }) => name)
         .sort();
-    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, workflow: 0 };
+    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0 };
     const all = {
       JobSpec: job,
       ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0 },

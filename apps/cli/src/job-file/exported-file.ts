@@ -90,7 +90,7 @@ function timingFields(timing: ScheduleSpec['timing']): Fields {
 }
 
 function jobFields(job: JobSpec): Fields {
-  const { exec: _exec, http: _http, handler: _handler, workflow, queue, ...options } = job;
+  const { exec: _exec, http: _http, handler: _handler, wait: _wait, workflow, queue, ...options } = job;
   const own = {
     placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
     retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),

@@ -1,4 +1,4 @@
-import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
+import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange, WaitTaskSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { isUtf8 } from 'node:buffer';
 import { shellTask } from '../job-options/shell-text.js';
@@ -16,7 +16,8 @@ export function isKnown({ exec, onFailure }: JobSpec): boolean {
 }
 
 /** Returns the job-file keys that define the job's task. */
-export function taskFields({ exec, http, handler }: JobSpec): Fields {
+export function taskFields({ exec, http, handler, wait }: JobSpec): Fields {
+  if (wait !== undefined) return { wait: waitForm(wait) };
   if (exec?.script !== undefined)
     return { script: exec.script, ...filled({ args: exec.args }), ...processFields(exec) };
   if (exec !== undefined) return { exec: execForm(exec) };
@@ -89,6 +90,10 @@ function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], .
     ...(maxRedirects === undefined ? {} : { maxRedirects }),
   };
   return Object.keys(fields).length === 0 ? url : { url, ...fields };
+}
+
+function waitForm({ prompt, timeoutMs }: WaitTaskSpec): Fields {
+  return filled({ prompt, timeout: timeoutMs ? formatDuration(timeoutMs) : undefined });
 }
 
 function statusText({ from, to }: StatusRange): string | number {

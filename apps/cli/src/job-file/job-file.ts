@@ -32,7 +32,7 @@ import type { ScheduleOfFile } from './schedules.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
 import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './steps.js';
 import type { ListedJob } from './steps.js';
-import { parseExec, parseHttp, parseScript, PROCESS_KEYS } from './tasks.js';
+import { parseExec, parseHttp, parseScript, parseWait, PROCESS_KEYS } from './tasks.js';
 import { parseWorkdays } from './workdays.js';
 import type { WorkdaysOfFile } from './workdays.js';
 
@@ -223,7 +223,7 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
  * is stored as a label on the job, except for workflow steps.
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
-  const { exec: _exec, http: _http, handler: _handler, retry: _retry, ...options } = job;
+  const { exec: _exec, http: _http, handler: _handler, wait: _wait, retry: _retry, ...options } = job;
   const own = { placementOptions, onFailure: parseJob, params: parseParameters, ...DEMAND_READERS };
   const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
   if (job['name'] === undefined) return read;
@@ -232,6 +232,10 @@ function parseOptions(job: Fields, place: FilePlace): JobOptions {
 
 function parseTask(job: Fields, place: FilePlace): JobSpec {
   const { exec, http, handler, payload, secretPayload } = job;
+  if (job['wait'] !== undefined) {
+    needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs', 'wait'], place);
+    return { wait: parseWait(job['wait'], place.at('wait')) };
+  }
   if (job['jobs'] !== undefined) {
     needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs'], place);
     return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };

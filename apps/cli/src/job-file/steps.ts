@@ -14,7 +14,7 @@ import type { JobReader } from './schedules.js';
 
 const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
-const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'jobs'];
+const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
@@ -46,11 +46,12 @@ function isByName(jobs: Fields): boolean {
 
 /**
  * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when`, `forEach` or
- * `always`. It is also the case if there are several jobs and at least one has a `name`.
+ * `always`, or has `wait` and a `name`. It is also the case if there are several jobs and at least one has a `name`.
  */
 export function isWorkflow(jobs: readonly ListedJob[]): boolean {
   const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
-  return jobs.some(({ fields }) => isFields(fields) && keys.some((key) => key in fields));
+  const isStep = (job: Fields): boolean => keys.some((key) => key in job) || ('wait' in job && 'name' in job);
+  return jobs.some(({ fields }) => isFields(fields) && isStep(fields));
 }
 
 export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, parseJob: JobReader): WorkflowTaskSpec {

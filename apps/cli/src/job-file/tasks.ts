@@ -1,4 +1,4 @@
-import type { ExecLimits, ExecTaskSpec, HttpTaskSpec } from '@synod/client';
+import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, WaitTaskSpec } from '@synod/client';
 import { Literal } from '@synod/config';
 import { parseStatuses } from '../job-options/http-options.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../job-options/limit-options.js';
@@ -10,7 +10,9 @@ import {
   flag,
   isFields,
   isNumber,
+  keysOf,
   malformed,
+  messageOf,
   needsOne,
   parsed,
   refuseUnknown,
@@ -179,6 +181,14 @@ export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
     ...(maxRedirects === undefined ? {} : { maxRedirects: wholeNumber(maxRedirects, at.at('maxRedirects')) }),
     ...secretFields(http, at, 'secretHeaders', 'secretBody'),
   };
+}
+
+/** Parses `wait`, which is a mapping and may be empty. @throws CliError `fileMalformed` */
+export function parseWait(wait: unknown, place: FilePlace): WaitTaskSpec {
+  if (wait === null) return {};
+  if (!isFields(wait)) throw malformed(place, 'needs a mapping, such as {prompt: Apply?, timeout: 3d}');
+  refuseUnknown(wait, keysOf('WaitTask'), place);
+  return messageOf('WaitTask', wait, place);
 }
 
 function statusesOf(value: unknown, place: FilePlace): NonNullable<HttpTaskSpec['expectedStatuses']> {

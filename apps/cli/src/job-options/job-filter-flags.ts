@@ -14,6 +14,7 @@ export interface FilterFlags {
   readonly worker?: string;
   readonly text?: string;
   readonly childJobs?: boolean;
+  readonly awaitingSignal?: boolean;
   readonly since?: number;
   readonly until?: number;
 }
@@ -31,6 +32,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
       'only jobs with this text in their command, handler, payload, URL, schedule, a label value or a step',
     )
     .option('--child-jobs', 'select steps and array tasks in place of their workflows and arrays')
+    .option('--awaiting-signal', 'select only the steps that are waiting for a signal')
     .option(
       '--since <time>',
       'only jobs submitted at or after this time: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
@@ -48,10 +50,22 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     worker,
     text,
     childJobs,
+    awaitingSignal,
     since: sinceMs,
     until: untilMs,
   } = flags;
-  const fields = Object.entries({ states, queue, labels, schedule, worker, text, childJobs, sinceMs, untilMs });
+  const fields = Object.entries({
+    states,
+    queue,
+    labels,
+    schedule,
+    worker,
+    text,
+    childJobs,
+    awaitingSignal,
+    sinceMs,
+    untilMs,
+  });
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 

@@ -1,4 +1,5 @@
 import type { StepStatus } from '@synod/client';
+import { stepSignalText } from './signal-text.js';
 
 const BOX_HEIGHT = 44;
 const ROW_GAP = 20;
@@ -59,11 +60,12 @@ function edge(from: Box, to: Box, boxWidth: number, end: string): string {
   return `<path d="M${x} ${y}${way}" fill="none" stroke="#555"${dashes} marker-end="url(#arrow)"><title>${escaped(end)}</title></path>`;
 }
 
-function node({ step: { name, state, reason }, x, y }: Box, width: number): string {
+function node({ step, x, y }: Box, width: number): string {
+  const { name, state, reason, awaitedSignal } = step;
   return [
-    `<g transform="translate(${x} ${y})"><title>${escaped(reason || state)}</title>`,
+    `<g transform="translate(${x} ${y})"><title>${escaped(reason || stepSignalText(step) || state)}</title>`,
     `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${FILLS[state] ?? '#fff'}" stroke="#555"/>`,
-    `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${state}</text></g>`,
+    `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${awaitedSignal === undefined ? state : 'signal?'}</text></g>`,
   ].join('');
 }
 

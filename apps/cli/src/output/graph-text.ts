@@ -1,6 +1,7 @@
 import type { StepStatus } from '@synod/client';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
+import { stepSignalText } from './signal-text.js';
 
 /**
  * The most vertical connecting lines to draw side by side. A graph that needs more would be unreadable, so each step's
@@ -16,14 +17,15 @@ export function graphText(given: readonly StepStatus[], paint: Paint): string {
   const drawnWidth = Math.max(...drawn.map(({ length }) => length));
   const nameWidth = Math.max(...steps.map(({ name }) => name.length));
   const lines = steps.map((step, row) => {
-    const state = paintState(paint, step.state) + ' '.repeat('succeeded'.length - step.state.length);
+    const word = step.awaitedSignal === undefined ? step.state : 'waiting';
+    const state = paintState(paint, word) + ' '.repeat('succeeded'.length - word.length);
     return `${drawn[row]?.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || rulesText(step)}`.trimEnd();
   });
   return `${lines.join('\n')}\n`;
 }
 
 function rulesText(step: StepStatus): string {
-  return [step.always ? 'always' : '', needsText(step)].filter((text) => text !== '').join('; ');
+  return [step.always ? 'always' : '', needsText(step), stepSignalText(step)].filter((text) => text !== '').join('; ');
 }
 
 function needsText({ needs }: StepStatus): string {

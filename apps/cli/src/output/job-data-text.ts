@@ -7,11 +7,11 @@ const MAX_CHARACTERS = 2_000;
 const MAX_LINES = 20;
 
 /** Returns the lines of `job show` for a job's payload, progress and result. A value may span several lines. */
-export function dataLines({ spec, attempts }: Job, progress: ProgressMark | undefined): [string, string][] {
+export function dataLines({ spec, attempts, signal }: Job, progress: ProgressMark | undefined): [string, string][] {
   const lines: [string, string][] = [
     ['payload', bytesText(spec.handler?.payload)],
     ['progress', progress === undefined ? '' : progressText(progress)],
-    ['result', bytesText(attempts.at(-1)?.result)],
+    ['result', bytesText(signal === undefined ? attempts.at(-1)?.result : Buffer.from(signal.data))],
   ];
   return lines.filter(([, value]) => value !== '');
 }

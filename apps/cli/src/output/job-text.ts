@@ -10,11 +10,13 @@ import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
 import { inputLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
+import { promptText, signalLines } from './signal-text.js';
 import { duration, localTime } from './times.js';
 
 /** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
 export function taskText(spec: JobSpec): string {
   if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
+  if (spec.wait !== undefined) return `wait${promptText(spec.wait)}`;
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
   if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
   const { command, script, args = [] } = spec.exec;
@@ -64,6 +66,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ...inputLines(job),
     ...secretLines(spec),
     ...childJobLines(job),
+    ...signalLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -71,7 +74,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ['finished', localTime(job.finishedAtMs)],
     ['took', duration(job.submittedAtMs, job.finishedAtMs)],
   ];
-  if (job.waitReason !== undefined) {
+  if (job.waitReason !== undefined && job.waitReason !== 'signal') {
     const isTimed = job.waitReason !== 'overlap';
     const why = !isTimed
       ? 'earlier jobs of its schedule'

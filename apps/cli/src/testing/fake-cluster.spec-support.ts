@@ -134,6 +134,7 @@ export class FakeCluster {
         this.changes.push({ change: jobId, priority, queue, delayMs, ifRevision });
         return { revision: 2 };
       }),
+      signalJob: unary(async () => ({ outcome: 'SIGNAL_OUTCOME_DELIVERED' as const })),
       ...JOB_SET_ANSWERS,
       getJobLines: unary(async () => {
         if (this.lines === undefined) throw notFound('OUTPUT_GONE', 'the output is gone');

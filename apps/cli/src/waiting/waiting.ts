@@ -55,7 +55,9 @@ export async function jobStatusLine(
   const found = await client.explain(jobId);
   if (isFinal(found.state) || (isSeen() && found.state === 'running' && found.hindrances.length === 0))
     return undefined;
-  return `job ${jobId}: ${statusText(found)}`;
+  // A wait for a signal never ends by itself, so say how to end it.
+  const commands = found.hindrances.filter(({ code }) => code === 'signal').map(({ remedy }) => `; run: ${remedy}`);
+  return `job ${jobId}: ${statusText(found)}${commands.join('')}`;
 }
 
 /**

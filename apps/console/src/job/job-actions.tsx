@@ -40,7 +40,8 @@ export function JobActions({ job }: { job: Job }) {
       If it runs, it is asked to end, and killed when its grace is over.
     </ReasonDialog>
   );
-  const canRetry = (state === 'waiting' && job.waitReason !== undefined) || (hasEnded(job) && state !== 'succeeded');
+  const canRunNow = state === 'waiting' && job.waitReason !== undefined && job.waitReason !== 'signal';
+  const canRetry = canRunNow || (hasEnded(job) && state !== 'succeeded');
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && (

@@ -7,7 +7,7 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
-import { filesOf, outcomeOf, stateOf, taskOf } from '../text/jobs.js';
+import { filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { decoded, pairs, size } from '../text/format.js';
 import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
@@ -29,7 +29,8 @@ export function JobPage({ jobId }: { jobId: string }) {
 function Details({ job }: { job: Job }) {
   const { jobId, state, attempts, parts } = job;
   const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
-  const result = decoded(shown?.result ?? '');
+  const result = job.signal?.data ?? decoded(shown?.result ?? '');
+  const isHeldBack = Boolean(parts?.pendingReason) || parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   return (
     <>
       <pre class="code task" tabIndex={0}>
@@ -46,7 +47,7 @@ function Details({ job }: { job: Job }) {
       {parts && <Progress jobId={jobId} parts={parts} />}
       <div class="columns">
         <div class="stack">
-          {(state === 'waiting' || state === 'ready' || parts?.pendingReason) && <WhyItWaits jobId={jobId} />}
+          {(state === 'waiting' || state === 'ready' || isHeldBack) && <WhyItWaits jobId={jobId} />}
           {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
           {parts && <ChildJobList parent={jobId} />}
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
@@ -83,7 +84,7 @@ function WhyItWaits({ jobId }: { jobId: string }) {
         {({ summary, hindrances }) => (
           <>
             {summary !== hindrances[0]?.message && <p>{summary}</p>}
-            {hindrances.map(({ message, remedy, untilMs, childJob }) => (
+            {hindrances.map(({ code, message, remedy, untilMs, childJob }) => (
               <div key={`${childJob} ${message}`} class="note warn">
                 <strong>{message}</strong>
                 {childJob && (
@@ -93,7 +94,7 @@ function WhyItWaits({ jobId }: { jobId: string }) {
                 )}
                 {untilMs && (
                   <p>
-                    This ends by itself <Ago timeMs={untilMs} />.
+                    {code === 'signal' ? 'It times out' : 'This ends by itself'} <Ago timeMs={untilMs} />.
                   </p>
                 )}
                 {remedy && <p>What helps: {remedy}</p>}
@@ -124,6 +125,7 @@ function Origin({ job }: { job: Job }) {
           Took: job.parts && job.startedAtMs && <RanFor job={job} />,
           By: job.submitter,
           Caller: job.principal,
+          Signal: job.signal && signalOf(job.signal),
           File: job.file,
           'Files sent': filesOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),

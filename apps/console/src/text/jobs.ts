@@ -6,6 +6,7 @@ const SHOWN_HASH_DIGITS = 12;
 /** A one-line description of what a job runs. Commands are quoted so that they can be pasted into a shell. */
 export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
+  if (spec?.wait) return spec.wait.prompt ? `wait: ${spec.wait.prompt}` : 'wait';
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
   if (!spec?.exec) return spec?.handler?.handler ?? '';
   const { command, script, args } = spec.exec;
@@ -56,4 +57,10 @@ export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string
   if (state === 'expired') return 'no worker started it in time';
   const last = attempts.at(-1);
   return cancelReason || parts?.failure || (last === undefined ? '' : endOf(last));
+}
+
+/** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */
+export function signalOf({ rejected, principal, sender, reason }: NonNullable<Job['signal']>): string {
+  const who = [principal, sender].filter(Boolean).join(', ');
+  return `${rejected ? 'rejected' : 'approved'}${who && ` by ${who}`}${reason && `: ${reason}`}`;
 }

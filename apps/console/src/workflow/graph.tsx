@@ -1,6 +1,7 @@
 import { path } from '../api/paths.js';
 import type { Step } from '../api/types.js';
 import { toneOf } from '../components/tones.js';
+import { signalOf } from '../text/jobs.js';
 import { BOX, layOut } from './graph-layout.js';
 
 const MOST_DRAWN = 200;
@@ -38,7 +39,7 @@ export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] 
               {step.name.length > NAME_CHARACTERS ? `${step.name.slice(0, NAME_CHARACTERS - 1)}…` : step.name}
             </text>
             <text class="state" x={x + 12} y={y + 14}>
-              {step.state}
+              {step.awaitedSignal ? 'awaits a signal' : step.state}
             </text>
           </a>
         ))}
@@ -47,10 +48,12 @@ export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] 
   );
 }
 
-function labelOf({ name, state, needs, reason, always }: Step): string {
+function labelOf({ name, state, needs, reason, always, awaitedSignal, signal }: Step): string {
   return [
     `${name} ${state ?? 'unknown'}`,
     reason,
+    awaitedSignal && `awaits a signal ${awaitedSignal.prompt}`.trim(),
+    signal && signalOf(signal),
     always && 'always runs',
     ...Object.entries(needs).map(([need, end]) => `needs ${need} ${end}`),
   ]

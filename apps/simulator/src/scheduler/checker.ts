@@ -16,6 +16,7 @@ import { Violation } from '../common/violation.js';
 import type { JobProcess } from './process-table.js';
 import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
+import { SignalChecker } from './signal-checker.js';
 import { WorkflowChecker } from './workflow-checker.js';
 
 /** What the checker knows about a job from the log entries that it has seen so far. */
@@ -87,11 +88,17 @@ export class SchedulerChecker {
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
   readonly workflows: WorkflowChecker;
+  readonly signals: SignalChecker;
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {
     this.schedules = new ScheduleChecker(view.event);
     this.workflows = new WorkflowChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
+    this.signals = new SignalChecker({
+      expect: (...claim) => this.expect(...claim),
+      event: view.event,
+      reigns: () => this.reigns,
+    });
     this.queues = new QueueChecker({
       expect: (condition, invariant, detail) => this.expect(condition, invariant, detail),
       event: view.event,
@@ -286,7 +293,9 @@ export class SchedulerChecker {
       }
     });
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
+    for (const signal of this.signals.learnCommands(applied, envelopes, isNew)) this.workflows.signalled(signal);
     this.workflows.learn(events, specs);
+    this.signals.learn(applied, specs);
     this.queues.learn(applied, envelopes, specs);
     const assigned = new Set<string>();
     for (const event of events) {
@@ -420,7 +429,7 @@ export class SchedulerChecker {
     this.expect(!FINAL_JOB_STATES.has(job.state as never), 'a job ends once', at);
     this.setState(job, state);
     if (state === 'cancelled') this.expect(job.cancelRequested, 'a job is cancelled because somebody asked', at);
-    if (state !== 'failed' || this.workflows.mayFailWithoutProcess(jobId)) return;
+    if (state !== 'failed' || spec.task.kind === 'wait' || this.workflows.mayFailWithoutProcess(jobId)) return;
     const mayLose = spec.mode === 'atMostOnce' ? 1 : spec.maxLostAttempts;
     const exitedBadly = processes.some(({ end }) => end !== undefined && end.code !== 0);
     const mayTimeOut = spec.startToCloseTimeoutMs > 0;

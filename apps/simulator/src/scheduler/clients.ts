@@ -18,6 +18,7 @@ import { commandLine } from './process-table.js';
 import { ScheduleClients } from './schedule-clients.js';
 import { shortArray, shortThenLong } from './short-jobs.js';
 import type { Streams } from './streams.js';
+import { runSignalClients } from './signal-clients.js';
 import { runWorkflowClients } from './workflow-clients.js';
 
 export interface ClientModules {
@@ -92,6 +93,7 @@ export class SchedulerClients {
     this.go(this.schedules.run());
     const { plan, random, checker } = this.modules;
     if (plan.shortTasks !== undefined) this.go(this.submitShortJobs(plan.shortTasks));
+    if (plan.approvals !== undefined) this.go(this.giveSignals(plan.approvals));
     if (plan.workflowSteps === undefined) return;
     this.go(
       runWorkflowClients(plan.workflowSteps, {
@@ -225,6 +227,19 @@ export class SchedulerClients {
     } finally {
       this.underWay -= 1;
     }
+  }
+
+  private giveSignals(approvals: number): Promise<void> {
+    const { plan, random, checker } = this.modules;
+    return runSignalClients(approvals, plan.faultPhaseMs, {
+      random: random.fork(),
+      checker,
+      acknowledged: this.acknowledged,
+      isStopped: () => this.stopped,
+      call: (method, request, refusals) =>
+        this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, refusals),
+      wait: (delayMs) => this.wait(delayMs),
+    });
   }
 
   private spec(): JobSpec {

@@ -45,6 +45,7 @@ import { ClientCall, serverStreamCall } from './calls.js';
 import type { MethodCodec } from './calls.js';
 import type { CoordinatorDisk } from './memory-log.js';
 import { METHODS } from './methods.js';
+import { answerSignal } from './signals.js';
 import type { SchedulerPlan } from './plan.js';
 import { SimulatedProcess } from './process.js';
 import type { MachineClock } from './process.js';
@@ -351,6 +352,12 @@ export class SimulatedCoordinator {
           const job = await parts.catchUp.findJob(jobId);
           if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
           return { job: jobToWire(job) };
+        });
+      case 'signalJob':
+        return answerSignal(end, {
+          kernel: parts.kernel,
+          propose: (command) => this.propose(parts, command),
+          readPoint: () => replication.reads.pass(PATIENCE_MS),
         });
       case 'watchEvents':
         return answerStream(process, end, METHODS.watchEvents, (request) => watched(parts, request, end));

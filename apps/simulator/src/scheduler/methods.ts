@@ -18,6 +18,7 @@ interface Methods {
   readonly cancel: Job['CancelJob'];
   readonly getJob: Job['GetJob'];
   readonly retryJob: Job['RetryJob'];
+  readonly signalJob: Job['SignalJob'];
   readonly changeJob: Job['ChangeJob'];
   readonly watchEvents: Job['WatchEvents'];
   readonly setSchedule: Schedule['SetSchedule'];
@@ -42,6 +43,7 @@ export const METHODS: Methods = {
   cancel: services.JobService.service.CancelJob,
   getJob: services.JobService.service.GetJob,
   retryJob: services.JobService.service.RetryJob,
+  signalJob: services.JobService.service.SignalJob,
   changeJob: services.JobService.service.ChangeJob,
   watchEvents: services.JobService.service.WatchEvents,
   setSchedule: services.ScheduleService.service.SetSchedule,

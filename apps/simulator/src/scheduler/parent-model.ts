@@ -20,6 +20,8 @@ export class ParentModel {
   readonly known = new Map<string, Standing>();
   /** For each step with `forEach` that has had a job, the model of its items. */
   readonly loops = new Map<string, ParentModel>();
+  /** For each `wait` step, the data of its latest signal. */
+  readonly signalData = new Map<string, string>();
   live = 0;
   cancelRequested = false;
 
@@ -92,7 +94,7 @@ export class ParentModel {
   /** Returns the result of a succeeded step, as JSON. */
   resultOf(name: string): string {
     const { job, forEach } = this.steps.get(name) as Step;
-    const own = job.task.kind === 'exec' ? (job.task.args[3] ?? '') : '';
+    const own = job.task.kind === 'exec' ? (job.task.args[3] ?? '') : (this.signalData.get(name) ?? '');
     return forEach === undefined
       ? own
       : `[${this.read(forEach)

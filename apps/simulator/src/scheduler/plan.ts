@@ -56,6 +56,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly manyWorkers: number;
   /** The plan for restarting all agents one after another. Set only in the rolling-restart simulation. */
   readonly rollingRestart?: RollingRestartPlan;
+  /** The number of workflows that wait for a signal. Set only in the signals simulation. */
+  readonly approvals?: number;
   /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
   /** The number of short commands in each burst. Set only in the prefetch simulation. */

@@ -1,5 +1,5 @@
 import { isParent, childName } from '@synod/jobs';
-import type { JobEvent, JobSpec, ChildPlace } from '@synod/jobs';
+import type { JobEvent, JobSpec, ChildPlace, SignalJob } from '@synod/jobs';
 import { isBad, ParentModel } from './parent-model.js';
 import type { JobProcess } from './process-table.js';
 import type { QueueCheckerModules } from './queue-checker.js';
@@ -60,6 +60,12 @@ export class WorkflowChecker {
   hasSucceededItem(jobId: string): boolean {
     const loops = [...(this.parents.get(jobId)?.loops.values() ?? [])];
     return loops.some(({ known }) => [...known.values()].includes('succeeded'));
+  }
+
+  /** Records the data of a signal that a `wait` step has accepted, as the step's result. */
+  signalled({ jobId, part, data }: SignalJob): void {
+    const workflow = this.parents.get(jobId) as ParentModel;
+    workflow.signalData.set(workflow.names[part] as string, data);
   }
 
   processStarted({ jobId, attempt, workerId, given }: JobProcess): void {

@@ -43,6 +43,7 @@ export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPr
 /** Returns why this host refuses to run the job, or undefined if it accepts the job. */
 export function refusalOf({ task }: AssignedSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
   if (task.kind === 'workflow') return 'a workflow is run by its steps';
+  if (task.kind === 'wait') return 'a wait step needs no worker';
   if (task.kind === 'handler') return 'this worker calls no handlers';
   if (namesSecrets(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
   if (task.kind === 'http' || allowUsers === undefined || ['', jobUser, ...allowUsers].includes(task.user))

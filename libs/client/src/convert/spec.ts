@@ -33,7 +33,8 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
     Number(given.exec !== undefined) +
     Number(given.handler !== undefined) +
     Number(given.http !== undefined) +
-    Number(given.workflow !== undefined);
+    Number(given.workflow !== undefined) +
+    Number(given.wait !== undefined);
   if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http`, `handler` and `workflow`');
   const needed = needsPartsLabel(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
   return needed === undefined ? given : { ...given, workerLabels: { ...given.workerLabels, [needed]: '' } };
@@ -109,12 +110,13 @@ export function specFromWire(wire: WireJobSpec): JobSpec {
 }
 
 /** Returns the spec with exactly one task. A task of an unknown kind becomes an `exec` task with an empty command. */
-export function withTask({ exec, handler, http, workflow, onFailure, ...rest }: ReadJobSpec): JobSpec {
+export function withTask({ exec, handler, http, workflow, wait, onFailure, ...rest }: ReadJobSpec): JobSpec {
   const options = onFailure === undefined ? rest : { ...rest, onFailure: withTask(onFailure) };
   if (workflow !== undefined) {
     const steps = workflow.steps.map((step) => ({ ...step, job: withTask(step.job ?? { queue: '' }) }) as StepSpec);
     return { ...options, workflow: { steps } };
   }
+  if (wait !== undefined) return { ...options, wait };
   if (handler !== undefined) return { ...options, handler };
   if (http !== undefined) return { ...options, http };
   return { ...options, exec: exec ?? { command: '', args: [] } };

@@ -159,8 +159,8 @@ export type ParameterType = 'string' | 'integer' | 'number' | 'boolean' | 'date'
  * The state of a workflow step or an array task.
  * - `waiting`: The workflow step or array task may not run yet, for example because an earlier step has not
  * finished.
- * - `ready`: The workflow step or array task is waiting for a free worker, for the end of its start delay, or
- * for its next retry.
+ * - `ready`: The workflow step or array task is waiting for a free worker, for the end of its start delay, for
+ * its next retry, or for a signal.
  */
 export type PartState = 'waiting' | 'ready' | 'running' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 
@@ -200,6 +200,15 @@ export type PlacementPolicy =
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfit' | 'unknown';
+
+/**
+ * What became of a signal.
+ * - `delivered`: The step was waiting, and has now ended.
+ * - `kept`: The signal is kept until the step's turn comes.
+ * - `repeated`: The step had been given the same signal before, so nothing changed.
+ * - `unknown`: A value that only a newer cluster knows.
+ */
+export type SignalOutcome = 'delivered' | 'kept' | 'repeated' | 'unknown';
 
 /**
  * What the holder of a token may do.
@@ -430,6 +439,8 @@ export interface JobFilter {
   readonly parent?: string;
   /** If true, selects the steps and array tasks that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
+  /** If true, selects only the workflow steps that are waiting for a signal. */
+  readonly awaitingSignal?: boolean;
 }
 
 /** Describes how, where and when a job runs. */
@@ -821,6 +832,20 @@ export interface WebhookSpec {
    * key is invalid at once.
    */
   readonly keyGraceMs?: number;
+}
+
+/**
+ * A workflow step that runs nothing, and waits for a signal such as an approval. It holds no worker, and counts
+ * against no limit of its queue. Needs feature level 10.
+ */
+export interface WaitTaskSpec {
+  /** The question to show to the person who gives the signal. At most 1,000 characters. */
+  readonly prompt?: string;
+  /**
+   * The step fails if no signal comes within this many milliseconds of its turn. At most 366 days. By default
+   * (0), it waits indefinitely.
+   */
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -1218,8 +1243,8 @@ export interface FiringDecision {
 export interface Hindrance {
   /**
    * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
-   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed` or `ahead`. `message` explains the
-   * code. New codes may be added.
+   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal` or `ahead`. `message`
+   * explains the code. New codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */
@@ -1246,7 +1271,7 @@ export interface Hold {
 /** A problem that triggered an alert and is not yet resolved. */
 export interface Incident {
   readonly incidentKey: string;
-  /** The kind of alert: `failed`, `late`, `workerLost` or `cluster`. */
+  /** The kind of alert: `failed`, `late`, `workerLost`, `cluster` or `signal`. */
   readonly trouble: string;
   /** A human-readable description of what the incident is about. */
   readonly subject: string;
@@ -1292,10 +1317,11 @@ export interface Job {
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */
-  readonly waitReason: 'delay' | 'backOff' | 'overlap' | undefined;
+  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
-   * (`waitReason` `overlap`), since that wait has no known end.
+   * (`waitReason` `overlap`), since that wait has no known end. For a `wait` step, it is when the step times out,
+   * or 0.
    */
   readonly waitsUntilMs: number | undefined;
   /** When the job was last retried manually, in Unix milliseconds. */
@@ -1344,6 +1370,8 @@ export interface Job {
    * parent's.
    */
   readonly date?: string | undefined;
+  /** The signal that a `wait` step was given. If the step's turn has not come yet, the signal is kept until then. */
+  readonly signal?: Signal | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1724,6 +1752,26 @@ export interface RefusedCaller {
   readonly coordinatorId: string;
 }
 
+/** The signal that a `wait` step was given. */
+export interface Signal {
+  /** True if the signal fails the step. */
+  readonly rejected: boolean;
+  /** The step's result, as JSON text. Empty if the signal had no data. */
+  readonly data: string;
+  /** The sender's comment. May be empty. */
+  readonly reason: string;
+  /** The authenticated caller that gave the signal. Empty without authentication. */
+  readonly principal: string;
+  /** Who gave the signal, such as `anna@web1`. The client supplies this value, and the cluster doesn't verify it. */
+  readonly sender: string;
+  /** When the signal was given, in Unix milliseconds. */
+  readonly atMs: number;
+}
+
+export interface SignalResult {
+  readonly outcome: SignalOutcome;
+}
+
 /**
  * The progress of a coordinator's download of a state snapshot. A coordinator downloads a snapshot when it has
  * fallen so far behind that the other members have already deleted the log entries it needs.
@@ -1786,6 +1834,10 @@ export interface StepStatus {
   readonly warning: string;
   /** True if the step also runs after the workflow was cancelled or timed out. */
   readonly always?: boolean | undefined;
+  /** Set while the step waits for a signal. */
+  readonly awaitedSignal?: WaitTaskSpec | undefined;
+  /** The signal that the step was given, without its data. */
+  readonly signal?: Signal | undefined;
 }
 
 /**

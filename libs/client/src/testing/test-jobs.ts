@@ -12,6 +12,7 @@ import {
   type WireRunInputs,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
+import { invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
@@ -64,6 +65,7 @@ export class TestJobs {
       delete spec?.workerLabels[NEEDS_PARTS_LABEL];
       if (spec?.workflow || spec?.array || spec?.broadcast)
         throw clientError('unimplemented', 'a TestClient runs no workflows, arrays or broadcasts: use synod dev');
+      if (spec?.wait) throw invalid('wait', 'is only for the steps of a workflow: make it a named step');
       return this.add(spec as WireJobSpec);
     });
     if (key !== undefined) this.keys.set(key, jobIds);
@@ -76,7 +78,9 @@ export class TestJobs {
     return jobFromWire(job);
   }
 
-  *list({ states, queue, labels = {} }: JobFilter): Generator<Job, void, undefined> {
+  *list({ states, queue, labels = {}, awaitingSignal }: JobFilter): Generator<Job, void, undefined> {
+    // Only the steps of a workflow wait for signals, and there are no workflows here.
+    if (awaitingSignal) return;
     for (const jobId of [...this.jobs.keys()].reverse()) {
       const job = this.get(jobId);
       if (states !== undefined && !states.includes(job.state)) continue;

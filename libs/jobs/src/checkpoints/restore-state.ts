@@ -168,7 +168,8 @@ export class StateRestore {
     check(isActive === isWithWorker, 'has a state that its attempts deny');
     check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
-    check((waitReason !== undefined && waitReason !== 'overlap') === waitsUntilMs > 0, 'has a wait without its end');
+    const isTimed = waitReason !== undefined && waitReason !== 'overlap';
+    check(waitReason === 'signal' || isTimed === waitsUntilMs > 0, 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
     const job = requireRestored(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
     if (finishedOrder > 0) this.finished.push(job);

@@ -32,6 +32,7 @@ import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
 import { setFeatureLevel } from './set-feature-level.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
+import { signalJob } from '../features/signals/signal-job.js';
 import { stageJobs } from '../features/jobs/handlers/staged-jobs.js';
 import { submitJobs } from '../features/jobs/handlers/submit-jobs.js';
 import { isNotificationCommand } from '../features/notifications/commands.js';
@@ -92,6 +93,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return retryJob(state, entry, body, envelope);
     case 'changeJob':
       return changeJob(state, entry, body);
+    case 'signalJob':
+      return signalJob(state, entry, body, envelope);
     case 'setQueue':
       return setQueue(state, entry, body);
     case 'pauseQueue':

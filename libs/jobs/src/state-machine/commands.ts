@@ -21,6 +21,7 @@ import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
 import { deliverWebhookCommand } from '../features/webhooks/webhook.js';
+import { signalJobCommand } from '../features/signals/records.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../features/workdays/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
 
@@ -467,6 +468,7 @@ export const COMMANDS = {
   stageBundle: stageBundleCommand,
   commitBundle: commitBundleCommand,
   deliverWebhook: deliverWebhookCommand,
+  signalJob: signalJobCommand,
 };
 
 export const command = choice('type', COMMANDS);

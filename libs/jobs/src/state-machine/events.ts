@@ -43,7 +43,10 @@ type Change =
       readonly drainedAttempts: number;
       readonly failedAttempts: number;
     }
-  /** The job waits until `untilMs`. A `jobReady` event follows when the wait ends. */
+  /**
+   * The job waits until `untilMs`. A `jobReady` event follows when the wait ends. A step that waits for a signal times
+   * out at `untilMs` instead, or never if that is 0.
+   */
   | { readonly type: 'jobWaits'; readonly jobId: JobId; readonly reason: WaitReason; readonly untilMs: number }
   /** A user changed the job's priority or queue. */
   | { readonly type: 'jobChanged'; readonly jobId: JobId; readonly priority: number; readonly queue: string }

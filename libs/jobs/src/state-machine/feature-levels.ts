@@ -115,6 +115,7 @@ function needsCorrectionsLevel({ task, onFailure, inputs }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
   if (task.kind === 'exec' && task.files !== undefined) return true;
   if (task.kind === 'exec' && task.fetch !== undefined) return true;
+  if (task.kind === 'wait') return true;
   if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
 }
@@ -138,6 +139,11 @@ function usesBundles(command: Command): boolean {
 
 function usesWebhook(command: Command): boolean {
   return command.type === 'deliverWebhook' || (command.type === 'setSchedule' && command.spec.webhook !== undefined);
+}
+
+function usesSignals(command: Command): boolean {
+  if (command.type === 'setNotification') return command.notification.on.includes('signal');
+  return command.type === 'signalJob';
 }
 
 function usesWorkdays(command: Command): boolean {
@@ -171,6 +177,7 @@ export function neededFeatureLevel(command: Command): number {
   if (command.type === 'assignJobs' && command.assignments.some(({ prefetch }) => prefetch)) {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
+  if (usesSignals(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesBundles(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesInputs(command)) return WORKFLOW_CORRECTIONS_LEVEL;

@@ -83,6 +83,7 @@ describe('the log of all basic commands', () => {
     const later = [
       'stageJobs',
       'release',
+      'signalJob',
       'setAccess',
       'createToken',
       'revokeToken',

@@ -37,6 +37,14 @@ export type FireRefusal = ValueOf<typeof fireRefusal>;
 const scheduleChange = word('created', 'updated', 'unchanged', 'paused', 'resumed', 'deleted');
 export type ScheduleChange = ValueOf<typeof scheduleChange>;
 
+const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended', 'noRoom');
+/**
+ * What became of a signal. Only a `delivered` or `kept` signal was accepted. With `repeated` or `conflict`, the step
+ * already had the same signal or a different one. With `ended`, the step has ended, with or without a signal. With
+ * `noRoom`, the workflow can keep no more data of early signals.
+ */
+export type SignalOutcome = ValueOf<typeof signalOutcome>;
+
 const commandRefusal = choice('code', {
   jobUnknown: record({ code: only('jobUnknown'), jobId: text }),
   /** A newer process has registered with this worker's id, so the older process must stop. */
@@ -46,6 +54,8 @@ const commandRefusal = choice('code', {
   revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),
   /** The job's current state does not allow the requested action. */
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
+  /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
+  jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
   /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
   sessionEvicted: record({ code: only('sessionEvicted') }),
@@ -107,6 +117,7 @@ export const storedReply = choice('type', {
   submittedRange: record({ type: only('submittedRange'), slot: count, firstIndex: count, count, replayed: flag }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
+  jobSignalled: record({ type: only('jobSignalled'), outcome: signalOutcome }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),
   attemptsLost: record({ type: only('attemptsLost'), lost: count }),

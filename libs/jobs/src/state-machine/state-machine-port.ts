@@ -43,7 +43,7 @@ export interface ReadyClass {
   readonly queue: string;
   readonly task:
     | { readonly kind: 'exec' }
-    | { readonly kind: 'http' | 'workflow' }
+    | { readonly kind: 'http' | 'workflow' | 'wait' }
     | { readonly kind: 'handler'; readonly handler: string };
   readonly workerLabels: Readonly<Record<string, string>>;
   readonly resources?: Resources | undefined;
@@ -266,6 +266,8 @@ export interface JobFilter {
   readonly parent?: string;
   /** Matches the child jobs that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
+  /** Matches the workflow steps that are waiting for a signal. */
+  readonly awaitingSignal?: boolean;
   /**
    * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
    * returned by `childGroupOf`.

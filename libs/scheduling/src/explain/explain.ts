@@ -2,6 +2,7 @@ import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs'
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons } from './queue-reasons.js';
+import { signalReason } from './signal-reason.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 
@@ -64,7 +65,8 @@ function explainParent(
   const reason = `${main.childJob === undefined ? '' : `${main.childJob}: `}${main.message}${more}`;
   if (isWorking || ofChildren.some(({ reasons }) => reasons.length === 0))
     return { ...explanation, summary: `${progress}; ${reason}` };
-  return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy: reason };
+  const stalledBy = main.code === 'signal' ? `${reason}; run: ${main.remedy}` : reason;
+  return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy };
 }
 
 function pendingReasonsOf(
@@ -74,6 +76,7 @@ function pendingReasonsOf(
 ): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
+  if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
   const wait = job.state === 'waiting' ? [waiting(view, job)] : [];
   if (job.parts !== undefined) return wait;
   const limits = limitReasons(view, job, place);
@@ -87,7 +90,7 @@ function pendingReasonsOf(
 function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts, firing } = job;
   if (waitReason === 'overlap') return overlapping(view, jobId, firing?.scheduleId ?? '');
-  const code = waitReason ?? 'delay';
+  const code = waitReason === 'backOff' ? waitReason : 'delay';
   const message =
     code === 'delay'
       ? 'it was submitted with a delay, or for a later time'
@@ -117,7 +120,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
-const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap']);
+const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap', 'signal']);
 
 function summaryOf({ state, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);

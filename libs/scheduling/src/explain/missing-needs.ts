@@ -77,6 +77,7 @@ export function flagsOf(labels: Readonly<Record<string, string>>): string {
 
 function missingTask(task: Task, flags: string): { readonly message: string; readonly remedy: string } {
   switch (task.kind) {
+    case 'wait':
     case 'workflow':
     case 'exec':
       return { message: 'no online worker runs commands', remedy: `start a worker agent${flags}` };

@@ -4,6 +4,7 @@ export interface PendingReason {
     | 'delay'
     | 'backOff'
     | 'overlap'
+    | 'signal'
     | 'queuePaused'
     | 'queueFull'
     | 'rateLimited'

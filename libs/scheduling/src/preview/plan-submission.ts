@@ -1,5 +1,5 @@
-import { arrayTaskSpec, isParent, isSchedulable, stepSpec, workerFits } from '@synod/jobs';
-import type { JobSpec, JobsView, Step, WorkerRecord } from '@synod/jobs';
+import { arrayTaskSpec, isParent, isSchedulable, stepSpec, timeoutText, workerFits } from '@synod/jobs';
+import type { JobSpec, JobsView, Step, WaitTask, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
 import type { WorkerSearch } from '../explain/worker-search.js';
@@ -46,6 +46,10 @@ export class SubmissionPlan {
   *outcomes(whole: JobSpec, nowMs: number): Generator<PlannedJob> {
     for (const subject of subjectsOf(whole)) {
       const { spec, step } = subject;
+      if (step !== undefined && spec.task.kind === 'wait') {
+        yield plannedWait(step, spec.task);
+        continue;
+      }
       const key = keyOf(spec);
       const workers = this.searches.get(key) ?? searchWorkers(this.workers, attemptSpec(spec));
       this.searches.set(key, workers);
@@ -82,9 +86,8 @@ export class SubmissionPlan {
         workers.filter(({ state }) => state === 'online'),
         attemptSpec(spec),
       ).message;
-    const needs = Object.keys(step?.needs ?? {});
-    const condition = step?.when === undefined ? '' : `, and runs if ${step.when}`;
-    if (needs.length > 0) return `for ${needs.length > 5 ? `${needs.length} steps` : needs.join(', ')}${condition}`;
+    const needs = step && needsText(step);
+    if (needs !== undefined) return needs;
     if ([whole, spec].some(({ delayMs, runAtMs = 0 }) => delayMs !== undefined || runAtMs > nowMs))
       return 'for its time';
     if (view.queueRoom(spec.queue) === 0)
@@ -105,6 +108,23 @@ export class SubmissionPlan {
 export function hasDemands({ task, resources, constraints, broadcast }: JobSpec): boolean {
   if (task.kind === 'workflow') return task.steps.some(({ job }) => hasDemands(job));
   return (resources ?? constraints ?? broadcast) !== undefined;
+}
+
+/** Says which steps a step waits for, and its condition. Returns undefined if it needs no other step. */
+function needsText({ needs, when }: Step): string | undefined {
+  const names = Object.keys(needs);
+  if (names.length === 0) return undefined;
+  const condition = when === undefined ? '' : `, and runs if ${when}`;
+  return `for ${names.length > 5 ? `${names.length} steps` : names.join(', ')}${condition}`;
+}
+
+function plannedWait(step: Step, { timeoutMs }: WaitTask): PlannedJob {
+  const needs = needsText(step);
+  const limit = timeoutMs === 0 ? '' : `, at most ${timeoutText(timeoutMs)}`;
+  const signal = `for a signal${limit}: synod job signal ID.${step.name}`;
+  const message = needs === undefined ? signal : `${needs}; then ${signal}`;
+  const workers = { online: 0, fitting: 0, room: 0, rejections: [] };
+  return { step: step.name, runs: 1, outcome: 'waits', message, workers };
 }
 
 function* subjectsOf(whole: JobSpec): Generator<Subject> {

@@ -102,6 +102,9 @@ import type {
   WireSetWorkerSchedulingRequestInput,
   WireShowPlacementRequestInput,
   WireShowPlacementResponse,
+  WireSignal,
+  WireSignalInput,
+  WireSignalJobResponse,
   WireSimulatePlacementRequestInput,
   WireSimulatePlacementResponse,
   WireSnapshotProgress,
@@ -121,6 +124,8 @@ import type {
   WireUlimit,
   WireUlimitInput,
   WireUnsentMessage,
+  WireWaitTask,
+  WireWaitTaskInput,
   WireWebhookSpec,
   WireWebhookSpecInput,
   WireWorker,
@@ -170,6 +175,7 @@ const WORKER_CHANGE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerChange);
 const ACCESS_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AccessMode);
 const TOKEN_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenRole);
 const TOKEN_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenState);
+const SIGNAL_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.SignalOutcome);
 const AUDIT_SUBJECT = /* @__PURE__ */ wordsByName(ENUM_NAMES.AuditSubject);
 
 /** Accepts bytes or base64 text. An empty value is treated as unset. */
@@ -574,6 +580,7 @@ export interface ReadJob {
   readonly startedAtMs: number | undefined;
   readonly durationMs: number | undefined;
   readonly date: string | undefined;
+  readonly signal: ReadSignal | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -605,6 +612,7 @@ export function readJob(wire: WireJob): ReadJob {
     startedAtMs: wire.startedAtMs === undefined ? undefined : Number(wire.startedAtMs),
     durationMs: wire.durationMs === undefined ? undefined : Number(wire.durationMs),
     date: wire.date,
+    signal: wire.signal ? readSignal(wire.signal) : undefined,
   };
 }
 
@@ -613,6 +621,7 @@ export interface ReadJobSpec {
   readonly handler?: ReadHandlerTask;
   readonly http?: ReadHttpTask;
   readonly workflow?: ReadWorkflowTask;
+  readonly wait?: ReadWaitTask;
   readonly queue: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly workerLabels?: Readonly<Record<string, string>>;
@@ -647,6 +656,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.handler) read.handler = readHandlerTask(wire.handler);
   if (wire.http) read.http = readHttpTask(wire.http);
   if (wire.workflow) read.workflow = readWorkflowTask(wire.workflow);
+  if (wire.wait) read.wait = readWaitTask(wire.wait);
   if (isFilled(wire.labels)) read.labels = wire.labels;
   if (isFilled(wire.workerLabels)) read.workerLabels = wire.workerLabels;
   const placement = PLACEMENT_POLICY[wire.placement];
@@ -859,6 +869,18 @@ export function readStep(wire: WireStep): ReadStep {
   return read;
 }
 
+export interface ReadWaitTask {
+  readonly prompt?: string;
+  readonly timeoutMs?: number;
+}
+
+export function readWaitTask(wire: WireWaitTask): ReadWaitTask {
+  const read: Writable<ReadWaitTask> = {  };
+  if (wire.prompt) read.prompt = wire.prompt;
+  if (wire.timeoutMs !== '0') read.timeoutMs = Number(wire.timeoutMs);
+  return read;
+}
+
 export interface ReadPlacementOptions {
   readonly choices?: number;
   readonly loadFactorPercent?: number;
@@ -1005,6 +1027,8 @@ export interface ReadStepStatus {
   readonly reason: string;
   readonly warning: string;
   readonly always: boolean | undefined;
+  readonly awaitedSignal: ReadWaitTask | undefined;
+  readonly signal: ReadSignal | undefined;
 }
 
 export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
@@ -1017,6 +1041,28 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     reason: wire.reason,
     warning: wire.warning,
     always: wire.always,
+    awaitedSignal: wire.awaitedSignal ? readWaitTask(wire.awaitedSignal) : undefined,
+    signal: wire.signal ? readSignal(wire.signal) : undefined,
+  };
+}
+
+export interface ReadSignal {
+  readonly rejected: boolean;
+  readonly data: string;
+  readonly reason: string;
+  readonly principal: string;
+  readonly sender: string;
+  readonly atMs: number;
+}
+
+export function readSignal(wire: WireSignal): ReadSignal {
+  return {
+    rejected: wire.rejected,
+    data: wire.data,
+    reason: wire.reason,
+    principal: wire.principal,
+    sender: wire.sender,
+    atMs: Number(wire.atMs),
   };
 }
 
@@ -1888,6 +1934,16 @@ export function readRefusedCaller(wire: WireRefusedCaller): ReadRefusedCaller {
   };
 }
 
+export interface ReadSignalJobResponse {
+  readonly outcome: Word<'SignalOutcome'> | 'unknown';
+}
+
+export function readSignalJobResponse(wire: WireSignalJobResponse): ReadSignalJobResponse {
+  return {
+    outcome: SIGNAL_OUTCOME[wire.outcome] ?? 'unknown',
+  };
+}
+
 export interface ReadAuditRecord {
   readonly sequence: number;
   readonly atMs: number;
@@ -1929,6 +1985,7 @@ export interface GivenJobFilter {
   readonly untilMs?: number | string | undefined;
   readonly text?: string | undefined;
   readonly childJobs?: boolean | undefined;
+  readonly awaitingSignal?: boolean | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -1942,6 +1999,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     untilMs: given.untilMs,
     text: given.text,
     childJobs: given.childJobs,
+    awaitingSignal: given.awaitingSignal,
   };
 }
 
@@ -1991,6 +2049,7 @@ export interface GivenJobSpec {
   readonly handler?: GivenHandlerTask | null | undefined;
   readonly http?: GivenHttpTask | null | undefined;
   readonly workflow?: GivenWorkflowTask | null | undefined;
+  readonly wait?: GivenWaitTask | null | undefined;
   readonly queue?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly workerLabels?: Readonly<Record<string, string>> | undefined;
@@ -2025,6 +2084,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     handler: given.handler && writeHandlerTask(given.handler),
     http: given.http && writeHttpTask(given.http),
     workflow: given.workflow && writeWorkflowTask(given.workflow),
+    wait: given.wait && writeWaitTask(given.wait),
     queue: given.queue,
     labels: given.labels,
     workerLabels: given.workerLabels,
@@ -2257,6 +2317,19 @@ export function writeStep(given: GivenStep): WireStepInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenWaitTask {
+  readonly prompt?: string | undefined;
+  readonly timeoutMs?: number | string | undefined;
+}
+
+export function writeWaitTask(given: GivenWaitTask): WireWaitTaskInput {
+  return {
+    prompt: given.prompt,
+    timeoutMs: given.timeoutMs,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenPlacementOptions {
   readonly choices?: number | undefined;
   readonly loadFactorPercent?: number | undefined;
@@ -2345,6 +2418,7 @@ export interface GivenListJobsRequest {
   readonly view?: Word<'JobView'> | undefined;
   readonly parent?: string | undefined;
   readonly childJobs?: boolean | undefined;
+  readonly awaitingSignal?: boolean | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -2362,6 +2436,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     view: given.view && ENUM_NAMES.JobView[given.view],
     parent: given.parent,
     childJobs: given.childJobs,
+    awaitingSignal: given.awaitingSignal,
   };
 }
 
@@ -2703,6 +2778,7 @@ export interface GivenJob {
   readonly startedAtMs?: number | string | undefined;
   readonly durationMs?: number | string | undefined;
   readonly date?: string | undefined;
+  readonly signal?: GivenSignal | null | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -2734,6 +2810,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     startedAtMs: given.startedAtMs,
     durationMs: given.durationMs,
     date: given.date,
+    signal: given.signal && writeSignal(given.signal),
   };
 }
 
@@ -2819,6 +2896,8 @@ export interface GivenStepStatus {
   readonly reason?: string | undefined;
   readonly warning?: string | undefined;
   readonly always?: boolean | undefined;
+  readonly awaitedSignal?: GivenWaitTask | null | undefined;
+  readonly signal?: GivenSignal | null | undefined;
 }
 
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
@@ -2831,6 +2910,29 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     reason: given.reason,
     warning: given.warning,
     always: given.always,
+    awaitedSignal: given.awaitedSignal && writeWaitTask(given.awaitedSignal),
+    signal: given.signal && writeSignal(given.signal),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSignal {
+  readonly rejected?: boolean | undefined;
+  readonly data?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly principal?: string | undefined;
+  readonly sender?: string | undefined;
+  readonly atMs?: number | string | undefined;
+}
+
+export function writeSignal(given: GivenSignal): WireSignalInput {
+  return {
+    rejected: given.rejected,
+    data: given.data,
+    reason: given.reason,
+    principal: given.principal,
+    sender: given.sender,
+    atMs: given.atMs,
   };
 }
 

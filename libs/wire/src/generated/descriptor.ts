@@ -1244,6 +1244,46 @@ const schema: unknown = {
                 }
               }
             },
+            "WaitTask": {
+              "fields": {
+                "prompt": {
+                  "type": "string",
+                  "id": 1
+                },
+                "timeoutMs": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "Signal": {
+              "fields": {
+                "rejected": {
+                  "type": "bool",
+                  "id": 1
+                },
+                "data": {
+                  "type": "string",
+                  "id": 2
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 3
+                },
+                "principal": {
+                  "type": "string",
+                  "id": 4
+                },
+                "sender": {
+                  "type": "string",
+                  "id": 5
+                },
+                "atMs": {
+                  "type": "int64",
+                  "id": 6
+                }
+              }
+            },
             "ExecutionMode": {
               "values": {
                 "EXECUTION_MODE_UNSPECIFIED": 0,
@@ -1481,7 +1521,8 @@ const schema: unknown = {
                     "exec",
                     "handler",
                     "http",
-                    "workflow"
+                    "workflow",
+                    "wait"
                   ]
                 },
                 "_killGraceMs": {
@@ -1516,6 +1557,10 @@ const schema: unknown = {
                 "workflow": {
                   "type": "WorkflowTask",
                   "id": 15
+                },
+                "wait": {
+                  "type": "WaitTask",
+                  "id": 16
                 },
                 "queue": {
                   "type": "string",
@@ -1643,7 +1688,8 @@ const schema: unknown = {
                 "WAIT_REASON_UNSPECIFIED": 0,
                 "WAIT_REASON_DELAY": 1,
                 "WAIT_REASON_BACK_OFF": 2,
-                "WAIT_REASON_OVERLAP": 3
+                "WAIT_REASON_OVERLAP": 3,
+                "WAIT_REASON_SIGNAL": 4
               }
             },
             "JobState": {
@@ -1954,6 +2000,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "signal": {
+                  "type": "Signal",
+                  "id": 80
                 }
               }
             },
@@ -2076,6 +2126,14 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "awaitedSignal": {
+                  "type": "WaitTask",
+                  "id": 80
+                },
+                "signal": {
+                  "type": "Signal",
+                  "id": 81
                 }
               }
             },
@@ -4008,6 +4066,10 @@ const schema: unknown = {
                   "requestType": "ChangeJobRequest",
                   "responseType": "ChangeJobResponse"
                 },
+                "SignalJob": {
+                  "requestType": "SignalJobRequest",
+                  "responseType": "SignalJobResponse"
+                },
                 "ExplainJob": {
                   "requestType": "ExplainJobRequest",
                   "responseType": "ExplainJobResponse"
@@ -4267,6 +4329,10 @@ const schema: unknown = {
                 "childJobs": {
                   "type": "bool",
                   "id": 13
+                },
+                "awaitingSignal": {
+                  "type": "bool",
+                  "id": 80
                 }
               }
             },
@@ -4446,6 +4512,50 @@ const schema: unknown = {
               "fields": {
                 "revision": {
                   "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "SignalJobRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "data": {
+                  "type": "string",
+                  "id": 2
+                },
+                "reject": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 4
+                },
+                "sender": {
+                  "type": "string",
+                  "id": 5
+                },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
+            "SignalOutcome": {
+              "values": {
+                "SIGNAL_OUTCOME_UNSPECIFIED": 0,
+                "SIGNAL_OUTCOME_DELIVERED": 1,
+                "SIGNAL_OUTCOME_KEPT": 2,
+                "SIGNAL_OUTCOME_REPEATED": 3
+              }
+            },
+            "SignalJobResponse": {
+              "fields": {
+                "outcome": {
+                  "type": "SignalOutcome",
                   "id": 1
                 }
               }
@@ -5101,6 +5211,10 @@ const schema: unknown = {
                 "childJobs": {
                   "type": "bool",
                   "id": 9
+                },
+                "awaitingSignal": {
+                  "type": "bool",
+                  "id": 80
                 }
               }
             },

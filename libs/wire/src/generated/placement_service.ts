@@ -21,12 +21,14 @@ import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { ShowPlacementRequest as _synod_v1_ShowPlacementRequest, ShowPlacementRequest__Output as _synod_v1_ShowPlacementRequest__Output } from './synod/v1/ShowPlacementRequest.js';
 import type { ShowPlacementResponse as _synod_v1_ShowPlacementResponse, ShowPlacementResponse__Output as _synod_v1_ShowPlacementResponse__Output } from './synod/v1/ShowPlacementResponse.js';
+import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
 import type { SimulatePlacementRequest as _synod_v1_SimulatePlacementRequest, SimulatePlacementRequest__Output as _synod_v1_SimulatePlacementRequest__Output } from './synod/v1/SimulatePlacementRequest.js';
 import type { SimulatePlacementResponse as _synod_v1_SimulatePlacementResponse, SimulatePlacementResponse__Output as _synod_v1_SimulatePlacementResponse__Output } from './synod/v1/SimulatePlacementResponse.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WorkerEffect as _synod_v1_WorkerEffect, WorkerEffect__Output as _synod_v1_WorkerEffect__Output } from './synod/v1/WorkerEffect.js';
 import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
@@ -66,6 +68,7 @@ export interface ProtoGrpcType {
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       ShowPlacementRequest: MessageTypeDefinition<_synod_v1_ShowPlacementRequest, _synod_v1_ShowPlacementRequest__Output>
       ShowPlacementResponse: MessageTypeDefinition<_synod_v1_ShowPlacementResponse, _synod_v1_ShowPlacementResponse__Output>
+      Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>
       SimulatePlacementRequest: MessageTypeDefinition<_synod_v1_SimulatePlacementRequest, _synod_v1_SimulatePlacementRequest__Output>
       SimulatePlacementResponse: MessageTypeDefinition<_synod_v1_SimulatePlacementResponse, _synod_v1_SimulatePlacementResponse__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
@@ -73,6 +76,7 @@ export interface ProtoGrpcType {
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       WaitReason: EnumTypeDefinition
+      WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WorkerChange: EnumTypeDefinition
       WorkerEffect: MessageTypeDefinition<_synod_v1_WorkerEffect, _synod_v1_WorkerEffect__Output>
       WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>

@@ -51,6 +51,8 @@ export type { LimitsPolicy as WireLimitsPolicyInput, LimitsPolicy__Output as Wir
 export type { HttpTask as WireHttpTaskInput, HttpTask__Output as WireHttpTask } from './synod/v1/HttpTask.js';
 export type { StatusRange as WireStatusRangeInput, StatusRange__Output as WireStatusRange } from './synod/v1/StatusRange.js';
 export type { HandlerTask as WireHandlerTaskInput, HandlerTask__Output as WireHandlerTask } from './synod/v1/HandlerTask.js';
+export type { WaitTask as WireWaitTaskInput, WaitTask__Output as WireWaitTask } from './synod/v1/WaitTask.js';
+export type { Signal as WireSignalInput, Signal__Output as WireSignal } from './synod/v1/Signal.js';
 export type { ExecutionMode as WireExecutionModeInput, ExecutionMode__Output as WireExecutionMode } from './synod/v1/ExecutionMode.js';
 export type { PlacementPolicy as WirePlacementPolicyInput, PlacementPolicy__Output as WirePlacementPolicy } from './synod/v1/PlacementPolicy.js';
 export type { PlacementOptions as WirePlacementOptionsInput, PlacementOptions__Output as WirePlacementOptions } from './synod/v1/PlacementOptions.js';
@@ -170,6 +172,9 @@ export type { ResubmitJobRequest as WireResubmitJobRequestInput, ResubmitJobRequ
 export type { ResubmitJobResponse as WireResubmitJobResponseInput, ResubmitJobResponse__Output as WireResubmitJobResponse } from './synod/v1/ResubmitJobResponse.js';
 export type { ChangeJobRequest as WireChangeJobRequestInput, ChangeJobRequest__Output as WireChangeJobRequest } from './synod/v1/ChangeJobRequest.js';
 export type { ChangeJobResponse as WireChangeJobResponseInput, ChangeJobResponse__Output as WireChangeJobResponse } from './synod/v1/ChangeJobResponse.js';
+export type { SignalJobRequest as WireSignalJobRequestInput, SignalJobRequest__Output as WireSignalJobRequest } from './synod/v1/SignalJobRequest.js';
+export type { SignalOutcome as WireSignalOutcomeInput, SignalOutcome__Output as WireSignalOutcome } from './synod/v1/SignalOutcome.js';
+export type { SignalJobResponse as WireSignalJobResponseInput, SignalJobResponse__Output as WireSignalJobResponse } from './synod/v1/SignalJobResponse.js';
 export type { ExplainJobRequest as WireExplainJobRequestInput, ExplainJobRequest__Output as WireExplainJobRequest } from './synod/v1/ExplainJobRequest.js';
 export type { ExplainJobResponse as WireExplainJobResponseInput, ExplainJobResponse__Output as WireExplainJobResponse } from './synod/v1/ExplainJobResponse.js';
 export type { WorkerSearch as WireWorkerSearchInput, WorkerSearch__Output as WireWorkerSearch } from './synod/v1/WorkerSearch.js';

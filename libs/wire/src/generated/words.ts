@@ -64,6 +64,7 @@ export const ENUM_NAMES = {
     delay: 'WAIT_REASON_DELAY',
     backOff: 'WAIT_REASON_BACK_OFF',
     overlap: 'WAIT_REASON_OVERLAP',
+    signal: 'WAIT_REASON_SIGNAL',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',
@@ -135,6 +136,11 @@ export const ENUM_NAMES = {
   JobView: {
     full: 'JOB_VIEW_FULL',
     summary: 'JOB_VIEW_SUMMARY',
+  },
+  SignalOutcome: {
+    delivered: 'SIGNAL_OUTCOME_DELIVERED',
+    kept: 'SIGNAL_OUTCOME_KEPT',
+    repeated: 'SIGNAL_OUTCOME_REPEATED',
   },
   LogStream: {
     stdout: 'LOG_STREAM_STDOUT',

@@ -1,15 +1,16 @@
-import { cancelJobFromWire, changeJobFromWire } from '@synod/contracts';
+import { cancelJobFromWire, changeJobFromWire, signalRequestFromWire } from '@synod/contracts';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
+import { ENUM_NAMES } from '@synod/wire';
 import { SUBMIT } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { cancelOfChild, changeOfChild, signalStep } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
 
-/** The RPCs that cancel, retry or change a single job, which may be a child job. */
+/** The RPCs that cancel, retry, signal or change a single job, which may be a child job. */
 export function changeRpcs(context: RpcContext) {
   const modulesFor = (call: CallContext) => ({
     ...changingFor(context, call),
@@ -44,6 +45,23 @@ export function changeRpcs(context: RpcContext) {
         problems: [404, 409],
       },
       handler: unary((request, call) => handleRetry(context, request, call)),
+    },
+
+    signalJob: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/jobs/{jobId}:signal',
+        tag: 'jobs',
+        summary: 'Approve or reject a workflow step that waits for a signal',
+        inPath: ['jobId'],
+        problems: [404, 409],
+        example: { data: '{"replicas": 3}' },
+      },
+      handler: unary(async (request, call) => {
+        const outcome = await signalStep(modulesFor(call), signalRequestFromWire(request));
+        return { outcome: ENUM_NAMES.SignalOutcome[outcome] };
+      }),
     },
 
     changeJob: {

@@ -22,6 +22,20 @@ export interface Message {
   readonly nominalMs?: number | undefined;
   readonly workers?: IncidentRecord['facts']['workers'];
   readonly job?: MessageJob | undefined;
+  readonly wait?: MessageWait | undefined;
+}
+
+/** A step that waits for a signal, or has stopped waiting. */
+interface MessageWait {
+  /** The step's name, such as `ID.approve`. */
+  readonly step: string;
+  readonly prompt: string;
+  /** The command that gives the signal. */
+  readonly command: string;
+  /** When the step times out. Absent if it has no timeout. */
+  readonly untilMs: number | undefined;
+  /** How the wait ended. Absent while the step waits. */
+  readonly outcome: string | undefined;
 }
 
 /** A failed job. For a workflow or an array, the exit status, signal, worker, host and lines are those of `part`. */
@@ -52,6 +66,7 @@ export function messageOf(
   const { subject, facts, notification, sinceMs, count } = incident;
   const base = consoleUrl();
   const job = phase === 'over' || facts.job === undefined ? undefined : messageJob(facts.job, child);
+  const wait = messageWait(incident);
   return {
     id: `${clusterId}-m${order}`,
     incidentKey: incidentKeyOf(clusterId, incident),
@@ -62,7 +77,7 @@ export function messageOf(
       phase === 'over'
         ? titleOfEnd(incident)
         : `${titleOf(incident)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
-    details: [...(job ? jobDetails(job) : []), ...details(incident, phase)],
+    details: [...(job ? jobDetails(job) : []), ...(wait ? waitDetails(wait) : []), ...details(incident, phase)],
     timeMs: incident.toldAtMs,
     sinceMs,
     count,
@@ -72,6 +87,7 @@ export function messageOf(
     nominalMs: facts.nominalMs,
     workers: facts.workers,
     job,
+    wait,
   };
 }
 
@@ -103,6 +119,8 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
       return workers.length === 1 ? `Worker ${workers[0]?.workerId} was lost` : 'Workers were lost';
     case 'member':
       return `The cluster is short of the coordinator ${id}`;
+    case 'step':
+      return `Step ${id} waits for a signal`;
     case 'others':
       return `Too many "${trouble}" alerts to report separately`;
   }
@@ -115,6 +133,7 @@ function titleOfEnd(incident: IncidentRecord): string {
   } = incident;
   if (ends?.ending !== 'recovered') return `Closed: ${titleOf(incident)}`;
   if (kind === 'schedule') return `Over: Schedule ${id} has succeeded`;
+  if (kind === 'step') return `Over: Step ${id} no longer waits for a signal`;
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
 }
@@ -140,6 +159,24 @@ function jobDetails({
     Worker: workerId,
   };
   return Object.entries(facts).flatMap(([name, value]) => (value === '' ? [] : `${name}: ${value}`));
+}
+
+function messageWait({ subject: { kind, id }, facts: { wait } }: IncidentRecord): MessageWait | undefined {
+  if (kind !== 'step' || wait === undefined) return undefined;
+  return {
+    step: id,
+    prompt: plain(wait.prompt),
+    command: `synod job signal ${id}`,
+    untilMs: wait.untilMs || undefined,
+    outcome: plain(wait.outcome) || undefined,
+  };
+}
+
+function waitDetails({ prompt, command, untilMs, outcome }: MessageWait): readonly string[] {
+  const question = prompt === '' ? [] : [`Prompt: ${prompt}`];
+  if (outcome !== undefined) return [...question, `Outcome: ${outcome}`];
+  const timeout = untilMs === undefined ? [] : [`Times out: ${timeText(untilMs)}`];
+  return [...question, `To approve: ${command}`, `To reject: ${command} --reject`, ...timeout];
 }
 
 const ENDINGS = {
@@ -168,6 +205,7 @@ function pathOf({ kind, id }: Subject): string {
     queue: `/jobs?queue=${name}`,
     workers: '/workers',
     member: '/cluster',
+    step: `/jobs/${name.replace(/\..*/, '')}`,
     others: '/',
   }[kind];
 }

@@ -148,6 +148,7 @@ export class ChildReader {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
     const previous = this.notes.get(index)?.lastRun;
+    const signal = this.notes.get(index)?.signal;
     const scheduleId = scheduleIdOf(this.parent);
     const part = {
       parent,
@@ -172,6 +173,7 @@ export class ChildReader {
       lostAttempts: 0,
       drainedAttempts: 0,
       attempts: [],
+      ...(signal && { signal }),
       ...(state === 'skipped' ? { skipped: true } : {}),
     };
   }

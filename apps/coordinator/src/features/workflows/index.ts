@@ -9,6 +9,7 @@ export { checkStepsInSlices } from './check-steps.js';
 export type { ReadChildren } from './child-reader.js';
 export { correctedRetry, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfChild } from './retry-child.js';
+export { signalStep } from './signal-step.js';
 export { listChildren } from './list-children.js';
 
 /** Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`. */

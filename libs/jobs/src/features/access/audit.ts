@@ -62,6 +62,13 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
         'changed',
         given({ priority: command.priority, queue: command.queue, delayMs: command.delayMs }),
       );
+    case 'signalJob':
+      return auditEvent(
+        'job',
+        command.jobId,
+        command.rejected ? 'rejected' : 'signalled',
+        given({ from: command.sender, reason: command.reason }),
+      );
     case 'setQueue':
       return auditEvent('queue', command.queue, 'set');
     case 'pauseQueue':

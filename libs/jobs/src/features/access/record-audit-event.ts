@@ -35,6 +35,7 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'submittedRange') return reply.replayed;
   if (reply.type === 'scheduleTriggered') return reply.replayed === true;
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
+  if (reply.type === 'jobSignalled') return reply.outcome !== 'delivered' && reply.outcome !== 'kept';
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'workdaysChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
@@ -46,7 +47,7 @@ function changedNothing(reply: StoredReply): boolean {
  * audit record would say that the whole parent was cancelled, retried or changed. Empty for other commands.
  */
 function childOf(state: JobsState, command: Command): string {
-  if (command.type !== 'cancelJob' && command.type !== 'retryJob' && command.type !== 'changeJob') return '';
+  if (!('part' in command)) return '';
   if (command.part === undefined || state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return '';
   const retry = command.type === 'retryJob' ? command : undefined;
   const parent = state.jobs.find(command.jobId) ?? retry?.ended;

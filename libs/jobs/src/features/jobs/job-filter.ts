@@ -9,6 +9,7 @@ export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> 
   readonly firing?: { readonly scheduleId: string } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
+  readonly waitReason?: JobRecord['waitReason'] | undefined;
   readonly attempts: readonly { readonly workerId: string }[];
 }
 
@@ -17,6 +18,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   const { state, submittedAtMs } = job;
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
   if (!matchesParent(job, filter)) return false;
+  if (filter.awaitingSignal && job.waitReason !== 'signal') return false;
   if (states.length > 0 && !states.includes(state)) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
@@ -36,8 +38,8 @@ export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'par
 }
 
 function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {
-  const { parent, partGroup, worker = '', childJobs = false } = filter;
+  const { parent, partGroup, worker = '', childJobs = false, awaitingSignal = false } = filter;
   if (childJobs && parts !== undefined) return false;
-  if (parent === undefined) return part === undefined || worker !== '' || childJobs;
+  if (parent === undefined) return part === undefined || worker !== '' || childJobs || awaitingSignal;
   return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
 }

@@ -1,5 +1,6 @@
 import { arraySpec, childPlace, childrenRecord } from '../workflows/records.js';
 import { runInputs } from '../parameters/records.js';
+import { signalRecord, waitTask } from '../signals/records.js';
 import { placementOptions, placementPolicy, workerChoice } from '../placement/placement.js';
 import {
   added,
@@ -167,7 +168,7 @@ const handlerTask = record({
 /** A task that calls a function, which a worker has registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;
 
-const WORKER_TASKS = { exec: execTask, handler: handlerTask, http: httpTask };
+const STEP_TASKS = { exec: execTask, handler: handlerTask, http: httpTask, wait: waitTask };
 
 const executionMode = word('oneLiveHolder', 'atLeastOnce', 'atMostOnce');
 /** Decides what happens to a job's running attempt when the cluster can't reach the attempt's worker. */
@@ -207,7 +208,7 @@ const retryPolicy = record({
 export type RetryPolicy = ValueOf<typeof retryPolicy>;
 
 const releasedSpec = record({
-  task: choice('kind', WORKER_TASKS),
+  task: choice('kind', STEP_TASKS),
   queue: text,
   labels,
   /** Labels that a worker must have, with these values. */
@@ -314,7 +315,7 @@ const workflowTask = record({ kind: only('workflow'), steps: stepList });
  */
 export type WorkflowTask = ValueOf<typeof workflowTask>;
 
-const task = choice('kind', { ...WORKER_TASKS, workflow: workflowTask });
+const task = choice('kind', { ...STEP_TASKS, workflow: workflowTask });
 export type Task = ValueOf<typeof task>;
 
 export const jobSpec = record({
@@ -329,7 +330,7 @@ export const jobSpec = record({
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
 
-const waitReason = word('delay', 'backOff', 'overlap');
+const waitReason = word('delay', 'backOff', 'overlap', 'signal');
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
@@ -447,7 +448,7 @@ export const jobRecord = record({
   waitReason: optional(waitReason),
   /**
    * The time until which the job stays in the state `waiting`. The value is 0 if the job is instead waiting for earlier
-   * jobs of its schedule to finish (`waitReason` is `overlap`).
+   * jobs of its schedule to finish (`waitReason` is `overlap`), or for a signal without a timeout.
    */
   waitsUntilMs: optional(count),
   /**
@@ -468,6 +469,8 @@ export const jobRecord = record({
   part: added(childPlace),
   /** The progress of this job's child jobs. Set only for jobs that have children: workflows, arrays and broadcasts. */
   parts: added(childrenRecord),
+  /** The signal that ended a `wait` step. Available since feature level 10. */
+  signal: added(signalRecord),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

@@ -22,6 +22,7 @@ function withFailedJob(task: Task, failedJobId: JobId): Task {
     case 'http':
       return { ...task, headers: { ...task.headers, [FAILED_JOB_HEADER]: failedJobId } };
     case 'handler':
+    case 'wait':
     case 'workflow':
       return task;
     default:

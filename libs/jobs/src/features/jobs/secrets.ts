@@ -57,7 +57,7 @@ export function namesSecrets(task: Task): boolean {
  * `content` holds the task's stdin, HTTP body or handler payload if that is secret, and is empty otherwise.
  */
 export function secretValues(task: Task): { readonly texts: readonly string[]; readonly content: Base64 } {
-  if (task.kind === 'workflow') return { texts: [], content: '' };
+  if (task.kind === 'workflow' || task.kind === 'wait') return { texts: [], content: '' };
   if (task.kind === 'handler') return { texts: [], content: task.secretPayload ? task.payload : '' };
   return task.kind === 'exec'
     ? { texts: valuesOf(task.env, task.secretEnv), content: task.secretStdin ? task.stdin : '' }
@@ -70,7 +70,7 @@ function someTask({ task, onFailure }: JobSpec, holds: (task: Task) => boolean):
 }
 
 function hasMarks(task: Task): boolean {
-  if (task.kind === 'workflow') return false;
+  if (task.kind === 'workflow' || task.kind === 'wait') return false;
   if (task.kind === 'handler') return task.secretPayload !== undefined;
   if (task.kind === 'exec') return task.secretEnv !== undefined || task.secretStdin !== undefined;
   return task.secretHeaders !== undefined || task.secretBody !== undefined;
@@ -79,6 +79,7 @@ function hasMarks(task: Task): boolean {
 function maskedTask(task: Task): Task {
   if (task.kind === 'workflow')
     return { ...task, steps: task.steps.map((step) => ({ ...step, job: withoutSecrets(step.job) })) };
+  if (task.kind === 'wait') return task;
   if (task.kind === 'handler') return task.secretPayload ? { ...task, payload: SECRET_MASK_BASE64 } : task;
   return task.kind === 'exec'
     ? { ...task, env: masked(task.env, task.secretEnv), stdin: task.secretStdin ? SECRET_MASK_BASE64 : task.stdin }

@@ -30,6 +30,8 @@ function textsOf(task: Exclude<Task, { kind: 'workflow' }>): readonly string[] {
   switch (task.kind) {
     case 'exec':
       return [[task.script ?? task.command, ...task.args].join(' ')];
+    case 'wait':
+      return [task.prompt];
     case 'http':
       return [task.url];
     case 'handler':

@@ -5,8 +5,9 @@ import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from './job.js'
 import { LOSS_BACK_OFF_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
-import { noteJobEnd } from '../notifications/alerts.js';
+import { noteJobEnd, noteWaitEnd } from '../notifications/alerts.js';
 import { onFailureSpec } from './on-failure.js';
+import { timeoutText } from '../signals/timeout-text.js';
 import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
 import { rememberRun } from '../workflows/remember-run.js';
@@ -74,10 +75,14 @@ export function waitUntil(
 
 /**
  * Handles a job's timer. If the job's deadline for starting has passed, the job expires. Otherwise its delay is over
- * and it becomes ready. A running workflow or array has its own timer handling.
+ * and it becomes ready. A running workflow or array has its own timer handling, and a `wait` step times out.
  */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
+  if (job.waitReason === 'signal') {
+    const timeout = timeoutText(job.waitsUntilMs - job.submittedAtMs);
+    return failJob(state, entry, job, `timed out: no signal came within ${timeout}`);
+  }
   const { expiryMs } = job;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(state, entry, job, 'expired');
   assert(job.state === 'waiting' && job.waitsUntilMs <= entry.timeMs, 'J10 a timer that fires is due', () => job.jobId);
@@ -345,6 +350,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
   }
+  if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.leavesNoRecord) return;

@@ -1,5 +1,6 @@
 import { NOTIFICATIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobRecord, JobSpec } from '../jobs/job.js';
+import type { JobRecord, JobSpec, JobState } from '../jobs/job.js';
+import { signalText } from '../signals/records.js';
 import { successOwedAfterMs } from '../schedules/schedule.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -29,6 +30,11 @@ const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
+const ofStep = ({ part }: JobEntry): Subject => ({
+  trouble: 'signal',
+  kind: 'step',
+  id: `${part?.parent}.${part?.step}`,
+});
 
 /** Raises or clears alerts for a job that has reached its final state. */
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
@@ -86,6 +92,23 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
     const changed = { ...incident, facts: { workers, unnamedWorkers } };
     state.incidents.set(changed);
     if (workers.length + unnamedWorkers === 0) recovered(state, changed);
+  }
+}
+
+/** Raises an alert for a step that has begun to wait for a signal. A filter may match the step or its workflow. */
+export function noteSignalWanted(state: JobsState, workflow: JobEntry, step: JobEntry, prompt: string): void {
+  const names = [workflow, step].flatMap(({ spec }) => subscribers(state, 'signal', spec, workflow.firing?.scheduleId));
+  for (const name of new Set(names)) {
+    recordOccurrence(state, name, ofStep(step), { wait: { prompt, untilMs: step.waitsUntilMs, outcome: '' } });
+  }
+}
+
+/** Ends the alerts for a step that stops waiting for a signal, and is about to finish in the state `final`. */
+export function noteWaitEnd(state: JobsState, step: JobEntry, final: JobState): void {
+  const outcome = final === 'cancelled' ? final : step.signal ? signalText(step.signal) : step.cancelReason;
+  for (const incident of openIncidentsFor(state, ofStep(step))) {
+    const { wait } = incident.facts;
+    end(state, { ...incident, facts: wait ? { wait: { ...wait, outcome } } : {} }, 'recovered');
   }
 }
 

@@ -34,7 +34,7 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   const known = incidents.get(placeOfIncident({ notification, subject }));
   if (known === undefined && incidents.size >= MAX_INCIDENTS && subject.kind !== 'others')
     return recordOccurrence(state, notification, { ...subject, kind: 'others', id: '' }, facts);
-  const lasts = subject.kind === 'schedule' || subject.kind === 'member';
+  const lasts = subject.kind === 'schedule' || subject.kind === 'member' || subject.kind === 'step';
   const ends = lasts ? undefined : ({ atMs: timeMs + QUIET_MS, ending: 'quiet' } as const);
   const latest = { facts, lastAtMs: timeMs, ends };
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });

@@ -5,10 +5,15 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import type { ReviewIncidents } from './commands.js';
 import { MAX_OUTBOX_MESSAGES, MAX_TRIES } from './outbox.js';
 import type { NotificationSpec } from './records.js';
-import { ALERTS } from './records.js';
 
 const MINUTE_MS = 60_000;
-const SPEC: NotificationSpec = { to: ['mailto:a'], on: ALERTS, queue: '', schedule: '', labels: {} };
+const SPEC: NotificationSpec = {
+  to: ['mailto:a'],
+  on: ['failed', 'late', 'workerLost', 'cluster'],
+  queue: '',
+  schedule: '',
+  labels: {},
+};
 let driver: Driver;
 
 const outbox = () => driver.machine.notifications.outbox();

@@ -1,5 +1,6 @@
 import { jobState } from '../jobs/job.js';
 import {
+  added,
   count,
   flag,
   integer,
@@ -14,7 +15,7 @@ import {
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-export const ALERTS = ['failed', 'late', 'workerLost', 'cluster'] as const;
+export const ALERTS = ['failed', 'late', 'workerLost', 'cluster', 'signal'] as const;
 const alert = word(...ALERTS);
 export type Alert = ValueOf<typeof alert>;
 
@@ -69,8 +70,8 @@ const subject = record({
    * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
    * kind `others`.
    */
-  kind: word('schedule', 'queue', 'workers', 'member', 'others'),
-  /** The id of the schedule, queue or cluster member that the alert is about. */
+  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step'),
+  /** The id of the schedule, queue or cluster member that the alert is about, or a step such as `ID.approve`. */
   id: text,
 });
 /**
@@ -91,6 +92,11 @@ const facts = record({
   workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
   /** The number of lost workers that are left out of the `workers` list, because that list has a maximum length. */
   unnamedWorkers: optional(count),
+  /**
+   * For an alert about a step that waits for a signal. `untilMs` is 0 if the step has no timeout, and `outcome` is empty
+   * until the wait ends. Available since feature level 10.
+   */
+  wait: added(record({ prompt: text, untilMs: count, outcome: text })),
 });
 export type Facts = ValueOf<typeof facts>;
 

@@ -45,6 +45,7 @@ function runsTask(
       return worker.runsHttp === true;
     case 'handler':
       return worker.handlers.includes(task.handler);
+    case 'wait':
     case 'workflow':
       return false;
     default:

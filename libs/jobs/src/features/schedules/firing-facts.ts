@@ -27,6 +27,7 @@ function taskOf(task: Task, { scheduleId, nominalMs }: Firing): Task {
       return { ...task, headers: { ...task.headers, ...facts } };
     }
     case 'handler':
+    case 'wait':
     case 'workflow':
       return task;
     default:

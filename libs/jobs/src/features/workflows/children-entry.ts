@@ -147,11 +147,15 @@ export class ChildrenEntry {
     this.order = this.arrayTaskSpec = undefined;
   }
 
-  /** Sets a finished child back to `waiting`, and forgets everything about it except which job last ran it. */
+  /**
+   * Sets a finished child back to `waiting`. Everything about it is forgotten, including its signal, except which job
+   * last ran it and the keys of its signals.
+   */
   resetChild(index: number): void {
-    const { lastRun } = this.noteOf(index);
+    const { lastRun, signalKeys } = this.noteOf(index);
+    const kept = lastRun ? { lastRun } : signalKeys && { signalKeys };
     this.states.set(index, 'waiting');
-    this.replaceNote(index, lastRun && { index, jobId: '', reason: '', result: '', lastRun });
+    this.replaceNote(index, kept && { index, jobId: '', reason: '', result: '', ...kept });
   }
 
   forgetTasks(index: number): void {

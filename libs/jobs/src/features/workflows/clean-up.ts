@@ -32,7 +32,13 @@ function limitedSteps({ parts }: ParentEntry): readonly JobEntry[] {
   return [...parts.live]
     .sort(([left], [right]) => left - right)
     .map(([, job]) => job)
-    .filter((job) => !job.cancelRequested && (job.terms.startToCloseTimeoutMs === 0 || !wasAssigned(job)));
+    .filter((job) => !job.cancelRequested && !hasOwnTimeout(job));
+}
+
+/** Whether a timeout of the step's own is counting down. */
+function hasOwnTimeout(job: JobEntry): boolean {
+  if (job.waitReason === 'signal') return job.waitsUntilMs > 0;
+  return job.terms.startToCloseTimeoutMs > 0 && wasAssigned(job);
 }
 
 /** Whether a worker has taken the step, or one of its items. */
@@ -42,6 +48,7 @@ function wasAssigned({ attempts, parts }: JobEntry): boolean {
 }
 
 function overdueReason(job: JobEntry): string {
+  if (job.waitReason === 'signal') return 'no signal came for an hour: give the wait a timeout if it needs longer';
   return wasAssigned(job)
     ? 'the clean-up ran for an hour: give the step a timeout if it needs longer'
     : 'no worker took the clean-up for an hour';

@@ -9,6 +9,7 @@ import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { beginJob, failJob } from '../jobs/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { isSchedulable } from '../workers/worker.js';
+import { beginWait } from '../signals/wait-step.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
@@ -88,7 +89,8 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     parts.note(index, { jobId: job.jobId });
     if (decision.items !== undefined) job.parts?.setItems(decision.items);
     resumeTasks(parts, index, job);
-    beginJob(state, entry, job);
+    if (step.job.task.kind === 'wait') beginWait(state, entry, parent, index, step.job.task);
+    else beginJob(state, entry, job);
   }
 }
 

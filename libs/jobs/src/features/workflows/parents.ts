@@ -81,13 +81,19 @@ export class Parents {
  * message, or an empty string on success.
  */
 function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
-  const result = job.parts === undefined ? resultText(job.attempts.at(-1)?.end?.result ?? '') : joined(job.parts);
+  const result = resultOf(job);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   if (parts.resultUnits + result.length > MAX_RESULT_UNITS) {
     return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
   }
   if (result !== '') parts.note(index, { result });
   return '';
+}
+
+/** Returns a finished job's result as text, or undefined if it is not UTF-8. */
+function resultOf({ parts, signal, attempts }: JobEntry): string | undefined {
+  if (parts !== undefined) return joined(parts);
+  return signal?.data ?? resultText(attempts.at(-1)?.end?.result ?? '');
 }
 
 function joined(parts: ChildrenEntry): string {

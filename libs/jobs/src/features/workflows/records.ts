@@ -1,6 +1,7 @@
 import { added, count, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { signalRecord } from '../signals/records.js';
 
 // Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
 // ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
@@ -96,6 +97,13 @@ const childNote = record({
    * unfinished job, which holds the progress itself. Available since feature level 10.
    */
   tasks: added(hashedOnce(tasksRecord)),
+  /**
+   * The signal of a `wait` step. It has its data only until the step's turn. A retry of the step removes it. Available
+   * since feature level 10.
+   */
+  signal: added(signalRecord),
+  /** The keys of the last signals that a `wait` step accepted. Kept through a retry. Available since feature level 10. */
+  signalKeys: added(texts),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

@@ -10,6 +10,7 @@ import type { ParentEntry } from './parents.js';
  * - W1: A parent finishes only after its children, and tracks every child that has not finished.
  * - W2: A running parent is waiting for a child or for a timer.
  * - W3: An array never runs more than `maxRunning` children at once.
+ * - W4: An unfinished `wait` step waits for its signal and has none yet. No other job waits for a signal.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
@@ -22,7 +23,10 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
     );
     if (hasChildren(job)) checkParent(job);
     if (part === undefined || FINAL_JOB_STATES.has(state)) continue;
-    const { live, states } = parents.of(part).parts;
+    const { parts } = parents.of(part);
+    const { live, states } = parts;
+    const awaitsSignal = job.waitReason === 'signal' && parts.noteOf(part.index).signal === undefined;
+    assert(awaitsSignal === (job.spec.task.kind === 'wait'), 'W4 a wait step waits for its signal', () => jobId);
     const expected = state === 'assigned' || state === 'running' ? 'running' : 'ready';
     assert(
       live.get(part.index) === job && states.get(part.index) === expected,

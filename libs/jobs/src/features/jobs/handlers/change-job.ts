@@ -27,6 +27,7 @@ export function retryJob(
     return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
+  if (job.waitReason === 'signal') return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (job.state === 'waiting') {
     endWait(state, entry, job);
@@ -88,6 +89,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const job = findJob(state, command);
   if ('type' in job) return job;
   const { delayMs } = command;
+  if (delayMs !== undefined && job.waitReason === 'signal') return awaitsSignal(job);
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const reply = changePriorityOrQueue(state, entry, job, command);
   if (delayMs === undefined || reply.type === 'refused') return reply;
@@ -160,6 +162,10 @@ function mayRunAgain({ spec, part, parts, state }: JobRecord, command: RetryJob)
 
 function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredReply {
   return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId, state } };
+}
+
+function awaitsSignal({ jobId }: JobEntry): StoredReply {
+  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId } };
 }
 
 function changed({ jobId, revision }: JobEntry): StoredReply {

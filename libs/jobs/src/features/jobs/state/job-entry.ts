@@ -4,6 +4,7 @@ import { mintJobId } from '../job-id.js';
 import { expiryMs } from '../job-times.js';
 import { ChildrenEntry } from '../../workflows/children-entry.js';
 import type { ChildPlace } from '../../workflows/records.js';
+import type { Signal } from '../../signals/records.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { count, optional } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
@@ -16,9 +17,9 @@ import type { SharedSpec } from './shared-specs.js';
 import type { JobTerms, SpecPack } from './spec-packer.js';
 import type { Timed } from '../../../collections/timer-index.js';
 
-const { source, part, parts, ...releasedFields } = jobRecord.fields;
+const { source, part, parts, signal, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
-const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts });
+const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts, signal });
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
 
@@ -37,6 +38,8 @@ interface JobPast {
   failedAttempts: number;
   retriedAtMs: number;
   parts: ChildrenEntry | undefined;
+  /** Only `wait` steps have this property, so that it takes no memory in other jobs. */
+  signal?: Signal | undefined;
 }
 
 const NO_PAST: JobPast = Object.freeze({
@@ -131,6 +134,7 @@ export class JobEntry extends Row implements Timed {
     job.waitReason = row.waitReason;
     job.waitsUntilMs = row.waitsUntilMs ?? 0;
     job.retriedAtMs = row.retriedAtMs ?? 0;
+    job.signal = row.signal;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
   }
@@ -315,6 +319,15 @@ export class JobEntry extends Row implements Timed {
     this.setPast('retriedAtMs', value);
   }
 
+  /** The signal that ended a `wait` step. */
+  get signal(): Signal | undefined {
+    return this.past.signal;
+  }
+
+  set signal(value: Signal | undefined) {
+    this.setPast('signal', value);
+  }
+
   private setPast<Field extends keyof JobPast>(field: Field, value: JobPast[Field]): void {
     if (this.past[field] === value) return;
     if (this.past === NO_PAST) this.past = { ...NO_PAST };
@@ -369,6 +382,7 @@ export class JobEntry extends Row implements Timed {
    */
   get nextDueMs(): number | undefined {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
+    if (this.waitReason === 'signal') return this.waitsUntilMs || undefined;
     const expiry = this.expiryMs;
     if (this.waitReason === undefined || this.waitReason === 'overlap') return expiry;
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
@@ -407,6 +421,7 @@ export class JobEntry extends Row implements Timed {
     if (this.origin.source !== undefined) record.source = this.origin.source;
     if (this.part !== undefined) record.part = this.part;
     if (this.parts !== undefined) record.parts = this.parts.toRecord();
+    if (this.signal !== undefined) record.signal = this.signal;
     return record;
   }
 

@@ -54,6 +54,8 @@ export class JobIndex {
   readonly workers = new JobsByWord();
   /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun = new OrderedJobs<JobEntry>();
+  /** The jobs of `wait` steps. */
+  readonly waitSteps = new OrderedJobs<JobEntry>();
 
   constructor(private readonly all: OrderedJobs<JobEntry>) {}
 
@@ -64,6 +66,7 @@ export class JobIndex {
     if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
     if (hasBegun(job.state)) this.begun.insert(job);
+    if (isWaitStep(job)) this.waitSteps.insert(job);
   }
 
   remove(job: JobEntry): void {
@@ -73,6 +76,7 @@ export class JobIndex {
     if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
     if (hasBegun(job.state)) this.begun.remove(job);
+    if (isWaitStep(job)) this.waitSteps.remove(job);
   }
 
   /** Updates the indexes after the job's state changed. `from` is the previous state. */
@@ -113,12 +117,13 @@ export class JobIndex {
   /**
    * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
    */
-  private shortest({ states, queue, schedule = '', worker = '' }: JobFilter): OrderedJobs<JobEntry> {
+  private shortest({ states, queue, schedule = '', worker = '', awaitingSignal }: JobFilter): OrderedJobs<JobEntry> {
     const lists = [this.all];
     if (queue !== '') lists.push(this.queues.of(queue));
     if (schedule !== '') lists.push(this.schedules.of(schedule));
     if (worker !== '') lists.push(this.workers.of(worker));
     if (states.length > 0 && states.every(hasBegun)) lists.push(this.begun);
+    if (awaitingSignal) lists.push(this.waitSteps);
     return lists.reduce((shortest, list) => (list.size < shortest.size ? list : shortest));
   }
 
@@ -140,6 +145,10 @@ export class JobIndex {
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
+}
+
+function isWaitStep(job: JobEntry): boolean {
+  return job.part?.step !== undefined && job.spec.task.kind === 'wait';
 }
 
 function hasBegun(state: JobState): boolean {

@@ -201,6 +201,13 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
+  /** Makes a `wait` step wait for its signal. It times out at `untilMs`, or never if that is 0. */
+  waitForSignal(job: JobEntry, untilMs: number): void {
+    job.waitReason = 'signal';
+    job.waitsUntilMs = untilMs;
+    this.move(job, 'waiting');
+  }
+
   finish(job: JobEntry, state: JobState, timeMs: number, order: number): void {
     assert(FINAL_JOB_STATES.has(state), 'a job finishes in a final state', () => state);
     job.finishedAtMs = timeMs;

@@ -5,6 +5,7 @@ import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobS
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from '../../synod/v1/Attempt.js';
 import type { WaitReason as _synod_v1_WaitReason, WaitReason__Output as _synod_v1_WaitReason__Output } from '../../synod/v1/WaitReason.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from '../../synod/v1/Parts.js';
+import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -35,6 +36,7 @@ export interface Job {
   'startedAtMs'?: (number | string | Long) | undefined;
   'durationMs'?: (number | string | Long) | undefined;
   'date'?: (string) | undefined;
+  'signal'?: (_synod_v1_Signal | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -75,6 +77,7 @@ export interface Job__Output {
   'startedAtMs'?: (string);
   'durationMs'?: (string);
   'date'?: (string);
+  'signal': (_synod_v1_Signal__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";

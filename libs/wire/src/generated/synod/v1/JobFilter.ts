@@ -13,6 +13,7 @@ export interface JobFilter {
   'untilMs'?: (number | string | Long) | undefined;
   'text'?: (string) | undefined;
   'childJobs'?: (boolean) | undefined;
+  'awaitingSignal'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
 }
@@ -27,6 +28,7 @@ export interface JobFilter__Output {
   'untilMs'?: (string);
   'text': (string);
   'childJobs': (boolean);
+  'awaitingSignal': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
 }

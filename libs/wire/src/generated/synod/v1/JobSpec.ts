@@ -7,6 +7,7 @@ import type { ExecutionMode as _synod_v1_ExecutionMode, ExecutionMode__Output as
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from '../../synod/v1/HttpTask.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from '../../synod/v1/PlacementOptions.js';
 import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from '../../synod/v1/WorkflowTask.js';
+import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from '../../synod/v1/WaitTask.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from '../../synod/v1/RetryPolicy.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from '../../synod/v1/ArraySpec.js';
@@ -29,6 +30,7 @@ export interface JobSpec {
   'http'?: (_synod_v1_HttpTask | null) | undefined;
   'placementOptions'?: (_synod_v1_PlacementOptions | null) | undefined;
   'workflow'?: (_synod_v1_WorkflowTask | null) | undefined;
+  'wait'?: (_synod_v1_WaitTask | null) | undefined;
   'priority'?: (number) | undefined;
   'delayMs'?: (number | string | Long) | undefined;
   'runAtMs'?: (number | string | Long) | undefined;
@@ -44,7 +46,7 @@ export interface JobSpec {
   'waitForWorker'?: (boolean) | undefined;
   'params'?: readonly (_synod_v1_Parameter)[] | undefined;
   'paramValues'?: ({[key: string]: string}) | undefined;
-  'task'?: "exec"|"handler"|"http"|"workflow" | undefined;
+  'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
   '_expiresAtMs'?: "expiresAtMs" | undefined;
@@ -66,6 +68,7 @@ export interface JobSpec__Output {
   'http'?: (_synod_v1_HttpTask__Output | null);
   'placementOptions': (_synod_v1_PlacementOptions__Output | null);
   'workflow'?: (_synod_v1_WorkflowTask__Output | null);
+  'wait'?: (_synod_v1_WaitTask__Output | null);
   'priority': (number);
   'delayMs': (string);
   'runAtMs'?: (string);
@@ -81,7 +84,7 @@ export interface JobSpec__Output {
   'waitForWorker': (boolean);
   'params': (_synod_v1_Parameter__Output)[];
   'paramValues': ({[key: string]: string});
-  'task'?: "exec"|"handler"|"http"|"workflow";
+  'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
   '_expiresAtMs'?: "expiresAtMs";

@@ -18,6 +18,7 @@ export interface ListJobsRequest {
   'parent'?: (string) | undefined;
   'text'?: (string) | undefined;
   'childJobs'?: (boolean) | undefined;
+  'awaitingSignal'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
 }
@@ -36,6 +37,7 @@ export interface ListJobsRequest__Output {
   'parent': (string);
   'text': (string);
   'childJobs': (boolean);
+  'awaitingSignal': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
 }

@@ -1,6 +1,8 @@
 // Original file: synod/v1/job.proto
 
 import type { PartState as _synod_v1_PartState, PartState__Output as _synod_v1_PartState__Output } from '../../synod/v1/PartState.js';
+import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from '../../synod/v1/WaitTask.js';
+import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
 
 export interface StepStatus {
   'name'?: (string) | undefined;
@@ -11,6 +13,8 @@ export interface StepStatus {
   'reason'?: (string) | undefined;
   'warning'?: (string) | undefined;
   'always'?: (boolean) | undefined;
+  'awaitedSignal'?: (_synod_v1_WaitTask | null) | undefined;
+  'signal'?: (_synod_v1_Signal | null) | undefined;
   '_always'?: "always" | undefined;
 }
 
@@ -23,5 +27,7 @@ export interface StepStatus__Output {
   'reason': (string);
   'warning': (string);
   'always'?: (boolean);
+  'awaitedSignal': (_synod_v1_WaitTask__Output | null);
+  'signal': (_synod_v1_Signal__Output | null);
   '_always'?: "always";
 }

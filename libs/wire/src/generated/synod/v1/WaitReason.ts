@@ -5,6 +5,7 @@ export const WaitReason = {
   WAIT_REASON_DELAY: 'WAIT_REASON_DELAY',
   WAIT_REASON_BACK_OFF: 'WAIT_REASON_BACK_OFF',
   WAIT_REASON_OVERLAP: 'WAIT_REASON_OVERLAP',
+  WAIT_REASON_SIGNAL: 'WAIT_REASON_SIGNAL',
 } as const;
 
 export type WaitReason =
@@ -16,5 +17,7 @@ export type WaitReason =
   | 2
   | 'WAIT_REASON_OVERLAP'
   | 3
+  | 'WAIT_REASON_SIGNAL'
+  | 4
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

@@ -1,0 +1,42 @@
+import type { SignalOutcome } from '@synod/client';
+import { UsageError, type UsageCommand } from '@synod/config';
+import { withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
+
+interface SignalFlags {
+  readonly data?: string;
+  readonly reject?: boolean;
+  readonly reason?: string;
+  readonly idempotencyKey?: string;
+}
+
+export function addSignal(job: UsageCommand, session: CliSession): void {
+  const command = job
+    .command('signal')
+    .summary('approve or reject a step that waits for a signal')
+    .description(
+      "Lets a workflow step with wait: succeed, or fail with --reject. A signal that comes before the step's turn " +
+        'is kept. Repeating a signal changes nothing, and a different second signal is refused.',
+    )
+    .argument('<id>', 'the step, such as ID.approve')
+    .option('--data <json>', "JSON that becomes the step's result")
+    .option('--reject', 'fail the step')
+    .option('--reason <text>', 'reason to record')
+    .option('--idempotency-key <key>', 'repeating the command with the same key has no effect, even after a retry');
+  withExamples(command, [
+    ['synod jobs --awaiting-signal', 'list the steps that wait for a signal'],
+    [`synod job signal ID.approve --data '{"replicas": 3}'`, 'approve, and pass data to later steps'],
+    ['synod job signal ID.approve --reject --reason "wrong region"', 'fail the step'],
+  ]);
+  command.action(async (jobId: string, { data, ...flags }: SignalFlags) => {
+    // An empty value usually comes from an unset shell variable, and a signal can't be corrected later.
+    if (data === '') throw new UsageError({ code: 'missingValue' }, '--data is empty: give JSON, or leave it out');
+    const { outcome } = await session.client.signal(jobId, { ...flags, dataText: data });
+    await session.show({ jobId, outcome }, () => outcomeText(jobId, outcome, flags.reject ? 'rejected' : 'approved'));
+  });
+}
+
+function outcomeText(jobId: string, outcome: SignalOutcome, decision: string): string {
+  if (outcome === 'kept') return `step ${jobId} is ${decision}; the signal is kept until its turn\n`;
+  return outcome === 'repeated' ? `step ${jobId} was ${decision} before\n` : `step ${jobId} is ${decision}\n`;
+}

@@ -1,0 +1,56 @@
+import type { Job, Signal, StepStatus, WaitTaskSpec } from '@synod/client';
+import { printable } from '../text/printable.js';
+import { localTime } from './times.js';
+
+const MAX_SHOWN_STEPS = 10;
+
+/** Formats a step's prompt in one line, with a leading separator. Empty if the step has no prompt. */
+export function promptText({ prompt }: WaitTaskSpec): string {
+  return prompt ? `: ${printable(JSON.stringify(prompt))}` : '';
+}
+
+/** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */
+export function signalText({ rejected, principal, sender, reason }: Signal): string {
+  const who = [principal, sender].filter((name) => name !== '').join(', ');
+  const decision = rejected ? 'rejected' : 'approved';
+  return printable(`${decision}${who === '' ? '' : ` by ${who}`}${reason === '' ? '' : `: ${reason}`}`);
+}
+
+/** Says that a step waits for a signal, or which signal it was given. Empty for other steps. */
+export function stepSignalText({ awaitedSignal, signal, state }: StepStatus): string {
+  if (awaitedSignal !== undefined) return `waits for a signal${promptText(awaitedSignal)}`;
+  return signal === undefined ? '' : signalText(signal) + useText(state);
+}
+
+/** Returns the commands that give a workflow's waiting steps their signals. */
+export function signalCommands({ jobId, parts }: Job): string[] {
+  const waiting = parts?.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined) ?? [];
+  return waiting.slice(0, MAX_SHOWN_STEPS).map(({ name }) => commandText(`${jobId}.${name}`));
+}
+
+/** Returns the lines of `job show` about the signal of a `wait` step, or the signals of a workflow's steps. */
+export function signalLines(job: Job): [string, string][] {
+  const { jobId, parent, part, state, signal, parts, waitReason, waitsUntilMs } = job;
+  if (signal !== undefined) return [['signal', `${signalText(signal)} (${localTime(signal.atMs)})${useText(state)}`]];
+  if (waitReason === 'signal') {
+    const until = waitsUntilMs ? `, until ${localTime(waitsUntilMs)}` : '';
+    return [['waits for', `a signal${until}\n${commandText(`${parent}.${part}`)}`]];
+  }
+  const steps = parts?.steps ?? [];
+  const waiting = steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined);
+  const signalled = steps.filter((step) => step.signal !== undefined);
+  return [...waiting, ...signalled].slice(0, MAX_SHOWN_STEPS).map((step) => {
+    const command = step.awaitedSignal === undefined ? '' : `\n${commandText(`${jobId}.${step.name}`)}`;
+    return ['signal', `step ${step.name} ${stepSignalText(step)}${command}`];
+  });
+}
+
+function commandText(step: string): string {
+  return `synod job signal ${step} [--data JSON] [--reject]`;
+}
+
+/** Notes that a signal has not taken effect, given the state of its step. */
+function useText(state: Job['state'] | StepStatus['state']): string {
+  if (state === 'waiting') return '; kept until its turn';
+  return state === 'cancelled' || state === 'skipped' ? '; not used' : '';
+}

@@ -1,0 +1,51 @@
+import { randomUUID } from 'node:crypto';
+import { callUnary } from '@synod/rpc';
+import { readSignalJobResponse } from '@synod/wire';
+import type { CallOptions, Calls } from './calls.js';
+import { checked, invalid } from './convert/checks.js';
+import type { SignalResult } from './generated/api-types.js';
+
+/** What a signal says. Without any of these options, it approves. */
+export interface SignalOptions extends CallOptions {
+  /** A value to encode as JSON. It becomes the step's result, and may take up to 64 KiB. */
+  readonly data?: unknown;
+  /** The step's result as JSON text, in place of `data`. Use it for numbers with more digits than JavaScript holds. */
+  readonly dataText?: string | undefined;
+  /** If true, the step fails. */
+  readonly reject?: boolean | undefined;
+  /** A comment, which is stored with the signal and in the audit log. */
+  readonly reason?: string | undefined;
+  /** With the same key, a repeated call has no effect even if the workflow was retried in between. */
+  readonly idempotencyKey?: string | undefined;
+}
+
+export async function signalJob(
+  calls: Calls,
+  jobId: string,
+  sender: string,
+  { data, dataText, reject = false, reason = '', idempotencyKey = randomUUID(), ...options }: SignalOptions,
+): Promise<SignalResult> {
+  // A misspelt `reject` would approve the step, so an unknown option is an error.
+  const { deadlineMs: _deadlineMs, signal: _signal, ...unknown } = options;
+  const [unknownName] = Object.keys(unknown);
+  if (unknownName !== undefined) throw invalid(unknownName, 'is not an option: use data, dataText, reject or reason');
+  if (typeof reject !== 'boolean') throw invalid('reject', 'must be true or false');
+  const request = { jobId, data: jsonOf(data, dataText), reject, reason, sender, idempotencyKey };
+  checked('SignalJobRequest', request);
+  return readSignalJobResponse(
+    await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
+  );
+}
+
+function jsonOf(data: unknown, dataText: string | undefined): string {
+  if (data === undefined) return dataText ?? '';
+  if (dataText !== undefined) throw invalid('data', 'excludes `dataText`: give one of them');
+  let text: string | undefined;
+  try {
+    text = JSON.stringify(data);
+  } catch (error) {
+    throw invalid('data', `can't be written as JSON: ${String(error)}`);
+  }
+  if (text === undefined) throw invalid('data', `can't be written as JSON: it is a ${typeof data}`);
+  return text;
+}

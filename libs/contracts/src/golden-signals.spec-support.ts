@@ -1,0 +1,18 @@
+import type { Command } from '@synod/jobs';
+import { golden } from './golden.spec-support.js';
+import type { GoldenCommand } from './golden.spec-support.js';
+
+const SIGNAL: Command = {
+  type: 'signalJob',
+  jobId: 'j1',
+  part: 1,
+  stepJobId: 'j2',
+  key: 'k',
+  rejected: false,
+  data: '3',
+  reason: 'fine',
+  sender: 'anna@web1',
+};
+
+// Sample commands for signals. Tests compare their encoding with the bytes recorded in testdata/commands.txt.
+export const GOLDEN_SIGNAL_COMMANDS: readonly GoldenCommand[] = [golden(SIGNAL, JSON.stringify(SIGNAL))];

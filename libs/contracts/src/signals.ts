@@ -1,0 +1,73 @@
+import { isJson } from '@synod/jobs';
+import type { JobSpec, SignalJob, WaitTask } from '@synod/jobs';
+import { DELAY_MAX_MS, RESULT_MAX_BYTES } from '@synod/wire';
+import type { WireSignalJobRequest } from '@synod/wire';
+import { messageReader, span, text } from './reader.js';
+import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SUBMITTER_RULE } from './rules.js';
+import { shown, Violations } from './violations.js';
+
+const PROMPT_RULE = { maxCharacters: 1_000 };
+/** A workflow stores the reasons of all of its signals, so they are kept short. */
+const SIGNAL_REASON_RULE = { maxCharacters: 500 };
+
+export const readWaitTask = messageReader<WaitTask>('WaitTask', {
+  kind: () => 'wait',
+  prompt: text(PROMPT_RULE),
+  timeoutMs: span(DELAY_MAX_MS),
+});
+
+/** Rejects the settings of a `wait` step that only apply to a job on a worker. `isLoop` is true for a `forEach` step. */
+export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violations: Violations): void {
+  if (isLoop) violations.add(prefix, 'wait', 'is given together with forEach: wait once, and loop in the next step');
+  if (spec.startToCloseTimeoutMs > 0) {
+    violations.add(prefix, 'start_to_close_timeout_ms', 'is not for a wait step: write wait: {timeout: 3d}');
+  }
+  const attemptSettings = {
+    retry: spec.retry,
+    array: spec.array,
+    broadcast: spec.broadcast,
+    resources: spec.resources,
+    constraints: spec.constraints,
+    limit_key: spec.limitKey,
+    delay_ms: spec.delayMs,
+    run_at_ms: spec.runAtMs,
+    expires_at_ms: spec.expiresAtMs,
+    schedule_to_start_timeout_ms: spec.scheduleToStartTimeoutMs,
+    mode: spec.mode !== 'oneLiveHolder',
+  };
+  for (const [field, value] of Object.entries(attemptSettings)) {
+    if (value) violations.add(prefix, field, 'is not for a wait step, which runs on no worker: remove it');
+  }
+}
+
+/** A valid SignalJob request. `jobId` names the step as the caller wrote it. */
+export interface SignalRequest extends Pick<SignalJob, 'jobId' | 'rejected' | 'data' | 'reason' | 'sender'> {
+  /** Empty if the request has no key. */
+  readonly idempotencyKey: string;
+}
+
+/** Validates a SignalJob request. Throws `invalidRequest`. */
+export function signalRequestFromWire(request: WireSignalJobRequest): SignalRequest {
+  const violations = new Violations();
+  const read = {
+    jobId: violations.text('', 'job_id', request.jobId, JOB_ID_RULE),
+    rejected: request.reject,
+    data: readData(request.data, violations),
+    reason: violations.text('', 'reason', request.reason, SIGNAL_REASON_RULE),
+    sender: violations.text('', 'sender', request.sender, SUBMITTER_RULE),
+    idempotencyKey: violations.text('', 'idempotency_key', request.idempotencyKey, IDEMPOTENCY_KEY_RULE),
+  };
+  violations.throwIfAny();
+  return read;
+}
+
+function readData(data: string, violations: Violations): string {
+  const sizeBytes = Buffer.byteLength(data);
+  if (sizeBytes > RESULT_MAX_BYTES) {
+    const most = `at most ${RESULT_MAX_BYTES} are allowed: keep large data in a store, and pass its address`;
+    violations.add('', 'data', `takes ${sizeBytes} bytes; ${most}`);
+  } else if (data !== '' && !isJson(data)) {
+    violations.add('', 'data', `must be JSON, such as {"replicas": 3} or "text" in double quotes, not ${shown(data)}`);
+  }
+  return data.trim();
+}

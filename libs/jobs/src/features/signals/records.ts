@@ -1,0 +1,63 @@
+import { count, flag, only, optional, text } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+
+// Everything in this file is available since feature level 10.
+
+export const waitTask = record({
+  kind: only('wait'),
+  /** The question to show to the person who gives the signal. May be empty. */
+  prompt: text,
+  /** How long the step waits before it fails, counted from its turn. 0 means no limit. */
+  timeoutMs: count,
+});
+/** The task of a workflow step that runs nothing, and waits for a signal. */
+export type WaitTask = ValueOf<typeof waitTask>;
+
+const signalContent = {
+  rejected: flag,
+  /** The step's result, as JSON text. May be empty. */
+  data: text,
+  /** The sender's comment. May be empty. */
+  reason: text,
+  /** Who gave the signal, as reported by the client. */
+  sender: text,
+};
+
+export const signalRecord = record({
+  ...signalContent,
+  /** The name of the authenticated caller. Empty if the caller was not authenticated. */
+  principal: text,
+  atMs: count,
+});
+/** The signal that a `wait` step was given. */
+export type Signal = ValueOf<typeof signalRecord>;
+
+export const signalJobCommand = record({
+  type: only('signalJob'),
+  /** The id of the workflow. */
+  jobId: text,
+  /** The index of the step. */
+  part: count,
+  /** If set, the signal is meant only for this job of the step, and not for the job of a later retry. */
+  stepJobId: optional(text),
+  /** Identifies the request, so that a repetition is recognized even after a retry of the workflow. */
+  key: optional(text),
+  ...signalContent,
+});
+/** Gives a `wait` step its signal, or keeps the signal until the step's turn. */
+export type SignalJob = ValueOf<typeof signalJobCommand>;
+
+/** Whether two signals have the same effect, whoever gave them. */
+export function isSameSignal(
+  left: Pick<Signal, 'rejected' | 'data'>,
+  right: Pick<Signal, 'rejected' | 'data'>,
+): boolean {
+  return left.rejected === right.rejected && left.data === right.data;
+}
+
+/** Says what a signal decided and who gave it, such as `rejected by anna: wrong region`. */
+export function signalText({ rejected, principal, sender, reason }: Signal): string {
+  const name = principal || sender;
+  return `${rejected ? 'rejected' : 'approved'}${name === '' ? '' : ` by ${name}`}${reason === '' ? '' : `: ${reason}`}`;
+}

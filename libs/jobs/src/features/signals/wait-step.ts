@@ -1,0 +1,45 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import { failJob, finishJob } from '../jobs/transitions.js';
+import { noteSignalWanted } from '../notifications/alerts.js';
+import type { ParentEntry } from '../workflows/parents.js';
+import { signalText } from './records.js';
+import type { Signal, WaitTask } from './records.js';
+
+// The job of a `wait` step goes from the state `waiting` straight to a final state. It is never ready, so the planner
+// never sees it, and it counts against no limit of its queue.
+
+/** Starts the new job of a `wait` step. If the workflow has kept a signal for the step, the job ends at once. */
+export function beginWait(
+  state: JobsState,
+  entry: EntryContext,
+  workflow: ParentEntry,
+  index: number,
+  task: WaitTask,
+): void {
+  const job = workflow.parts.live.get(index) as JobEntry;
+  const { signal } = workflow.parts.noteOf(index);
+  if (signal !== undefined) return deliverSignal(state, entry, workflow, index, signal);
+  const untilMs = task.timeoutMs === 0 ? 0 : entry.timeMs + task.timeoutMs;
+  state.jobs.waitForSignal(job, untilMs);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'signal', untilMs });
+  noteSignalWanted(state, workflow, job, task.prompt);
+}
+
+/** Ends the job of the `wait` step at `index` as the signal says. */
+export function deliverSignal(
+  state: JobsState,
+  entry: EntryContext,
+  { parts }: ParentEntry,
+  index: number,
+  signal: Signal,
+): void {
+  const job = parts.live.get(index) as JobEntry;
+  job.signal = signal;
+  // The data moves to the step's job. The workflow stores it as a result only if a later step may read it.
+  parts.note(index, { signal: { ...signal, data: '' } });
+  if (signal.rejected) failJob(state, entry, job, signalText(signal));
+  else finishJob(state, entry, job, 'succeeded');
+}

@@ -1,0 +1,11 @@
+// Original file: synod/v1/job_service.proto
+
+import type { SignalOutcome as _synod_v1_SignalOutcome, SignalOutcome__Output as _synod_v1_SignalOutcome__Output } from '../../synod/v1/SignalOutcome.js';
+
+export interface SignalJobResponse {
+  'outcome'?: (_synod_v1_SignalOutcome) | undefined;
+}
+
+export interface SignalJobResponse__Output {
+  'outcome': (_synod_v1_SignalOutcome__Output);
+}

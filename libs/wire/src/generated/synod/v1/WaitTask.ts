@@ -1,0 +1,13 @@
+// Original file: synod/v1/job.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface WaitTask {
+  'prompt'?: (string) | undefined;
+  'timeoutMs'?: (number | string | Long) | undefined;
+}
+
+export interface WaitTask__Output {
+  'prompt': (string);
+  'timeoutMs': (string);
+}

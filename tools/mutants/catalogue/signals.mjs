@@ -1,0 +1,63 @@
+// Deliberate bugs that the tests must catch, in steps that wait for a signal. They make a step run out of turn or never
+// (pitfall P25).
+import { edit, mutant } from '../mutant.mjs';
+import { SIGNALS, tests, testsNamed } from '../places.mjs';
+
+const features = (file) => `libs/jobs/src/features/${file}`;
+const UNIT = tests('libs/jobs', 'signals.spec');
+const quiet = [testsNamed('libs/jobs', 'is listed until its signal comes', 'signals.spec')];
+
+export const SIGNAL_MUTANTS = [
+  mutant({
+    id: 'p25-early-signal-forgotten',
+    title: 'a step waits although its signal was kept',
+    quietBecause: 'no signal comes early',
+    edits: [edit(features('signals/wait-step.ts'), 'if (signal !== undefined) return', 'if (false) return')],
+    dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-retry-reuses-signal',
+    title: 'a retry keeps the signal of the earlier run',
+    quietBecause: 'no workflow is retried',
+    edits: [
+      edit(
+        features('workflows/children-entry.ts'),
+        'signalKeys && { signalKeys }',
+        'signalKeys && { signalKeys, signal: this.noteOf(index).signal }',
+      ),
+    ],
+    dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-resent-signal-reaches-retry',
+    title: 'a request that is sent again after a retry signals the new run',
+    quietBecause: 'no request is repeated',
+    edits: [edit(features('signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
+    dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-second-signal-replaces-first',
+    title: 'a second early signal replaces the first',
+    quietBecause: 'each step gets one signal',
+    edits: [edit(features('signals/signal-job.ts'), 'if (kept !== undefined) return', 'if (false) return')],
+    dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-timeout-approves',
+    title: 'a step that times out succeeds',
+    quietBecause: 'every signal comes in time',
+    edits: [
+      edit(
+        features('jobs/transitions.ts'),
+        'failJob(state, entry, job, `timed out: no signal came within ${timeout}`)',
+        "finishJob(state, entry, job, 'succeeded')",
+      ),
+    ],
+    dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+];
