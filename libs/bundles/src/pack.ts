@@ -93,10 +93,10 @@ function describeFileError(error: unknown): unknown {
   const { code, path } = error as NodeJS.ErrnoException;
   if (code === undefined || path === undefined) return error;
   let problem = `can't be read (${code}). Check it, or leave it out.`;
-  if (code === 'ENOENT' || code === 'ENOTDIR') {
+  if (code === 'ENOENT') {
     problem = /[*?]/.test(path)
-      ? "doesn't exist. Patterns aren't expanded: name the files or their directory."
-      : "doesn't exist. Check the path.";
+      ? "doesn't exist (ENOENT). Patterns aren't expanded: name the files or their directory."
+      : "doesn't exist (ENOENT). Check the path.";
   }
   return new BundleError({ code: 'BUNDLE_PATH_UNREADABLE', path }, `${quotePath(path)} ${problem}`, { cause: error });
 }
