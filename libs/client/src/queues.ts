@@ -81,7 +81,7 @@ export class QueuesClient {
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );
-    return { redriven, more, ...(filesExpired > 0 && { filesExpired }) };
+    return { redriven, more, ...(filesExpired !== undefined && { filesExpired }) };
   }
 }
 

@@ -88,7 +88,7 @@ export const comments: Readonly<Record<string, string>> = {
   "PauseQueueRequest.reason": "A human-readable reason for the pause. At most 2,000 characters.",
   "RedriveQueueRequest.limit": "The maximum number of jobs to retry, from 1 to 1,000. The default (0) is 1,000.",
   "RedriveQueueResponse.more": "True if the queue has more failed or expired jobs. Call again to retry them.",
-  "RedriveQueueResponse.filesExpired": "How many jobs were left out because their files have expired. The count is complete when `more` is false.",
+  "RedriveQueueResponse.filesExpired": "How many jobs were left out because their files have expired, if any. The count is complete when `more` is false.",
   "ExecTask": "A task that runs a command or a script on a worker agent. The process starts as the leader of its own process group.",
   "ExecTask.command": "The program to run. Empty if the task has a `script`.",
   "ExecTask.env": "Environment variables for the command, in addition to those that it inherits from the agent. They can't override the `SYNOD_*` variables that the agent sets for each attempt.",

@@ -996,6 +996,13 @@ const schema: unknown = {
               }
             },
             "RedriveQueueResponse": {
+              "oneofs": {
+                "_filesExpired": {
+                  "oneof": [
+                    "filesExpired"
+                  ]
+                }
+              },
               "fields": {
                 "redriven": {
                   "type": "uint32",
@@ -1007,7 +1014,10 @@ const schema: unknown = {
                 },
                 "filesExpired": {
                   "type": "uint32",
-                  "id": 50
+                  "id": 50,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -144,11 +144,10 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
       },
       handler: unary(async (request, call) => {
         const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
-        const {
-          redriven,
-          more,
-          filesExpired = 0,
-        } = expectReply(await propose(redriveQueueFromWire(request), options, call), 'queueRedriven');
+        const { redriven, more, filesExpired } = expectReply(
+          await propose(redriveQueueFromWire(request), options, call),
+          'queueRedriven',
+        );
         return { redriven, more, filesExpired };
       }),
     },

@@ -5,10 +5,12 @@ export interface RedriveQueueResponse {
   'redriven'?: (number) | undefined;
   'more'?: (boolean) | undefined;
   'filesExpired'?: (number) | undefined;
+  '_filesExpired'?: "filesExpired" | undefined;
 }
 
 export interface RedriveQueueResponse__Output {
   'redriven': (number);
   'more': (boolean);
-  'filesExpired': (number);
+  'filesExpired'?: (number);
+  '_filesExpired'?: "filesExpired";
 }
