@@ -87,6 +87,16 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     expect(await tryAll(ann, expired.token)).toMatchObject({ ...only([], 'TOKEN_EXPIRED'), leaks: false });
   });
 
+  it('opens a webhook to its own key alone, and nothing else to that key', async () => {
+    const { ann, cluster } = closed;
+    const spec = { job: { exec: { command: 'true' } }, webhook: { verify: 'token' } } as const;
+    const { webhookKey = '' } = await cluster.client.schedules.set('hooked', spec);
+    expect(await ann.http('POST', '/v1/hooks/hooked', cluster.token)).toMatchObject({ status: '401' });
+    expect(await ann.http('POST', '/v1/hooks/hooked', webhookKey)).toMatchObject({ status: '202' });
+    expect(await tryAll(ann, webhookKey)).toMatchObject({ ...only([], 'TOKEN_INVALID'), leaks: false });
+    await cluster.client.schedules.delete('hooked');
+  });
+
   it('shows and changes nothing of another queue', async () => {
     const red = await token({ role: 'operator', queues: ['red'] });
     // A token that is limited to one queue may call these methods, but gets no data of other queues. `previewSchedule`

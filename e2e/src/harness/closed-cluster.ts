@@ -123,7 +123,8 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
       };
     }),
   );
-  return [...methods, ...routes];
+  // A webhook is opened by its own key, and by no token or certificate.
+  return [...methods, ...routes.filter(({ name }) => name !== 'deliverWebhook')];
 }
 
 export function callEndpoint(caller: RawCaller, { verb, path, body }: Endpoint, token = '') {

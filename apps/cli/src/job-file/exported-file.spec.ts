@@ -151,6 +151,7 @@ const RULES = {
   catchUpWindowMs: 3_600_000,
   lateMs: 7_200_000,
   workdays: 'de',
+  webhook: { verify: 'github' as const, key: '[synod:secret]', keyGraceMs: 3_600_000 },
   jitterMs: 5_000,
   startAtMs: 1_800_000_000_000,
   endAtMs: 1_900_000_000_000,

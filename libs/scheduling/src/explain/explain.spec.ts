@@ -340,6 +340,18 @@ describe('explanation of a job that does not run', () => {
     expect(scene.machine.job(jobId)?.attempts.map((it) => it.workerId)).toEqual(['w2']);
   });
 
+  it.each([['webhooks'], ['params', 'webhooks']])(
+    'says that the workers are too old for the inputs of a run: %s',
+    (...features) => {
+      const scene = new Scene();
+      const jobId = scene.submitOne({ workerLabels: featureLabels(features) });
+      scene.settle();
+      expect(scene.explain(jobId)?.hindrances.map((it) => it.message)).toEqual([
+        `the online workers are too old to support ${features.join(' and ')}`,
+      ]);
+    },
+  );
+
   it('says how many are before it, by priority and age within its queue, and who holds a limit', () => {
     const scene = new Scene();
     scene.command({ type: 'pauseQueue', queue: 'default', paused: true, reason: '' });

@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
 import {
   featureLabels,
-  neededFeatures,
+  featureOfLabel,
   offeredResources,
   CHILD_JOBS_LABEL,
   SECRETS_LABEL,
@@ -22,7 +22,7 @@ export function missingNeeds(
   const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
-  const features = neededFeatures(task);
+  const features = Object.keys(workerLabels).flatMap((label) => featureOfLabel(label) ?? []);
   if (!able.some((worker) => workerFits(worker, { task, workerLabels: featureLabels(features) }))) {
     return {
       message: `the online workers are too old to support ${features.join(' and ')}`,

@@ -43,6 +43,12 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
     expect(await set(id, without, knownFieldsMetadata('ScheduleSpec'))).toMatchObject({ change: 'updated' });
   });
 
+  it('an older client can’t drop a webhook', async () => {
+    const spec = { cron: '@yearly', job: COMMAND, webhook: { verify: 'token' } };
+    expect(await bench.call('PUT', '/v1/schedules/hooked', { spec })).toMatchObject({ status: 200 });
+    await expect(set('hooked', COMMAND)).rejects.toMatchObject(TOO_OLD);
+  });
+
   it('a client that knows only other new fields can’t drop one either', async () => {
     await set('between', SCRIPT);
     const metadata = new Metadata();
