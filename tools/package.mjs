@@ -69,6 +69,10 @@ function layCommandLine() {
   writeFileSync(join(target, 'main.cjs'), "#!/usr/bin/env node\nrequire('./apps/cli/main.cjs');\n");
   chmodSync(join(target, 'main.cjs'), 0o755);
   copyFileSync(join(ROOT, 'apps/cli/README.md'), join(target, 'README.md'));
+  writeFileSync(
+    join(target, 'synod.schema.json'),
+    execFileSync(process.execPath, [join(built('cli'), 'main.cjs'), 'schema']),
+  );
   const manifest = {
     name: 'synod',
     version,

@@ -20,6 +20,7 @@ import { addPlanCommand } from './commands/plan.js';
 import { addQueueCommand } from './commands/queue.js';
 import { addRunCommand } from './commands/run.js';
 import { addScheduleCommand } from './commands/schedule.js';
+import { addSchemaCommand } from './commands/schema.js';
 import { addSetupCommand } from './commands/setup.js';
 import { addStatsCommands } from './commands/stats.js';
 import { addSubmitCommand } from './commands/submit.js';
@@ -68,6 +69,7 @@ export function buildCommands(
   addSubmitCommand(root, session);
   addPlanCommand(root, session);
   addValidateCommand(root, session);
+  addSchemaCommand(root, session);
   addJobsCommand(root, session);
   addJobCommand(root, session);
   addBulkCommand(root, session);

@@ -89,7 +89,8 @@ describe('validate', () => {
 
   it('reads each file once, and skips hidden and other files', async () => {
     const file = write('a.yaml', 'queues: {s: {maxRunning: 1}}', schedule('every: 1h'));
-    for (const name of ['.github/ci.yaml', 'node_modules/a/package.json', 'notes.txt']) write(name, 'no job');
+    for (const name of ['.github/ci.yaml', 'node_modules/a/package.json', 'notes.txt', 'synod.schema.json'])
+      write(name, 'no job');
     symlinkSync(folder, join(folder, 'cycle'));
     await expect(cli.run('validate', folder, file)).resolves.toBe(0);
     expect(cli.io.stdout.text).toBe('1 file is valid\n');

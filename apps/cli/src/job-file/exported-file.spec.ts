@@ -1,6 +1,7 @@
 import type { JobOptions, JobSpec, Queue, QueueSettings, Schedule, ScheduleSpec } from '@synod/client';
 import { messageShape } from '@synod/wire';
 import { toJson, toYaml } from '../output/json.js';
+import { documentsOf, schemaErrors } from '../testing/job-schema.spec-support.js';
 import { exportedFile } from './exported-file.js';
 import { FilePlace } from './file-place.js';
 import { parseJobFile } from './job-file.js';
@@ -48,7 +49,13 @@ const scheduleOf = (spec: Partial<ScheduleSpec>, more: Partial<Schedule> = {}): 
   ...more,
 });
 
-const fileOf = (...parts: Parameters<typeof exportedFile>): string => exportedFile(...parts) ?? '';
+/** Exports a job file, and asserts that the JSON Schema accepts it. */
+function fileOf(...parts: Parameters<typeof exportedFile>): string {
+  const file = exportedFile(...parts) ?? '';
+  expect(documentsOf(file).flatMap(schemaErrors)).toEqual([]);
+  return file;
+}
+
 const place: unknown = expect.any(FilePlace);
 const readBack = (job: JobSpec) => parseJobFile(fileOf([], [scheduleOf({ job })]), 'it').schedules[0]?.spec.job;
 

@@ -132,7 +132,7 @@ const keyed = new Map<string, readonly KeyedField[]>();
 /**
  * Returns a message's fields with their job-file keys. The result is cached, because a file may have thousands of jobs.
  */
-function keyedFields(message: string): readonly KeyedField[] {
+export function keyedFields(message: string): readonly KeyedField[] {
   let known = keyed.get(message);
   if (known === undefined) {
     known = messageShape(message).fields.map((field) => ({ key: plainName(field.name), field }));

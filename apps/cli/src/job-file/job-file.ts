@@ -58,7 +58,7 @@ const JOB_KEYS: readonly string[] = [
  * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
  * a workflow.
  */
-const WORKFLOW_KEYS: readonly string[] = [
+export const WORKFLOW_KEYS: readonly string[] = [
   'name',
   'queue',
   'labels',
@@ -72,7 +72,7 @@ const WORKFLOW_KEYS: readonly string[] = [
 ];
 
 /** The top-level keys that introduce a section of a job file. A document with none of them is read as a single job. */
-const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'workdays', 'jobs'] as const;
+export const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'workdays', 'jobs'] as const;
 
 /** The parsed contents of a job file. */
 export interface JobFile {
@@ -109,7 +109,7 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
   refuseTooMany(jobsInJson(text), name);
   for (const document of readYaml(text, name, ['binary'])) {
-    const { value } = document;
+    const value = withoutSchemaKey(document.value);
     if (value === null) continue;
     const place = new FilePlace(name, document, notices);
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
@@ -188,6 +188,13 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     idempotencyKeyLifetimeMs: undefined,
     ...key,
   };
+}
+
+/** Removes the key `$schema`, with which a document names its JSON Schema for editors. */
+function withoutSchemaKey(document: unknown): unknown {
+  if (!isFields(document) || !('$schema' in document)) return document;
+  const { $schema: _schema, ...rest } = document;
+  return Object.keys(rest).length === 0 ? null : rest;
 }
 
 /** Lists the jobs of a YAML document that is just one job or a list of jobs, without a top-level key such as `jobs`. */

@@ -32,7 +32,7 @@ export interface ScheduleOfFile {
 /** Parses a job that is nested in a schedule or workflow. */
 export type JobReader = (job: unknown, place: FilePlace) => JobSpec;
 
-const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
+export const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
 const KEYS: readonly string[] = [
   'cron',
   'timeZone',

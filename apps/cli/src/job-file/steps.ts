@@ -12,9 +12,9 @@ import { refuseForeignKeys } from './foreign-keys.js';
 import { jsonText } from './json-text.js';
 import type { JobReader } from './schedules.js';
 
-const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
+export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
-const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
+export const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {

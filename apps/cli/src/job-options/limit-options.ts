@@ -63,7 +63,7 @@ export function parseUmask(text: string): number {
   return parseInt(text, 8);
 }
 
-const ULIMITS = ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'];
+export const ULIMITS = ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'];
 
 /** Parses `name=soft[:hard]`. @throws InvalidValue */
 export function parseUlimit(text: string): Ulimit {

@@ -94,6 +94,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'cluster restore',
   'cluster recover',
   'completion',
+  'schema',
   'validate',
   'logout',
   'context list',

@@ -5,9 +5,9 @@ import { FILE_NAME } from '../job-file/job-file.js';
 import { withoutSentData } from './sent-data-files.js';
 
 /**
- * Replaces each folder in `paths` with the job files in it and in its subfolders, sorted by name. Hidden entries and
- * `node_modules` are skipped, and so is data that the job files send with their jobs. A file that is reached twice is
- * listed once. Any other path is kept, even if it doesn't exist, so that reading it reports the error.
+ * Replaces each folder in `paths` with the job files in it and in its subfolders, sorted by name. Hidden entries,
+ * `node_modules` and JSON Schemas are skipped, and so is data that the job files send with their jobs. A file that is
+ * reached twice is listed once. Any other path is kept, even if it doesn't exist, so that reading it reports the error.
  * @throws CliError `fileUnreadable`
  */
 export function findJobFiles(paths: readonly string[]): string[] {
@@ -34,7 +34,7 @@ function filesIn(folder: string, visited: Set<string>): string[] {
     .flatMap((name) => {
       const path = join(folder, name);
       if (isFolder(path)) return filesIn(path, visited);
-      return FILE_NAME.test(name) ? [path] : [];
+      return FILE_NAME.test(name) && !name.endsWith('.schema.json') ? [path] : [];
     });
 }
 
