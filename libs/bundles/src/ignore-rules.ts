@@ -10,8 +10,8 @@ interface IgnoreFile {
 }
 
 /**
- * The `.gitignore` files that apply to the entries of one directory. A user's global excludes and `.git/info/exclude` are
- * not read, so that a commit gives the same bundle on every machine.
+ * The `.gitignore` files that apply to the entries of one directory. A user's global excludes and `.git/info/exclude`
+ * are not read, so that a commit gives the same bundle on every machine.
  */
 export class IgnoreRules {
   /** `files` has the deepest file first, which is git's order of precedence. */

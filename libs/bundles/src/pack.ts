@@ -23,8 +23,8 @@ export interface PackedBundle extends Manifest {
 }
 
 /**
- * Packs files and directories, which keep their paths relative to `baseDirectory`. A path that is named is always packed.
- * Inside a named directory, `.gitignore` files are heeded and `.git` is left out. Rejects with a `BundleError`.
+ * Packs files and directories, which keep their paths relative to `baseDirectory`. A path that is named is always
+ * packed. Inside a named directory, `.gitignore` files are heeded and `.git` is left out. Rejects with a `BundleError`.
  */
 export async function packBundle(
   baseDirectory: string,

@@ -44,8 +44,8 @@ export function normalizePath(path: string): string {
 /**
  * Throws unless the symbolic link at `path` stays inside the bundle.
  *
- * A target may have `..` only at its start. Those steps climb through the link's parents, which are real directories, so
- * counting them is enough. Every later step descends, possibly through another link that obeys the same rule. So no
+ * A target may have `..` only at its start. Those steps climb through the link's parents, which are real directories,
+ * so counting them is enough. Every later step descends, possibly through another link that obeys the same rule. So no
  * chain of links leads out either, even when bundles are unpacked on top of each other. A later `..` would have no such
  * guarantee: if `a` is a link to `.`, then `a/..` is outside.
  */

@@ -8,10 +8,11 @@ import { verifyBundle, type VerifyOptions } from './verify.js';
 
 /**
  * Verifies an archive and then writes its contents into `directory`, which is created if necessary. An archive that is
- * refused with a `BundleError` writes nothing. Errors of the file system are passed on, and may leave some files behind.
+ * refused with a `BundleError` writes nothing. Errors of the file system are passed on, and may leave some files
+ * behind.
  *
- * Bundles can be unpacked on top of each other: directories are merged, and anything else that is in the way is replaced
- * and never followed. No other process may change the directory meanwhile.
+ * Bundles can be unpacked on top of each other: directories are merged, and anything else that is in the way is
+ * replaced and never followed. No other process may change the directory meanwhile.
  */
 export async function unpackBundle(
   archive: Uint8Array,

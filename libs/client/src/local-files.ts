@@ -8,7 +8,10 @@ export interface UploadFilesOptions extends CallOptions {
   readonly cwd?: string | URL | undefined;
 }
 
-/** @internal Packs local files. The library for that is loaded on demand, so that programs without files start without it. */
+/**
+ * @internal Packs local files. The library for that is loaded on demand, so that programs without files start without
+ * it.
+ */
 export async function packFiles(
   paths: readonly string[],
   cwd: string | URL = '.',

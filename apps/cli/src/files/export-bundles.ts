@@ -8,8 +8,9 @@ import { bundlesOf, mapBundles } from './job-bundles.js';
 
 /**
  * Writes the bundles of the schedules to a folder beside the exported job file, and returns the schedules with the key
- * `archive` in each bundle that was written. Archives keep their ids exactly, whereas unpacked files would be subject to
- * the `.gitignore` of wherever the export is kept. `file` is undefined for standard output, where nothing can be written.
+ * `archive` in each bundle that was written. Archives keep their ids exactly, whereas unpacked files would be subject
+ * to the `.gitignore` of wherever the export is kept. `file` is undefined for standard output, where nothing can be
+ * written.
  */
 export async function exportBundles(
   session: CliSession,

@@ -74,6 +74,9 @@ describe('files in a job file', () => {
     ['an archive outside', '{exec: ls, files: [{archive: ../extract.py}]}', /is outside/],
     ['an archive that is none', '{exec: ls, files: [{archive: load.py}]}', /not a complete gzipped tar/],
     ['a pattern', '{exec: ls, files: ["*.py"]}', /Patterns aren't expanded/],
+    ['files beside schedules', '{files: [lib], schedules: {x: {job: {exec: ls}}}}', /write files in each schedule/],
+    ['files with cwd', '{exec: ls, cwd: /srv, files: [lib]}', /together with cwd/],
+    ['inherited files with cwd', '{files: [lib], jobs: {a: {exec: ls}, b: {exec: ls, cwd: /srv}}}', /step b.* cwd/],
     ['files for a request', '{http: "http://h/", files: [lib]}', /only for commands and scripts/],
     ['a mistake in a step', 'jobs:\n  a: {exec: ls}\n  b: {exec: ls, files: [lib], needs: c}', /jobs.yaml:3: step b/],
   ])('refuse %s, and send nothing', async (_, text, message) => {

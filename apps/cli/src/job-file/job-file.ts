@@ -117,6 +117,8 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     const areSteps = isWorkflow(listed);
     const hasJobs = listed.length > 0;
     if (isWhole) refuseKeysOfJobs(value, place);
+    if (isWhole && !hasJobs && 'files' in value)
+      throw malformed(place.at('files', ''), 'has files, but no jobs: write files in each schedule that needs them');
     if (isWhole && !hasJobs && 'params' in value)
       throw malformed(place.at('params', ''), 'has params but no jobs: a schedule declares its own, beside its job');
     if (isWhole)

@@ -11,8 +11,8 @@ import { Recovery } from '../job-file/recovery.js';
 const JOB_FILE_KEY = /\b(queues|schedules|notifications|workdays|jobs|exec|script|handler|http)["']?\s*:(?!\/\/)/;
 
 /**
- * Leaves out the YAML and JSON files that are data for jobs, such as `config.yaml` in `files: [config.yaml]`. A file with
- * a key of a job file is always kept, even if it is sent too, so that a mistake in it is reported.
+ * Leaves out the YAML and JSON files that are data for jobs, such as `config.yaml` in `files: [config.yaml]`. A file
+ * with a key of a job file is always kept, even if it is sent too, so that a mistake in it is reported.
  */
 export function withoutSentData(paths: readonly string[]): string[] {
   const jobFiles = new Set(paths.filter((path) => JOB_FILE_KEY.test(textOf(path))));
