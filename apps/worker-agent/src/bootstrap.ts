@@ -2,7 +2,7 @@ import { availableParallelism, freemem, hostname, loadavg } from 'node:os';
 import { VERSION } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { restrictDirectory, rpcSecurity } from '@synod/config';
-import { SECRETS_LABELS } from '@synod/jobs';
+import { SECRETS_LABELS, type WorkerFeature } from '@synod/jobs';
 import { createLogger, systemClock, systemRandom, systemTimers, type RunningApp } from '@synod/observability';
 import {
   callOnOwnConnection,
@@ -28,6 +28,9 @@ import type { HostResources } from './resources/host-resources.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
 import { FileLogReading } from './output/log-reading.js';
 import { endOrphans } from './guard/orphans.js';
+import { coordinatorBundles } from './preparation/bundle-download.js';
+import { DirectoryPreparer } from './preparation/directory-preparer.js';
+import { DownloadCache } from './preparation/download-cache.js';
 import { Pruner } from './storage/pruner.js';
 import { AgentSessionOwner } from './session/session-owner.js';
 import { AttemptSpool } from './storage/spool-records.js';
@@ -127,6 +130,18 @@ function assemble(inputs: AgentInputs): AgentProcess {
     tryStart: () => guard.send({ type: 'start', order: trialOrder(options.id), heardAtMs: 0 }),
     onChange: (problem) => agent.hostChanged(problem),
   });
+  const cache = new DownloadCache({ directory: directory.cache, maxBytes: options.cacheBytes }, { clock, log });
+  void cache.load();
+  const preparer = new DirectoryPreparer(
+    { directory, rules: inputs.rules, maxFetchBytes: options.fetchBytes },
+    {
+      cache,
+      bundles: coordinatorBundles(options.id, { coordinators, security, log }),
+      timers,
+      log,
+      onPrepared: (bytes) => pruner.filesCopied(bytes),
+    },
+  );
   const agent: WorkerAgent = new WorkerAgent(
     { workerId: options.id, capacity: options.capacity, rules: inputs.rules },
     {
@@ -135,6 +150,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       log,
       files,
       spool,
+      preparer,
       guard: guardPort(() => guard),
       health,
       reportUnhealthy: (problem) => session.reportUnhealthy(problem),
@@ -170,13 +186,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       runsHttp: () => guard.supports('http'),
       host: inputs.host,
       runsParts: () => guard.supports('results'),
-      // A script is saved beside the result file, which the guard provides.
-      features: () => [
-        'params',
-        'prefetch',
-        ...(guard.supports('results') ? (['scripts'] as const) : []),
-        ...(guard.supports('webhooks') ? (['webhooks'] as const) : []),
-      ],
+      features: () => featuresOf(guard),
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },
@@ -199,6 +209,16 @@ function assemble(inputs: AgentInputs): AgentProcess {
     { agent, guard, session, heartbeats, logs, pruner, health, discovery, timers, log, close },
   );
   return app;
+}
+
+/** The features that the agent announces. Its guard may be of an older release, which lacks some. */
+function featuresOf(guard: GuardLink): WorkerFeature[] {
+  const features: WorkerFeature[] = ['params', 'prefetch'];
+  // A script is saved beside the result file, which the guard provides.
+  if (guard.supports('results')) features.push('scripts');
+  if (guard.supports('webhooks')) features.push('webhooks');
+  if (guard.supports('files')) features.push('files', 'fetch');
+  return features;
 }
 
 function heartbeatsOf(

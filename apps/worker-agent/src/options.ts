@@ -90,12 +90,13 @@ const DEFINITIONS = {
     group: 'Work',
   }),
   httpPrivateRedirects: option.boolean({
-    summary: 'Let http jobs follow redirects into private networks, such as this host and its cloud metadata service',
+    summary:
+      'Let http jobs and fetch follow redirects into private networks, such as this host and its cloud metadata service',
     default: false,
     group: 'Work',
   }),
   httpForbidPrivate: option.boolean({
-    summary: 'Refuse all requests of http jobs to private networks, even to the job’s own URL',
+    summary: 'Refuse all requests of http jobs and fetch to private networks, even to the job’s own URL',
     default: false,
     group: 'Work',
   }),
@@ -141,6 +142,20 @@ const DEFINITIONS = {
     maxBytes: 2 ** 50,
     default: 2 ** 30,
     group: 'Output',
+  }),
+  cacheBytes: option.size({
+    summary: 'Total disk space for cached bundles and fetched files; beyond it the least recently used are removed',
+    minBytes: 0,
+    maxBytes: 2 ** 50,
+    default: 10 * 2 ** 30,
+    group: 'Files',
+  }),
+  fetchBytes: option.size({
+    summary: 'Size of the largest file that a job may fetch',
+    minBytes: 0,
+    maxBytes: 2 ** 50,
+    default: 10 * 2 ** 30,
+    group: 'Files',
   }),
   ...CONSUL_OPTIONS,
   ...ZOOKEEPER_OPTIONS,

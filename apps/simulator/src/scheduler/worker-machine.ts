@@ -115,6 +115,7 @@ export class WorkerMachine {
         ...base,
         files: this.files.attemptFiles(),
         spool: new AttemptSpool(spool, base),
+        preparer: { prepare: () => Promise.resolve(undefined) },
         guard: {
           isConnected: () => running.socket !== undefined,
           send: (message) => running.socket?.send(JSON.stringify(message)),

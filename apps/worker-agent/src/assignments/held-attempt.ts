@@ -1,13 +1,14 @@
 import type { AttemptRef } from '@synod/jobs';
 import { workerLeaseMs } from '@synod/rpc';
 import { attemptKey } from '../storage/data-directory.js';
+import type { SpoolRecord } from '../storage/spool-records.js';
 import type { AttemptEnding, AttemptProcess, StopOrder } from '../guard/guard-protocol.js';
 import type { AssignedSpec } from './assigned-spec.js';
 
 /**
  * The phase of a job attempt on this agent. The guard is the agent's helper process, which starts and stops jobs.
  *
- *   waiting   assigned, but waiting for a lease, for free capacity or for the guard to be available
+ *   waiting   assigned, but waiting for a lease, for free capacity, for its files or for the guard
  *   ordered   sent to the guard
  *   running   the guard has started its process
  *   ended     finished; its report waits for a coordinator's acknowledgement
@@ -29,6 +30,8 @@ export interface HeldAttempt {
   readonly atMostOnce: boolean;
   /** True if the attempt was assigned beyond the worker's capacity. It is given back if it can't start soon. */
   prefetched: boolean;
+  /** True once the job's `files` and `fetch` are in its working directory. */
+  prepared: boolean;
   phase: Phase;
   /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
   spec: AssignedSpec | undefined;
@@ -62,6 +65,7 @@ export function heldAttempt(
     leaseMs,
     atMostOnce,
     prefetched: false,
+    prepared: false,
     phase,
     spec,
     process: null,
@@ -80,4 +84,9 @@ export function endingWithoutGuard(
   facts: Pick<AttemptEnding, 'startedAtMs' | 'finishedAtMs' | 'errorType'>,
 ): AttemptEnding {
   return { outcome, message, exitCode: null, signal: '', ...facts };
+}
+
+/** Returns what the spool keeps of an attempt, apart from its report. */
+export function spooled({ ref, leaseMs, atMostOnce }: HeldAttempt): Omit<SpoolRecord, 'report'> {
+  return { ref, leaseMs, ...(atMostOnce ? { atMostOnce } : {}) };
 }

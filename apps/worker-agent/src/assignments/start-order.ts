@@ -74,6 +74,7 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     ...(task.kind === 'exec' && task.limits !== undefined ? { limits: task.limits } : {}),
     ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
+    ...(held.prepared ? { prepared: true } : {}),
     ...secretsOf(task, rules),
     ...(spec.results === undefined ? {} : { results: spec.results }),
     ...(spec.webhookBody === undefined ? {} : { webhookBody: spec.webhookBody }),

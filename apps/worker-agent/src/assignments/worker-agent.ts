@@ -14,13 +14,14 @@ import type {
 import { endReport, startReport } from './attempt-report.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
-import { endingWithoutGuard, heldAttempt, leaseOf, type HeldAttempt } from './held-attempt.js';
+import { endingWithoutGuard, heldAttempt, leaseOf, spooled, type HeldAttempt } from './held-attempt.js';
 import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
+import { needsPreparation, Preparations, type PreparationsModules } from './preparations.js';
 import { ReportBatcher } from './report-batcher.js';
 import { scriptCommand } from '../scripts/script-command.js';
-import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
+import type { AttemptSpool } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
 export interface WorkerAgentOptions {
@@ -53,6 +54,8 @@ export interface WorkerAgentModules {
      */
     supports?(feature: GuardFeature): boolean;
   };
+  /** Puts the `files` and `fetch` of a job into its working directory. */
+  readonly preparer: PreparationsModules['preparer'];
   /** Tracks whether this host can run jobs. If absent, the host counts as healthy. */
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
@@ -112,6 +115,7 @@ export class WorkerAgent {
    */
   readonly #waiting = new Set<HeldAttempt>();
   readonly #batcher: ReportBatcher;
+  readonly #preparations: Preparations;
   #highestToken: FencingToken = { generation: 0, counter: 0 };
   readonly #lease = new WorkerLease();
   #inDoubt = false;
@@ -125,6 +129,15 @@ export class WorkerAgent {
   ) {
     this.outbox = new ReportOutbox((key) => this.#acknowledged(key));
     this.#batcher = new ReportBatcher(this.outbox, modules.timers, () => modules.onReports());
+    const { clock, timers, spool, preparer } = modules;
+    this.#preparations = new Preparations({
+      clock,
+      timers,
+      spool,
+      preparer,
+      onPrepared: () => this.#startWaiting(),
+      onFailed: (held, ending) => this.#ended(held, ending),
+    });
   }
 
   /** Loads the attempts that an earlier agent process left on disk. Must be called before any other method. */
@@ -196,6 +209,7 @@ export class WorkerAgent {
       held.outdated = true;
       this.outbox.drop(held.key);
       this.#waiting.delete(held);
+      this.#preparations.stop(held);
       if (held.phase === 'waiting' || held.phase === 'ended') this.#forget(held.key);
       else this.#stop(held, OUTDATED);
     }
@@ -229,7 +243,7 @@ export class WorkerAgent {
    * start before the jobs that were given back.
    */
   #giveBackOverdue(batch: readonly HeldAttempt[]): void {
-    if (!batch.some((held) => this.#waiting.has(held))) return;
+    if (!batch.some((held) => held.prefetched && this.#waiting.has(held))) return;
     const prefetched = [...this.#waiting].filter((held) => held.prefetched);
     for (const held of prefetched) this.#waiting.delete(held);
     for (const held of prefetched) this.#endWithoutGuard(held, 'lost', GIVEN_BACK, 'notStarted');
@@ -351,6 +365,12 @@ export class WorkerAgent {
     return this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
   }
 
+  /** Aborts all downloads and starts no more attempts. Call it before the spool is closed. */
+  close(): void {
+    this.#stopping = true;
+    this.#preparations.stopAll();
+  }
+
   /** Resolves when every assigned attempt has been sent to the guard, the helper process that runs jobs. */
   untilAllOrdered(): Promise<void> {
     return this.#held.until(() => this.#waiting.size === 0);
@@ -389,6 +409,7 @@ export class WorkerAgent {
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
     if (task.kind === 'http') return !guard.supports('http');
+    if (needsPreparation(task) && !guard.supports('files')) return true;
     if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
   }
@@ -413,8 +434,10 @@ export class WorkerAgent {
     const nowMs = this.modules.clock.monotonicMs();
     for (const it of this.#waiting) {
       if (free <= 0) return;
-      if (it.spec === undefined || !this.#mayStart(it, nowMs)) continue;
-      this.#order(it, it.spec);
+      if (!this.#preparations.isRunning(it)) {
+        if (it.spec === undefined || !this.#mayStart(it, nowMs)) continue;
+        this.#order(it, it.spec);
+      }
       // An attempt that was refused has ended, and its end has already filled the free capacity.
       if (it.phase === 'ended') return;
       free -= 1;
@@ -438,8 +461,14 @@ export class WorkerAgent {
     return this.#lease.heardAtMs + leaseMs >= nowMs + MIN_LEASE_LEFT_MS;
   }
 
+  /** Sends an attempt to the guard. If it has files, they are prepared first, and the attempt waits for another turn. */
   #order(held: HeldAttempt, spec: AssignedSpec): void {
     const { task } = spec;
+    if (!held.prepared && needsPreparation(task)) {
+      // The attempt now takes its share of the capacity, so it is not given back however long its files take.
+      held.prefetched = false;
+      return this.#preparations.start(held, task, spec.startToCloseTimeoutMs);
+    }
     const given = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
     const order = task.kind === 'exec' && task.script !== undefined ? scriptCommand(given, task.script) : given;
     if ('exitCode' in order) {
@@ -487,6 +516,7 @@ export class WorkerAgent {
     if (held.phase === 'ended' || this.#held.get(held.key) !== held) return;
     held.phase = 'ended';
     this.#waiting.delete(held);
+    this.#preparations.stop(held);
     held.spec = undefined;
     if (held.outdated) {
       this.#forget(held.key);
@@ -523,8 +553,4 @@ export class WorkerAgent {
     this.modules.guard.send({ type: 'forget', keys: [key] });
     this.#held.remove(key);
   }
-}
-
-function spooled({ ref, leaseMs, atMostOnce }: HeldAttempt): Omit<SpoolRecord, 'report'> {
-  return { ref, leaseMs, ...(atMostOnce ? { atMostOnce } : {}) };
 }

@@ -1,5 +1,5 @@
 import { accessSync, closeSync, constants, openSync, readSync, realpathSync, statSync } from 'node:fs';
-import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
+import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 
 /** The exit status that a shell gives for a command that it may not or cannot run. */
 export const NOT_EXECUTABLE = 126;
@@ -27,12 +27,16 @@ function isExecutable(file: string): boolean {
 }
 
 /**
- * Whether the executable is in the allow list. Symlinks among its directories are resolved, so `/bin/ls` matches
- * `/usr/bin/ls` if `/bin` links to `/usr/bin`. If the file itself is a symlink, it is not resolved, because a program
- * such as BusyBox behaves differently depending on the name by which it is run.
+ * Returns the entry of the allow list that names the executable, or undefined. The caller must run that entry and not
+ * `file`, because a job's links and `..` can make the system find another program at the path that the job gave.
+ *
+ * Symlinks among the directories are resolved, so `/bin/ls` matches `/usr/bin/ls` if `/bin` links to `/usr/bin`. If the
+ * file itself is a symlink, it is not resolved, because a program such as BusyBox behaves differently depending on the
+ * name by which it is run.
  */
-export function isAllowed(file: string, allowed: readonly string[]): boolean {
-  return allowed.some((it) => it === file || inRealDirectory(it) === inRealDirectory(file));
+export function allowedPath(file: string, allowed: readonly string[]): string | undefined {
+  const entry = allowed.find((it) => it === file || inRealDirectory(it) === inRealDirectory(file));
+  return entry === undefined ? undefined : resolve(entry);
 }
 
 function inRealDirectory(file: string): string {

@@ -18,7 +18,12 @@ import type { AttemptDirectory } from '../storage/data-directory.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { errnoOf, messageOf } from '../platform/platform.js';
 import { familyVariable } from './process-family.js';
-import { HANDED_DIRECTORY, createUserWorkDirectory, reclaimWorkDirectory } from './work-directory.js';
+import {
+  HANDED_DIRECTORY,
+  createOutsideWorkDirectory,
+  openOutsideWorkDirectory,
+  reclaimWorkDirectory,
+} from './work-directory.js';
 import type { FifoPool } from '../output/fifo-pool.js';
 import type { PipeEnds } from '../output/reusable-fifos.js';
 import type { Cgroups, Containment } from '../resources/cgroups.js';
@@ -26,7 +31,7 @@ import { cgroupLimits } from '../resources/cgroups.js';
 import { commandLine, type CommandLine, type Setting } from './command-line.js';
 import { confined, type Invocation } from './confinement.js';
 import { isShortage } from '../guard/errors.js';
-import { findExecutable, isAllowed, missingInterpreter, NOT_EXECUTABLE, NOT_FOUND } from './executable.js';
+import { allowedPath, findExecutable, missingInterpreter, NOT_EXECUTABLE, NOT_FOUND } from './executable.js';
 import { ResultFiles } from './result-files.js';
 import type { LeftResult } from './result-files.js';
 import { readSecrets } from '../secrets/secrets.js';
@@ -93,8 +98,9 @@ export async function launch(
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
     const env = Object.assign(attemptEnvironment(inherited, order, user, files), results.variables);
-    const forbidden = refuseCommand(order, env, cwd);
-    if (forbidden !== undefined) return forbidden;
+    const command = allowedCommand(order, env, cwd);
+    if (typeof command !== 'string') return command;
+    order.command = command;
     const group = cgroups?.create(order.key, order.limits);
     contained = group?.group;
     const missing = group?.missing ?? cgroupLimits(order.limits).map(({ name }) => name);
@@ -135,21 +141,23 @@ export async function launch(
 }
 
 /**
- * Returns a refusal if the agent's `--allow-commands` option forbids the job's command. With that option, `LD_*`
- * environment variables are forbidden too, because they could load other code into an allowed command.
+ * Returns the command to run, or a refusal if the agent's `--allow-commands` option forbids it. With that option,
+ * `LD_*` environment variables are forbidden too, because they could load other code into an allowed command.
  */
-function refuseCommand(order: StartOrder, env: NodeJS.ProcessEnv, cwd: string): LaunchRefused | undefined {
+function allowedCommand(order: StartOrder, env: NodeJS.ProcessEnv, cwd: string): string | LaunchRefused {
   const { allowCommands: allowed, command } = order;
-  if (allowed === undefined) return undefined;
-  const preloads = Object.keys(order.env).find((name) => name.startsWith('LD_'));
+  if (allowed === undefined) return command;
   const file = findExecutable(command, env.PATH, cwd);
-  if (file === undefined) return undefined;
-  const message = !isAllowed(file, allowed)
-    ? `this host does not allow ${file}; allowed are: ${allowed.join(', ')}`
-    : preloads === undefined
-      ? undefined
-      : `this host allows some commands only, and so no ${preloads} in their environment`;
-  return message === undefined ? undefined : notExecutable(message);
+  // The files that came with a job have no executable bits on this host, so they are not found.
+  const isOwnFile = file === undefined && order.prepared === true && whyNot(command, cwd) === 'EACCES';
+  if (file === undefined && !isOwnFile) return command;
+  const program = file === undefined ? undefined : allowedPath(file, allowed);
+  if (program === undefined) {
+    return notExecutable(`this host does not allow ${file ?? command}; allowed are: ${allowed.join(', ')}`);
+  }
+  const preloads = Object.keys(order.env).find((name) => name.startsWith('LD_'));
+  if (preloads === undefined) return program;
+  return notExecutable(`this host allows some commands only, and so no ${preloads} in their environment`);
 }
 
 function refuseMissing(
@@ -277,7 +285,8 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
-    return createUserWorkDirectory(files, user, order.workDirectory);
+    if (order.prepared !== true) createOutsideWorkDirectory(files, order.workDirectory);
+    return openOutsideWorkDirectory(files, user);
   } catch (cause) {
     // The working directory for the job's user could not be created. A job that sets `cwd` can run without that
     // directory, although it can't write a result file. A workflow step can't run, because the files with the earlier

@@ -13,6 +13,7 @@ import {
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AttemptDirectory } from '../storage/data-directory.js';
@@ -28,21 +29,36 @@ export const HANDED_DIRECTORY = 'handed';
 const USUAL_PARENT = '/var/tmp';
 
 /**
- * Creates a working directory for an attempt that runs as a different user than the agent, in a place that this user
- * can reach. Returns its path.
+ * Creates a working directory for an attempt that runs as a different user than the agent. Returns its path. The user
+ * can't reach it before {@link openOutsideWorkDirectory}, so the agent can safely write files into it until then.
  */
-export function createUserWorkDirectory(
-  files: AttemptDirectory,
-  user: { readonly uid: number; readonly gid: number },
-  parent = usualParent(),
-): string {
+export function createOutsideWorkDirectory(files: AttemptDirectory, parent = usualParent()): string {
   const outside = mkdtempSync(join(parent, 'synod-job-'));
   symlinkSync(outside, join(files.root, LINK));
   const work = join(outside, 'work');
   mkdirSync(work, { mode: 0o700 });
+  return work;
+}
+
+/** Hands the directory of {@link createOutsideWorkDirectory} over to the job's user. Returns its path. */
+export function openOutsideWorkDirectory(
+  files: AttemptDirectory,
+  user: { readonly uid: number; readonly gid: number },
+): string {
+  const outside = outsideDirectory(files);
+  if (outside === undefined) throw new Error('the temporary directory of the attempt is gone');
+  const work = join(outside, 'work');
   chownSync(work, user.uid, user.gid);
   chmodSync(outside, 0o711);
   return work;
+}
+
+/** Deletes an attempt's working directory, wherever it is. The attempt's output stays. */
+export async function removeWorkDirectory(files: AttemptDirectory): Promise<void> {
+  const outside = outsideDirectory(files);
+  if (outside !== undefined) await rm(outside, { recursive: true, force: true });
+  await rm(join(files.root, LINK), { force: true });
+  await rm(files.work, { recursive: true, force: true });
 }
 
 /**

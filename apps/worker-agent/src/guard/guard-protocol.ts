@@ -17,7 +17,7 @@ export const MAX_LINE_BYTES = 16 * 1024 * 1024;
  * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
  * its capabilities in its `welcome` message.
  */
-export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks'] as const;
+export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks', 'files'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach. */
@@ -93,6 +93,11 @@ export interface StartOrder {
   readonly confined?: boolean;
   /** Parent of the working directories of attempts that run as another user. Default: a temporary directory. */
   readonly workDirectory?: string;
+  /**
+   * True if the agent has already created the working directory and put the job's files into it. Only a guard that
+   * lists `files` in its `welcome` message supports this field.
+   */
+  readonly prepared?: boolean;
   /**
    * The path of each secret's file, by environment variable or HTTP header name. Only a guard that lists `secrets` in
    * its `welcome` message supports this field.

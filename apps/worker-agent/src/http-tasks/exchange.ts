@@ -4,13 +4,16 @@ import { request as requestSecure } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import { isPrivateAddress } from './addresses.js';
 
-export interface ExchangeOptions {
+export interface RequestOptions {
   readonly method: string;
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
   /** Whether the request may connect to this private address. */
   readonly mayReachPrivate: (address: string) => boolean;
+}
+
+export interface ExchangeOptions extends RequestOptions {
   /** The most bytes of the response body to read. */
   readonly maxBodyBytes: number;
 }
@@ -32,14 +35,28 @@ export class PrivateAddressError extends Error {
   }
 }
 
+/** Sends one request and reads the response. */
+export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise<Answer> {
+  return sendRequest(options, signal, (response) => readAnswer(response, options.maxBodyBytes));
+}
+
+/** Sends one request, and resolves when the response's headers have arrived. The caller reads or destroys the body. */
+export function openResponse(options: RequestOptions, signal: AbortSignal): Promise<IncomingMessage> {
+  return sendRequest(options, signal, (response) => Promise.resolve(response));
+}
+
 /**
- * Sends one request on its own connection and reads the response.
+ * Sends one request on its own connection, and passes the response to `read`.
  *
  * It uses `node:http`, which can check the resolved address while connecting. The connection then goes to exactly the
  * address that was checked, which defeats DNS rebinding. `fetch` can't do that without another package, and it also
  * follows redirects and decompresses bodies by itself.
  */
-export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise<Answer> {
+function sendRequest<Result>(
+  options: RequestOptions,
+  signal: AbortSignal,
+  read: (response: IncomingMessage) => Promise<Result>,
+): Promise<Result> {
   const { method, url, body } = options;
   const mayReach = (address: string): boolean => !isPrivateAddress(address) || options.mayReachPrivate(address);
   // Set Content-Length explicitly. Node adds it only for POST, PUT and PATCH, so with other methods the server couldn't
@@ -76,7 +93,7 @@ export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise
     );
     call.on('response', (response) => {
       answer = response;
-      readAnswer(response, options.maxBodyBytes).then(resolve, reject);
+      read(response).then(resolve, reject);
     });
     call.end(body);
   });

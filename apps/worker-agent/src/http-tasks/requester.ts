@@ -3,14 +3,14 @@ import type { Timers } from '@synod/base';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import type { RequestOrder, StartOrder } from '../guard/guard-protocol.js';
-import { messageOf } from '../platform/platform.js';
 import { masked, Masker } from '../secrets/masker.js';
 import type { RequestOutcome, Requester } from './request-attempt.js';
 import { readSecrets, type AttemptSecrets } from '../secrets/secrets.js';
 import { exchange, type Answer } from './exchange.js';
+import { reasonOf } from './failure-reason.js';
+import { privateAccessAfter, redirectTarget } from './redirects.js';
 import { encodeResult } from './result.js';
 
-const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Headers that are dropped on a redirect to another origin: the host name, credentials and job data. */
 const ORIGIN_HEADERS = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
 /**
@@ -71,14 +71,11 @@ async function follow(
       if (redirects === 0) throw error;
       throw new Error(`redirected to ${url.href.slice(0, 500)}: ${reasonOf(error)}`, { cause: error });
     });
-    const target = redirects < request.maxRedirects ? targetOf(answer, url) : undefined;
+    const mayFollow = redirects < request.maxRedirects;
+    const target = mayFollow ? redirectTarget(answer.status, answer.headers['location'], url) : undefined;
     if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
     const isOwn = target.origin === url.origin;
-    // Decide whether the redirect may lead to a private IP address. By default, that is allowed only for a redirect
-    // back to the same server. The same origin isn't enough to prove that, since a host name can resolve differently
-    // each time. So the IP address must be the same too.
-    mayReachPrivate = (address) =>
-      !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
+    mayReachPrivate = privateAccessAfter({ url, from: answer.from, target }, rules);
     if (!isOwn) headers = withoutValues(without(headers, ORIGIN_HEADERS), hidden);
     // As in browsers, a 303 turns the request into a GET, and so does a 301 or 302 after a POST.
     const becomesGet = answer.status === 303 ? method !== 'HEAD' : answer.status < 303 && method === 'POST';
@@ -89,22 +86,6 @@ async function follow(
     }
     url = target;
   }
-}
-
-function targetOf({ status, headers }: Answer, from: URL): URL | undefined {
-  const { location } = headers;
-  if (!REDIRECTS.has(status) || location === undefined) return undefined;
-  // Node decodes headers as Latin-1. Percent-encode the non-ASCII bytes (usually UTF-8), as browsers do.
-  const escaped = location.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
-  if (!URL.canParse(escaped, from.href))
-    throw new Error(`it was redirected to ${JSON.stringify(location.slice(0, 500))}, which is not a URL`);
-  const target = new URL(escaped, from);
-  if (target.protocol !== 'http:' && target.protocol !== 'https:') {
-    throw new Error(`it was redirected to ${target.protocol}//, where no request can go`);
-  }
-  target.username = '';
-  target.password = '';
-  return target;
 }
 
 function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: string): RequestOutcome {
@@ -144,15 +125,4 @@ function lowerCased(headers: Readonly<Record<string, string>>): Record<string, s
 
 function without(headers: Readonly<Record<string, string>>, names: RegExp): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.test(name)));
-}
-
-/** Describes a request error for users. If several addresses were tried, lists the error of each. */
-function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ');
-  const { code = '' } = error as NodeJS.ErrnoException;
-  const message = messageOf(error);
-  if (code === 'ECONNRESET') return 'the connection was closed before the answer was complete';
-  if (/wrong version number/.test(message)) return 'the server does not speak https on this port';
-  if (!/SELF_SIGNED|UNABLE_TO/.test(code)) return message;
-  return `${message}: if it is to be trusted, start the worker agent with NODE_EXTRA_CA_CERTS=FILE, its authority in PEM`;
 }

@@ -123,9 +123,10 @@ export class AgentProcess {
   }
 
   async #shutDown(how: () => Promise<void>): Promise<void> {
-    const { heartbeats, logs, pruner, health, discovery, close } = this.modules;
+    const { agent, heartbeats, logs, pruner, health, discovery, close } = this.modules;
     health.stop();
     await how();
+    agent.close();
     heartbeats.stop();
     logs.stop();
     await pruner.stop();

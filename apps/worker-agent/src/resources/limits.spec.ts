@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecLimits } from '@synod/jobs';
 import { HANG_LIMIT_MS } from '@synod/testkit';
@@ -195,6 +195,27 @@ describe('a host that allows some commands only', () => {
     const { exitCode, outcome, message } = await agent.ended(order.key);
     expect([exitCode, outcome]).toEqual([126, 'failed']);
     expect(message).toMatch(/does not allow \S*\/id; allowed are: \/usr\/bin\/env, \/bin\/sh/);
+  });
+
+  test('runs the allowed program itself, even if the job’s path leads elsewhere through a link', async () => {
+    const folder = temporaryFolder();
+    for (const name of ['allowed', 'own/allowed', 'own/deep']) mkdirSync(join(folder, name), { recursive: true });
+    for (const name of ['allowed', 'own/allowed']) {
+      writeFileSync(join(folder, name, 'tool'), `#!/bin/sh\necho ${name}\n`, { mode: 0o755 });
+    }
+    symlinkSync('own/deep', join(folder, 'link'));
+    const ways = [
+      { command: 'link/../allowed/tool' },
+      { command: `${folder}/link/../allowed/tool` },
+      { command: 'tool', env: { PATH: 'link/../allowed' } },
+    ];
+    for (const [at, way] of ways.entries()) {
+      const rest = { allowCommands: [join(folder, 'allowed/tool')], cwd: folder, ...way };
+      const order = shellOrder(`linked-${at}`, '', rest);
+      agent.start(order);
+      await agent.ended(order.key);
+      expect(outputOf(guard.data, order, 'stdout')).toBe('allowed\n');
+    }
   });
 
   test('refuses a file of an allowed one’s name elsewhere, and code that is loaded before it', async () => {

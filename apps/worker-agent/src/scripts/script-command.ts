@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path';
-import { findExecutable, isAllowed, NOT_EXECUTABLE, NOT_FOUND } from '../execution/executable.js';
+import { allowedPath, findExecutable, NOT_EXECUTABLE, NOT_FOUND } from '../execution/executable.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { behindEnv, interpreterOf, normalizeScript } from './interpreter.js';
 import type { Interpreter } from './interpreter.js';
@@ -62,7 +62,8 @@ function allowedInterpreter(
   }
   const file = findExecutable(interpreter.program, env['PATH'] ?? process.env.PATH, cwd || '/');
   if (file === undefined) return notFound(interpreter);
-  if (isAllowed(file, allowed)) return { program: file, args: interpreter.args };
+  const program = allowedPath(file, allowed);
+  if (program !== undefined) return { program, args: interpreter.args };
   const message = `this host does not allow the script's interpreter ${file}; allowed are: ${allowed.join(', ')}`;
   return { exitCode: NOT_EXECUTABLE, message };
 }

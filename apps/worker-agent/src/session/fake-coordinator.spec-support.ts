@@ -11,6 +11,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { loadWire, services } from '@synod/wire';
 import type {
   WireAttemptReport,
+  WireDownloadAttemptBundleRequest,
   WireHeartbeatRequest,
   WireHeartbeatResponseInput,
   WireHello,
@@ -156,6 +157,9 @@ export class FakeCoordinator {
   nodes: { nodeId: string; kind: 'NODE_KIND_COORDINATOR'; address: string }[] = [];
   readonly registered: WireNode[] = [];
   readonly deregistered: string[] = [];
+  /** The archives that the fake bundle service delivers, by hash. It never answers a request for any other bundle. */
+  readonly bundles = new Map<string, Uint8Array>();
+  readonly bundleRequests: WireDownloadAttemptBundleRequest[] = [];
   readonly #server = new Server();
 
   async start(): Promise<this> {
@@ -189,6 +193,7 @@ export class FakeCoordinator {
       },
     });
     this.#serveRegistry();
+    this.#serveBundles();
     const port = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
         error === null ? resolve(bound) : reject(error),
@@ -196,6 +201,24 @@ export class FakeCoordinator {
     });
     this.address = `127.0.0.1:${port}`;
     return this;
+  }
+
+  #serveBundles(): void {
+    // A request with fields that version 0.2 doesn't know goes to the method's strict path.
+    const method = services.BundleService.service.DownloadAttemptBundle;
+    this.#server.addService(
+      { DownloadAttemptBundle: { ...method, path: `${method.path}Strict` } },
+      {
+        DownloadAttemptBundle: (
+          call: { request: WireDownloadAttemptBundleRequest },
+          answer: (error: null, it: object) => void,
+        ) => {
+          this.bundleRequests.push(call.request);
+          const archive = this.bundles.get(call.request.sha256);
+          if (archive !== undefined) answer(null, { archive });
+        },
+      },
+    );
   }
 
   #serveRegistry(): void {

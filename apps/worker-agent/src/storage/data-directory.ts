@@ -14,6 +14,8 @@ const MAX_SOCKET_PATH_BYTES = 100;
 export interface DataDirectory {
   readonly root: string;
   readonly attempts: string;
+  /** Downloaded bundles and fetched files. The directory is created with the first download. */
+  readonly cache: string;
   readonly guard: string;
   readonly guardLog: string;
   readonly spool: string;
@@ -25,6 +27,7 @@ export function dataDirectory(path: string): DataDirectory {
   return {
     root,
     attempts: join(root, 'attempts'),
+    cache: join(root, 'cache'),
     guard: join(root, 'guard'),
     guardLog: join(root, 'guard', 'guard.log'),
     spool: join(root, 'spool'),
@@ -63,6 +66,8 @@ export function guardSocketPath(directory: DataDirectory, temporary: string = tm
 export interface AttemptDirectory {
   readonly root: string;
   readonly work: string;
+  /** An empty file that marks a working directory into which the agent has copied `files` or `fetch`. */
+  readonly preparedFile: string;
   readonly startedFile: string;
   readonly endedFile: string;
 }
@@ -78,6 +83,7 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
   return {
     root,
     work: join(root, 'work'),
+    preparedFile: join(root, 'prepared'),
     startedFile: join(root, 'started.json'),
     endedFile: join(root, 'ended.json'),
   };

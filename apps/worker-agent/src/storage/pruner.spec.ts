@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger, Timers } from '@synod/base';
 import { VirtualClock } from '@synod/testkit';
 import { attemptDirectory, dataDirectory, writeJsonFile } from './data-directory.js';
-import { createUserWorkDirectory } from '../execution/work-directory.js';
+import { createOutsideWorkDirectory } from '../execution/work-directory.js';
 import { AttemptFiles } from './attempt-files.js';
 import { Pruner } from './pruner.js';
 
@@ -50,9 +50,23 @@ describe('pruning attempts', () => {
     return files.keys().sort();
   }
 
+  test('copies of a job’s files go first, oldest first, so that they push out no output', async () => {
+    const filesOf = (key: string) => attemptDirectory(dataDirectory(root), key);
+    attempt('plain.1', 1, 10_000);
+    attempt('inside.1', 2, 100_000);
+    attempt('outside.1', 3, 0);
+    const outside = createOutsideWorkDirectory(filesOf('outside.1'), root);
+    writeFileSync(join(outside, 'file'), Buffer.alloc(100_000));
+    attempt('newest.1', 4, 10_000);
+    for (const key of ['inside.1', 'outside.1', 'newest.1']) writeFileSync(filesOf(key).preparedFile, '');
+    expect(await left(10, 50_000)).toEqual(['inside.1', 'newest.1', 'outside.1', 'plain.1']);
+    const directories = [filesOf('plain.1').work, filesOf('inside.1').work, outside, filesOf('newest.1').work];
+    expect(directories.map((it) => existsSync(it))).toEqual([true, false, false, true]);
+  });
+
   test('a working directory outside counts, and goes with its attempt', async () => {
     attempt('a.1', 1, 0);
-    const work = createUserWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), statSync(root), root);
+    const work = createOutsideWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), root);
     writeFileSync(join(work, 'file'), Buffer.alloc(100_000));
     expect(await left(10, 50_000)).toEqual([]);
     expect(existsSync(work)).toBe(false);

@@ -1,9 +1,10 @@
+import { existsSync } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { attemptDirectory, type DataDirectory } from './data-directory.js';
 import { heldFrom } from '../output/output-holds.js';
 import { hostClock, messageOf } from '../platform/platform.js';
-import { outsideDirectory } from '../execution/work-directory.js';
+import { outsideDirectory, removeWorkDirectory } from '../execution/work-directory.js';
 import type { AttemptFiles } from './attempt-files.js';
 import { bytesIn, removeAtOnce } from './directory-trees.js';
 
@@ -52,6 +53,8 @@ export class Pruner {
   #running: Promise<void> | undefined;
   #ticks: CancelTimer | undefined;
   #endings = 0;
+  /** The size of the files that attempts have been given since the latest pruning. */
+  #copiedBytes = 0;
   /**
    * The attempt directories that the latest pruning measured, by key. A pruning that starts because many attempts have
    * ended measures only new directories. The periodic pruning measures all of them again, because a job's daemon may
@@ -81,12 +84,19 @@ export class Pruner {
     if (this.#endings >= ENDINGS) void this.prune();
   }
 
+  /** Called when an attempt has been given files. A few large copies can fill the disk before the next periodic run. */
+  filesCopied(bytes: number): void {
+    this.#copiedBytes += bytes;
+    if (this.#copiedBytes > this.options.maxBytes) void this.prune();
+  }
+
   /**
    * Deletes old attempt directories until the limits are met. If that is already in progress, waits for it instead.
    * Never rejects.
    */
   prune(): Promise<void> {
     this.#endings = 0;
+    this.#copiedBytes = 0;
     this.#running ??= this.#prune()
       .catch((error: unknown) =>
         this.modules.log.error({ error: messageOf(error) }, 'old attempts could not be removed'),
@@ -102,6 +112,7 @@ export class Pruner {
     await inBatches(this.modules.files.keys(), async (key) => {
       if (!this.modules.isHeld(key)) measured.set(key, earlier.get(key) ?? (await this.#measure(key)));
     });
+    await this.#removeCopies(measured);
     await inBatches(this.#overLimit([...measured.values()]), async ({ key }) => {
       const files = attemptDirectory(this.modules.directory, key);
       if (heldFrom(files.root, hostClock.wallMs()) !== undefined) return;
@@ -110,6 +121,25 @@ export class Pruner {
       await removeAtOnce(files.root);
       measured.delete(key);
     });
+  }
+
+  /**
+   * While the directories take too much space, deletes the working directories that hold copies of `files` and `fetch`,
+   * oldest first. Otherwise one large file would push out the output of all earlier attempts, and its own.
+   */
+  async #removeCopies(measured: Map<string, Measured>): Promise<void> {
+    const directories = [...measured.values()];
+    let excessBytes = directories.reduce((sum, { bytes }) => sum + bytes, 0) - this.options.maxBytes;
+    for (const { key, bytes } of directories.sort((a, b) => a.endedAtMs - b.endedAtMs)) {
+      if (excessBytes <= 0) return;
+      const files = attemptDirectory(this.modules.directory, key);
+      if (!existsSync(files.preparedFile)) continue;
+      await removeWorkDirectory(files);
+      await rm(files.preparedFile, { force: true });
+      const smaller = await this.#measure(key);
+      measured.set(key, smaller);
+      excessBytes -= bytes - smaller.bytes;
+    }
   }
 
   /** Returns the directories that don't fit the limits, if the newest ones are kept. */

@@ -1,0 +1,94 @@
+import type { CancelTimer, Clock, Timers } from '@synod/base';
+import type { ExecTask, Task } from '@synod/jobs';
+import type { AttemptEnding } from '../guard/guard-protocol.js';
+import type { DirectoryPreparer, PreparationFailure } from '../preparation/directory-preparer.js';
+import type { AttemptSpool } from '../storage/spool-records.js';
+import { endReport, NO_TAILS } from './attempt-report.js';
+import { spooled, type HeldAttempt } from './held-attempt.js';
+
+export interface PreparationsModules {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly spool: Pick<AttemptSpool, 'put'>;
+  readonly preparer: Pick<DirectoryPreparer, 'prepare'>;
+  /** Called when an attempt's files are in place. */
+  onPrepared(): void;
+  onFailed(held: HeldAttempt, ending: AttemptEnding): void;
+}
+
+const INTERRUPTED = notStarted('its agent stopped while it prepared the files');
+const NOT_RECORDED = notStarted('its start could not be recorded on disk');
+
+function notStarted(message: string): PreparationFailure {
+  return { outcome: 'lost', message, exitCode: null, errorType: 'notStarted' };
+}
+
+/** Whether files must be put into the working directory before the task can start. */
+export function needsPreparation(task: Task): task is ExecTask {
+  return task.kind === 'exec' && (task.files !== undefined || task.fetch !== undefined);
+}
+
+/**
+ * Tracks the attempts whose files are being prepared. Such an attempt still counts as waiting: nothing of its job runs,
+ * so it needs no guard, and its lease is checked again before it starts.
+ */
+export class Preparations {
+  readonly #running = new Map<HeldAttempt, { readonly abort: AbortController; readonly cancelTimeout?: CancelTimer }>();
+
+  constructor(readonly modules: PreparationsModules) {}
+
+  isRunning(held: HeldAttempt): boolean {
+    return this.#running.has(held);
+  }
+
+  /** Starts to prepare an attempt's files. With a `timeoutMs` of 0, that may take any time. */
+  start(held: HeldAttempt, task: ExecTask, timeoutMs: number): void {
+    const abort = new AbortController();
+    const message = `preparing its files took longer than ${timeoutMs} ms`;
+    const timeOut = () => this.#fail(held, { outcome: 'timedOut', message, exitCode: null });
+    const timeout = timeoutMs === 0 ? {} : { cancelTimeout: this.modules.timers.after(timeoutMs, timeOut) };
+    this.#running.set(held, { abort, ...timeout });
+    void this.#prepare(held, task, abort.signal).then((failure) => {
+      if (abort.signal.aborted) return;
+      if (failure !== undefined) return this.#fail(held, failure);
+      this.stop(held);
+      held.prepared = true;
+      this.modules.onPrepared();
+    });
+  }
+
+  /** Stops preparing the attempt's files, if that is in progress. No callback follows. */
+  stop(held: HeldAttempt): void {
+    const running = this.#running.get(held);
+    if (running === undefined) return;
+    this.#running.delete(held);
+    running.cancelTimeout?.();
+    running.abort.abort();
+  }
+
+  stopAll(): void {
+    for (const held of this.#running.keys()) this.stop(held);
+  }
+
+  /**
+   * While the files are prepared, the spool holds the report that the next agent sends if this one dies. It says that
+   * the command never started, so even an at-most-once job runs again. The report must be gone before that is untrue.
+   */
+  async #prepare(held: HeldAttempt, task: ExecTask, signal: AbortSignal): Promise<PreparationFailure | undefined> {
+    const { spool, preparer } = this.modules;
+    const report = { ...endReport(held.ref, this.#ending(INTERRUPTED), NO_TAILS), finishedAtMs: undefined };
+    void spool.put(held.key, { ...spooled(held), report });
+    const failure = await preparer.prepare(held.ref, task, signal);
+    if (failure !== undefined || signal.aborted) return failure;
+    return (await spool.put(held.key, { ...spooled(held), report: undefined })) ? undefined : NOT_RECORDED;
+  }
+
+  #fail(held: HeldAttempt, failure: PreparationFailure): void {
+    this.stop(held);
+    this.modules.onFailed(held, this.#ending(failure));
+  }
+
+  #ending(failure: PreparationFailure): AttemptEnding {
+    return { signal: '', startedAtMs: null, finishedAtMs: this.modules.clock.wallMs(), ...failure };
+  }
+}

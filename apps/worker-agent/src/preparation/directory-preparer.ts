@@ -1,0 +1,132 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import type { Logger, Timers } from '@synod/base';
+import type { AttemptRef, ExecTask } from '@synod/jobs';
+import type { WorkerRules } from '../assignments/start-order.js';
+import { NOT_EXECUTABLE } from '../execution/executable.js';
+import { findUser, type HostUser } from '../execution/user.js';
+import { createOutsideWorkDirectory, removeWorkDirectory } from '../execution/work-directory.js';
+import { GuardError } from '../guard/errors.js';
+import type { AttemptEnding } from '../guard/guard-protocol.js';
+import { messageOf } from '../platform/platform.js';
+import { attemptDirectory, attemptKey } from '../storage/data-directory.js';
+import type { AttemptDirectory, DataDirectory } from '../storage/data-directory.js';
+import type { BundleSource } from './bundle-download.js';
+import { changeOwner, forbidExecution, placeBundle, placeFile } from './directory-contents.js';
+import type { Download, DownloadCache } from './download-cache.js';
+import { PreparationError } from './errors.js';
+import { UrlDownload } from './url-download.js';
+
+export interface DirectoryPreparerOptions {
+  readonly directory: DataDirectory;
+  readonly rules: WorkerRules;
+  /** The size of the largest file that a job may fetch. */
+  readonly maxFetchBytes: number;
+}
+
+export interface DirectoryPreparerModules {
+  readonly cache: DownloadCache;
+  readonly bundles: BundleSource;
+  readonly timers: Timers;
+  readonly log: Logger;
+  /** Called with the size of the files that an attempt has been given. */
+  onPrepared(bytes: number): void;
+}
+
+/** Why an attempt ends before its command starts. */
+export type PreparationFailure = Pick<AttemptEnding, 'outcome' | 'message' | 'exitCode' | 'errorType'>;
+
+/**
+ * Creates the working directory of an attempt that has `files` or `fetch`, and fills it. It starts nothing: the guard
+ * later opens the directory to the job's user, and runs the command there.
+ */
+export class DirectoryPreparer {
+  constructor(
+    readonly options: DirectoryPreparerOptions,
+    readonly modules: DirectoryPreparerModules,
+  ) {}
+
+  /**
+   * Resolves with undefined when the directory is ready. After a failure or an abort it removes the directory, and
+   * resolves with the cause. Never rejects.
+   */
+  async prepare(ref: AttemptRef, task: ExecTask, signal: AbortSignal): Promise<PreparationFailure | undefined> {
+    const key = attemptKey(ref.jobId, ref.attempt);
+    const files = attemptDirectory(this.options.directory, key);
+    try {
+      const owner = await otherUser(task.user || this.options.rules.jobUser);
+      const work = await this.#createDirectory(files, owner);
+      const bytes = await this.#fill(work, ref, task, signal);
+      // Otherwise an allowed program that calls another by name could be led to one of these files.
+      if (this.options.rules.allowCommands !== undefined) await forbidExecution(work);
+      if (owner !== undefined) await changeOwner(work, owner);
+      this.modules.onPrepared(bytes);
+      return undefined;
+    } catch (error) {
+      const { log } = this.modules;
+      if (!signal.aborted) log.warn({ key, error: messageOf(error) }, 'the files of an attempt were not prepared');
+      // The pruner removes whatever is left after an error.
+      await removeWorkDirectory(files).catch(() => undefined);
+      return failureOf(error);
+    }
+  }
+
+  async #createDirectory(files: AttemptDirectory, owner: HostUser | undefined): Promise<string> {
+    // A cluster that was restored from a backup may run an attempt number again.
+    await removeWorkDirectory(files);
+    await mkdir(files.work, { recursive: true, mode: 0o700 });
+    await writeFile(files.preparedFile, '');
+    return owner === undefined ? files.work : createOutsideWorkDirectory(files, this.options.rules.workDirectory);
+  }
+
+  /** Places the bundles and then the fetched files, each on top of the earlier ones. Returns their total size. */
+  async #fill(work: string, ref: AttemptRef, task: ExecTask, signal: AbortSignal): Promise<number> {
+    const { rules, maxFetchBytes } = this.options;
+    let bytes = 0;
+    for (const { sha256 } of task.files ?? []) bytes += await this.#addBundle(work, ref, sha256, signal);
+    for (const file of task.fetch ?? []) {
+      const download = new UrlDownload(file, { rules: rules.http, maxBytes: maxFetchBytes }, this.modules);
+      bytes += await this.modules.cache.use(download, signal, (cached) => placeFile(cached, file, work, signal));
+    }
+    signal.throwIfAborted();
+    return bytes;
+  }
+
+  async #addBundle(work: string, ref: AttemptRef, sha256: string, signal: AbortSignal): Promise<number> {
+    const { cache, bundles } = this.modules;
+    const download: Download = {
+      name: `bundle-${sha256}`,
+      writeTo: async (path, shared) => writeFile(path, await bundles(sha256, ref, shared), { mode: 0o600 }),
+    };
+    for (;;) {
+      try {
+        return await cache.use(download, signal, (cached) => placeBundle(cached, sha256, work));
+      } catch (error) {
+        // A shared download is made in the name of the first attempt that asked. If that one has ended, ask again.
+        if (!isRefusalOfOther(error, ref)) throw error;
+      }
+    }
+  }
+}
+
+/** Returns the job's user if that user can't enter the agent's data directory. Throws GuardError. */
+async function otherUser(name: string | undefined): Promise<HostUser | undefined> {
+  if (name === undefined) return undefined;
+  const user = await findUser(name);
+  return process.getuid?.() === 0 && user.uid !== 0 ? user : undefined;
+}
+
+function isRefusalOfOther(error: unknown, { jobId, attempt }: AttemptRef): boolean {
+  if (!(error instanceof PreparationError)) return false;
+  return error.facts.code === 'attemptNotHeld' && error.facts.key !== attemptKey(jobId, attempt);
+}
+
+/** An attempt fails if its job is at fault. Otherwise it is lost, so that the job runs again, perhaps elsewhere. */
+function failureOf(error: unknown): PreparationFailure {
+  const message = messageOf(error);
+  if (error instanceof GuardError) return { outcome: 'failed', message, exitCode: NOT_EXECUTABLE };
+  if (error instanceof PreparationError && error.code === 'fetchFailed') {
+    return { outcome: 'failed', message, exitCode: null };
+  }
+  const cause = `its files could not be prepared: ${message}`;
+  return { outcome: 'lost', message: cause, exitCode: null, errorType: 'notStarted' };
+}
