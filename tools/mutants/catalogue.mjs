@@ -7,6 +7,7 @@ import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
+import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
 import { READ_MUTANTS } from './catalogue/reads.mjs';
 import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
@@ -37,5 +38,6 @@ export const MUTANTS = Object.freeze([
     ...SIGNAL_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...PREFETCH_MUTANTS,
+    ...PARAMETER_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

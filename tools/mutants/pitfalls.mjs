@@ -30,4 +30,5 @@ export const PITFALLS = Object.freeze({
   P25: 'a step or an index runs out of turn, twice or never',
   P26: 'resources of a worker are oversold, or never freed',
   P27: 'prefetching overfills a worker, or delays or penalises a job',
+  P28: 'an attempt gets other parameters or another date than its run was given',
 });

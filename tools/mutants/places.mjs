@@ -9,6 +9,7 @@
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
 export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', share: 0.1 });
 export const SIGNALS = Object.freeze({ kind: 'simulator', world: 'signals', share: 0.05 });
+export const PARAMETERS = Object.freeze({ kind: 'simulator', world: 'parameters', share: 0.05 });
 export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', share: 0.05 });
 
 /** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */

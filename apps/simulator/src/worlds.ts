@@ -1,6 +1,7 @@
 import type { World } from './common/world.js';
 import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
+import { parametersWorld } from './scheduler/parameters-world.js';
 import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
 import { signalsWorld } from './scheduler/signals-world.js';
@@ -20,6 +21,7 @@ export const WORLDS: readonly World[] = [
   rollingRestartWorld(),
   signalsWorld(),
   workflowsWorld(),
+  parametersWorld(),
   prefetchWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },

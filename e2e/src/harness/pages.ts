@@ -18,6 +18,7 @@ export const FOLLOWED = {
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',
+    'docs/using/parameters.md',
     'docs/using/files.md',
     'docs/using/placement.md',
     'apps/cli/README.md',

@@ -18,16 +18,15 @@ export async function readValidJobFiles(
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkJobFiles } = await import('./check-job-files.js');
   const { files, problems, duplicates, notices } = await checkJobFiles(session.io, paths, flags);
+  // A misspelled name is reported first, because it explains a missing value. A malformed job has no known names.
+  const jobs = files.flatMap((file) => file.jobs);
+  if (problems.length === 0 || jobs.some(({ params }) => params !== undefined)) refuseUnknownValues(jobs, flags);
   const [first, second] = problems;
   if (second !== undefined) {
     for (const { message } of problems) session.note(message);
     throw new CliError('fileMalformed', `found ${problems.length} problems; nothing was changed`, EXIT.usage);
   }
   if (first !== undefined) throw new CliError('fileMalformed', first.message, EXIT.usage);
-  refuseUnknownValues(
-    files.flatMap(({ jobs }) => jobs),
-    flags,
-  );
   for (const notice of notices) session.note(notice);
   for (const { message } of duplicates) session.note(`${message}; the later definition replaces the earlier one`);
   return files;

@@ -34,3 +34,12 @@ describe('the editor of a schedule', () => {
     expect(saved('a\nc', { command: 'sh', args: ['-c', 'a\nb'] })).toEqual({ command: 'sh', args: ['-c', 'a\nc'] });
   });
 });
+
+it.each([{ onRequest: true }, { interval: { everyMs: '60000', offsetMs: '0' } }])(
+  'an edit of a schedule with the timing %j keeps its parameters',
+  (timing) => {
+    const params = [{ name: 'region', default: 'eu' }];
+    const before = { timing, params, job: { exec: { command: 'true', args: [] } } } as unknown as ScheduleSpec;
+    expect(specOf(formOf(before), before)).toMatchObject({ params });
+  },
+);

@@ -13,6 +13,7 @@ import type {
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import { Digest } from '../common/digest.js';
 import { Violation } from '../common/violation.js';
+import { ParameterChecker } from './parameter-checker.js';
 import type { JobProcess } from './process-table.js';
 import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
@@ -85,6 +86,7 @@ export class SchedulerChecker {
   private readonly workerCoordinator = new Map<string, string>();
   private readonly workers = new Map<string, { incarnation: number; coordinatorId: string }>();
   private readonly served: { readonly ballot: Ballot; readonly atMs: number }[] = [];
+  readonly parameters: ParameterChecker;
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
   readonly workflows: WorkflowChecker;
@@ -92,6 +94,7 @@ export class SchedulerChecker {
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {
+    this.parameters = new ParameterChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
     this.schedules = new ScheduleChecker(view.event);
     this.workflows = new WorkflowChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
     this.signals = new SignalChecker({
@@ -213,6 +216,7 @@ export class SchedulerChecker {
     if (mode === 'oneLiveHolder') this.checkHolders(jobId, others);
     this.checkCapacity(workerId);
     this.workflows.processStarted(process);
+    this.parameters.processStarted(process);
   }
 
   processEnded(process: JobProcess): void {
@@ -294,6 +298,7 @@ export class SchedulerChecker {
     });
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
     for (const signal of this.signals.learnCommands(applied, envelopes, isNew)) this.workflows.signalled(signal);
+    this.parameters.learn(applied, envelopes, isNew, specs);
     this.workflows.learn(events, specs);
     this.signals.learn(applied, specs);
     this.queues.learn(applied, envelopes, specs);

@@ -12,6 +12,7 @@ import type { MethodCodec } from './calls.js';
 import type { SchedulerChecker } from './checker.js';
 import { METHODS } from './methods.js';
 import { Operators } from './operators.js';
+import { runParameterClients } from './parameter-clients.js';
 import type { SchedulerPlan } from './plan.js';
 import { MachineClock, SimulatedProcess } from './process.js';
 import { commandLine } from './process-table.js';
@@ -94,6 +95,7 @@ export class SchedulerClients {
     const { plan, random, checker } = this.modules;
     if (plan.shortTasks !== undefined) this.go(this.submitShortJobs(plan.shortTasks));
     if (plan.approvals !== undefined) this.go(this.giveSignals(plan.approvals));
+    if (plan.hasParameters) this.go(this.startRunsWithParameters());
     if (plan.workflowSteps === undefined) return;
     this.go(
       runWorkflowClients(plan.workflowSteps, {
@@ -134,6 +136,19 @@ export class SchedulerClients {
       if (random.chance(0.5)) this.go(this.read(jobId));
       if (random.chance(plan.cancelRate)) this.go(this.cancelLater(jobId));
     }
+  }
+
+  private startRunsWithParameters(): Promise<void> {
+    const { random, checker } = this.modules;
+    return runParameterClients({
+      random: random.fork(),
+      checker: checker.parameters,
+      acknowledged: this.acknowledged,
+      isStopped: () => this.stopped,
+      call: (method, request, refusals) =>
+        this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, refusals),
+      wait: (delayMs) => this.wait(delayMs),
+    });
   }
 
   /** Submits bursts of short commands, which keep the workers full so that they prefetch. */

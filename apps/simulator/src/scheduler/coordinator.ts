@@ -46,6 +46,7 @@ import type { MethodCodec } from './calls.js';
 import type { CoordinatorDisk } from './memory-log.js';
 import { METHODS } from './methods.js';
 import { answerSignal } from './signals.js';
+import { answerTrigger } from './parameters.js';
 import type { SchedulerPlan } from './plan.js';
 import { SimulatedProcess } from './process.js';
 import type { MachineClock } from './process.js';
@@ -358,6 +359,13 @@ export class SimulatedCoordinator {
           kernel: parts.kernel,
           propose: (command) => this.propose(parts, command),
           readPoint: () => replication.reads.pass(PATIENCE_MS),
+        });
+      case 'triggerWithInputs':
+        return answerTrigger(end, {
+          view: replication.state.view,
+          wallMs: () => process.clock.wallMs(),
+          readPoint: () => replication.reads.pass(PATIENCE_MS),
+          propose: (command) => this.propose(parts, command),
         });
       case 'watchEvents':
         return answerStream(process, end, METHODS.watchEvents, (request) => watched(parts, request, end));

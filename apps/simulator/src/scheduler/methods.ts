@@ -26,6 +26,7 @@ interface Methods {
   readonly pauseSchedule: Schedule['PauseSchedule'];
   readonly resumeSchedule: Schedule['ResumeSchedule'];
   readonly triggerSchedule: Schedule['TriggerSchedule'];
+  readonly triggerWithInputs: Schedule['TriggerSchedule'];
   readonly setQueue: Queue['SetQueue'];
   readonly pauseQueue: Queue['PauseQueue'];
   readonly resumeQueue: Queue['ResumeQueue'];
@@ -51,6 +52,7 @@ export const METHODS: Methods = {
   pauseSchedule: services.ScheduleService.service.PauseSchedule,
   resumeSchedule: services.ScheduleService.service.ResumeSchedule,
   triggerSchedule: services.ScheduleService.service.TriggerSchedule,
+  triggerWithInputs: services.ScheduleService.service.TriggerSchedule,
   setQueue: services.QueueService.service.SetQueue,
   pauseQueue: services.QueueService.service.PauseQueue,
   resumeQueue: services.QueueService.service.ResumeQueue,

@@ -1,4 +1,5 @@
 import type { JobSpec, Step } from '@synod/jobs';
+import { CONDITIONS, FILES_PATH, valuesOf } from './parameter-model.js';
 import type { SimulatedResult } from './workflow-shapes.js';
 
 /**
@@ -103,6 +104,9 @@ export class ParentModel {
   }
 
   read(expression: string): SimulatedResult {
+    if (expression === FILES_PATH) {
+      return { rows: 0, files: JSON.parse(valuesOf(this.spec.inputs)['files'] ?? '') as string[] };
+    }
     return JSON.parse(this.resultOf(stepIn(expression))) as SimulatedResult;
   }
 
@@ -135,6 +139,9 @@ export class ParentModel {
       return 'cancelled';
     if (wanted.some(([name, end]) => end === 'ran' && this.standing(name) === 'skipped')) return 'skipped';
     if (wanted.some(([name, end]) => end === 'failed' && !isBad(this.standing(name)))) return 'skipped';
+    const onParameters = CONDITIONS[when ?? ''];
+    if (onParameters !== undefined) return onParameters(valuesOf(this.spec.inputs)) ? 'due' : 'skipped';
+    if (forEach === FILES_PATH) return 'due';
     const expression = when ?? forEach;
     if (expression !== undefined && this.standing(stepIn(expression)) !== 'succeeded') return 'skipped';
     return when === undefined || this.read(when).rows > 1 ? 'due' : 'skipped';

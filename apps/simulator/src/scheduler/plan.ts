@@ -60,6 +60,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly approvals?: number;
   /** The number of steps in the large workflow. Set only in the workflows simulation. */
   readonly workflowSteps?: number;
+  /** Whether clients also start runs with parameters. Set only in the parameters simulation. */
+  readonly hasParameters?: true;
   /** The number of short commands in each burst. Set only in the prefetch simulation. */
   readonly shortTasks?: number;
 }

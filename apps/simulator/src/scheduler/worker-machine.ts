@@ -22,6 +22,7 @@ import { ProcessTable } from './process-table.js';
 import type { ProcessListener } from './process-table.js';
 import { SimulatedSpool, WorkerFiles } from './worker-files.js';
 import { OFFERED } from './workflow-shapes.js';
+import { OLDER_WORKER } from './parameter-model.js';
 
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];
@@ -158,7 +159,7 @@ export class WorkerMachine {
           log: logger,
           onWelcome: () => undefined,
           runsParts: () => true,
-          features: () => ['prefetch'],
+          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : ['params', 'prefetch']),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),

@@ -9,6 +9,8 @@ import { scheduleRpcs } from './schedule-rpcs.js';
 export { datesOf } from './run-dates.js';
 export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
+export { trigger } from './trigger.js';
+export type { TriggerModules } from './trigger.js';
 export { timingOfRecord } from './schedule-timing.js';
 
 export interface SchedulesOptions {

@@ -56,6 +56,12 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
     await expect(set('between', COMMAND, metadata)).rejects.toMatchObject(TOO_OLD);
   });
 
+  it('an older client can’t drop the parameters of a schedule', async () => {
+    const spec = { cron: '@yearly', job: COMMAND, params: [{ name: 'region', default: 'eu' }] };
+    await callPatiently(client, 'setSchedule', { scheduleId: 'params', spec });
+    await expect(set('params', COMMAND)).rejects.toMatchObject(TOO_OLD);
+  });
+
   it('a client that sends them back needs no header', async () => {
     await set('kept', SCRIPT);
     expect(await set('kept', SCRIPT, new Metadata(), '@monthly')).toMatchObject({ change: 'updated' });
