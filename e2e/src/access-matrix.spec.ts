@@ -14,7 +14,7 @@ const READER = [
   ...OF_NO_QUEUE,
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue listQueues showPlacement simulatePlacement
-  planJobs countJobs getStats getJobLines getCalendar listNotifications`),
+  planJobs countJobs getStats getJobLines getCalendar listNotifications planDefinitions`),
 ];
 const RUNNER = [...READER, 'triggerSchedule'];
 const SUBMITTER = [
@@ -22,6 +22,7 @@ const SUBMITTER = [
   ...names(`submitJob submitJobs submitStream cancelJob retryJob signalJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
   ...names('setWorkdays deleteWorkdays uploadBundle'),
+  ...names('applyDefinition pruneDefinition'),
 ];
 const OPERATOR = [
   ...SUBMITTER,

@@ -3,6 +3,7 @@ import { addFlags, InformationRequested, UsageCommand } from '@synod/config';
 import type { Command } from 'commander';
 import { addShortFlags, refuseAmbiguousShortFlags, withFlagAdvice } from './aliases/flag-aliases.js';
 import { resolveAliases } from './aliases/resolve-aliases.js';
+import { addApplyCommand, addDiffCommand } from './commands/apply.js';
 import { addAuditCommand } from './commands/audit.js';
 import { addBulkCommand } from './commands/bulk.js';
 import { addClusterCommand } from './commands/cluster.js';
@@ -30,7 +31,7 @@ import { addValidateCommand } from './commands/validate.js';
 import { addWorkerCommand } from './commands/worker.js';
 import { addWorkflowCommand } from './commands/workflow.js';
 import { isUnreachable, unreachableLine } from './connection/advice.js';
-import { splitRetryAdvice, describeFailure } from './errors/failure.js';
+import { splitRetryAdvice, describeFailure, EXIT } from './errors/failure.js';
 import { ignoreChoiceCase, trimIds } from './flags/flags.js';
 import { writeOut, type CliIo } from './io/io.js';
 import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
@@ -68,6 +69,8 @@ export function buildCommands(
   addRunCommand(root, session);
   addSubmitCommand(root, session);
   addPlanCommand(root, session);
+  addApplyCommand(root, session);
+  addDiffCommand(root, session);
   addValidateCommand(root, session);
   addSchemaCommand(root, session);
   addJobsCommand(root, session);
@@ -121,7 +124,7 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
     const { line, status } = describeFailure(withFlagAdvice(fault, root, words), running);
     const message = isUnreachable(fault) ? await unreachableLine(fault.facts.addresses, session.security) : line;
     session.note(message + advice);
-    return status;
+    return status === EXIT.failure ? session.failureStatus : status;
   } finally {
     session.close();
   }

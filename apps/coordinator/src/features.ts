@@ -12,6 +12,7 @@ import { backupFeature } from './features/backup/index.js';
 import type { BundleSettings } from './features/bundles/bundle-options.js';
 import { bundlesFeature } from './features/bundles/index.js';
 import { clusterFeature } from './features/cluster/index.js';
+import { definitionsFeature } from './features/definitions/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
 import type { DiscoverySettings } from './features/discovery/node-stores.js';
 import { eventsFeature } from './features/events/index.js';
@@ -118,6 +119,7 @@ export function createFeatures(
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
     makesPlainBackups: backupPlan?.passphrase === '',
   });
+  const definitions = definitionsFeature(kernel, { propose, notificationWarnings: notifications.exports.warnings });
   const access = accessFeature(kernel, {
     propose,
     findJob,
@@ -168,6 +170,7 @@ export function createFeatures(
     stats,
     telemetry,
     notifications,
+    definitions,
     access,
     discovery,
     peers,

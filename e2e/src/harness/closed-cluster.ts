@@ -85,12 +85,17 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
     sha256: 'ab'.repeat(32),
   };
   const job = { queue: 'blue', exec: { command: 'true' } };
+  const definition = { name: 'applied', schedule: { job, cron: '0 0 29 2 *' } };
   const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };
   // One request object serves all methods, because each serializer ignores fields that its message doesn't have.
   const fields = {
     ...ids,
     ...node,
     spec: { ...job, job, cron: '0 0 29 2 *' },
+    definition,
+    definitions: [definition],
+    kind: 'workdays',
+    set: 'all',
     specs: [job],
     submissions: [{ specs: [job] }],
     filter: { queue: 'blue' },

@@ -25,6 +25,7 @@ export const FOLLOWED = {
     // Keep README.md last in this list, because its commands kill the cluster's leader.
     'README.md',
   ],
+  'apply.spec.ts': ['docs/using/apply.md'],
   'workflow-files.spec.ts': ['docs/using/workflows.md'],
   'troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'deployment.spec.ts': ['docs/operating/deployment.md'],

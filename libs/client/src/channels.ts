@@ -4,6 +4,7 @@ import {
   type AccessServiceClient,
   type BundleServiceClient,
   type ClusterServiceClient,
+  type DefinitionServiceClient,
   type JobServiceClient,
   type NotificationServiceClient,
   type PlacementServiceClient,
@@ -34,6 +35,7 @@ export interface Coordinator {
   readonly address: string;
   readonly access: AccessServiceClient;
   readonly bundles: BundleServiceClient;
+  readonly definitions: DefinitionServiceClient;
   readonly jobs: JobServiceClient;
   readonly notifications: NotificationServiceClient;
   readonly queues: QueueServiceClient;
@@ -106,6 +108,9 @@ export class Channels {
       },
       get bundles() {
         return clientOf('BundleService');
+      },
+      get definitions() {
+        return clientOf('DefinitionService');
       },
       get notifications() {
         return clientOf('NotificationService');

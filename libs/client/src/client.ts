@@ -60,6 +60,7 @@ import { Notifications } from './notifications.js';
 import { resultOf } from './job-result.js';
 import { readStream } from './read-stream.js';
 import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
+import { Definitions } from './definitions.js';
 import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { signalJob, type SignalOptions } from './signals.js';
@@ -173,6 +174,8 @@ const INVITATION_TRY_MS = 20_000;
  * {@link SynodClientError}.
  */
 export class SynodClient {
+  /** Applies schedules, queues, working days and notifications declaratively, as `synod apply` does. */
+  readonly definitions: Definitions;
   /** Manages schedules, which submit jobs at recurring times. */
   readonly schedules: Schedules;
   /** Manages the sets of working days that schedules refer to. */
@@ -210,6 +213,7 @@ export class SynodClient {
     this.submittedBy = options.submitter ?? '';
     this.singleJobs = new SingleJobs(this.calls);
     this.waits = new JobWaits(this.calls);
+    this.definitions = new Definitions(this.calls, this.submittedBy);
     this.schedules = new Schedules(this.calls, this.submittedBy);
     this.workdays = new Workdays(this.calls);
     this.bundles = new Bundles(this.calls);

@@ -147,6 +147,15 @@ export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } f
 export type { Bundles, UploadedBundle } from './bundles.js';
 export type { UploadFilesOptions } from './local-files.js';
 export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
+export type { ApplyOptions, Definitions, PlanDefinitionsOptions } from './definitions.js';
+export type {
+  AppliedDefinition,
+  Definition,
+  DefinitionChange,
+  DefinitionConflict,
+  DefinitionKind,
+  ShownDefinition,
+} from './definition-types.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';
 export { readJsonResult } from './json-result.js';

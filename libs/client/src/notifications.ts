@@ -30,6 +30,8 @@ export interface Notification {
   readonly name: string;
   /** The definition, without the signing key and URL paths, which are secret. */
   readonly spec: Required<Omit<NotificationSpec, 'signingKey'>>;
+  /** The set that `synod apply` has put the notification in, if any. */
+  readonly set?: string | undefined;
   readonly incidents: readonly Incident[];
   /** The oldest 100 unsent messages, including those that are no longer retried (dead letters). */
   readonly unsent: readonly UnsentMessage[];

@@ -1,6 +1,6 @@
 // The functions with which the client builds its requests. The command line uses them to validate job files without a
 // cluster. This entry point is not part of the published package.
-export { scheduleSpecToWire } from './convert/schedule.js';
+export { scheduleSpecOf, scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';
 export { setNotificationRequest } from './notifications.js';
 export { setQueueRequest } from './queues.js';

@@ -86,6 +86,8 @@ export interface Schedule {
   /** Who defined the schedule, such as `anna@web1`. Like `file`, it is supplied by the client and may be empty. */
   readonly submitter: string;
   readonly file: string;
+  /** The set that `synod apply` has put the schedule in, if any. */
+  readonly set?: string | undefined;
   readonly decidedThroughMs: number;
   readonly nextNominalMs: number | undefined;
   readonly counts: Readonly<Record<Exclude<FiringOutcome, 'notTaken'>, number>>;

@@ -18,6 +18,8 @@ export interface WorkdaysSpec {
 export interface WorkdaySet {
   readonly name: string;
   readonly spec: Required<WorkdaysSpec>;
+  /** The set that `synod apply` has put these working days in, if any. */
+  readonly set?: string | undefined;
 }
 
 /** Manages the named sets of working days that schedules refer to. Available as `client.workdays`. */
@@ -77,7 +79,7 @@ export function setWorkdaysRequest(name: string, spec: WorkdaysSpec) {
   return { name, spec: { weekdays: [...(weekdays ?? [])], except: [...except], also: [...also] } };
 }
 
-function fromWire({ name, spec }: WireWorkdaySet): WorkdaySet {
+function fromWire({ name, spec, set }: WireWorkdaySet): WorkdaySet {
   const { weekdays = [], except = [], also = [] } = spec ?? {};
-  return { name, spec: { weekdays, except, also } };
+  return { name, spec: { weekdays, except, also }, ...(set === undefined ? {} : { set }) };
 }

@@ -1,6 +1,6 @@
 import { tokenState } from '@synod/jobs';
 import type { AccessMode, AuditRecord, AuditSubject, NewToken, TokenRecord, TokenRole } from '@synod/jobs';
-import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, ENUM_NAMES, writeAccessToken, writeQueueSettings } from '@synod/wire';
+import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, ENUM_NAMES, writeAccessToken } from '@synod/wire';
 import type {
   WireAccessTokenInput,
   WireAuditRecordInput,
@@ -9,7 +9,7 @@ import type {
   WireSetAccessRequest,
 } from '@synod/wire';
 import { enumCodec } from './enums.js';
-import { givenSettings } from './queues.js';
+import { queueSettingsToWire } from './queues.js';
 import { QUEUE_RULE } from './rules.js';
 import type { TimingFields } from './schedule-timing.js';
 import { scheduleSpecToWire } from './schedules.js';
@@ -115,6 +115,6 @@ export function auditRecordToWire(
     ...record,
     subject: auditSubjects.toWire[subject],
     formerSchedule: formerSchedule ? scheduleSpecToWire(formerSchedule, timingOf(formerSchedule.timing)) : null,
-    formerQueue: formerQueue ? writeQueueSettings(givenSettings(formerQueue)) : null,
+    formerQueue: formerQueue ? queueSettingsToWire(formerQueue) : null,
   };
 }

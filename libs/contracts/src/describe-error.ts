@@ -3,6 +3,7 @@ import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
+import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
 
@@ -92,6 +93,11 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'bundleUploadLost':
     case 'bundleBudgetExceeded':
       return describeBundleRefusal(refusal);
+    case 'definitionConflict': {
+      const { cause, kind, name } = refusal.conflict;
+      const message = `The ${kind} ${name} ${conflictText(refusal.conflict)}: look at the difference, then decide.`;
+      return status('FAILED_PRECONDITION', 'DEFINITION_CONFLICT', message, { metadata: { cause } });
+    }
     case 'tooManySchedules':
       return tooMany(
         'TOO_MANY_SCHEDULES',

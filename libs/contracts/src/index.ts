@@ -15,6 +15,14 @@ export type { AssignedAttempt, Heartbeat, WorkerHeard, WorkerLoad } from './atte
 export { base64FromBytes, bytesFromBase64 } from './base64.js';
 export { compareEventPositions, cursorFromWire, cursorToWire } from './cursor.js';
 export type { EventPosition } from './cursor.js';
+export { conflictText } from './definition-conflicts.js';
+export {
+  applyDefinitionFromWire,
+  deletionOf,
+  planDefinitionsFromWire,
+  pruneDefinitionFromWire,
+} from './definitions.js';
+export type { GivenDefinition } from './definitions.js';
 export { describeError } from './describe-error.js';
 export {
   attemptOutcomes,
@@ -148,6 +156,7 @@ export {
 export {
   pauseQueueFromWire,
   queueNameFromWire,
+  queueSettingsToWire,
   queueToWire,
   redriveQueueFromWire,
   resetQueueFromWire,

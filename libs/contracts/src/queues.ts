@@ -8,12 +8,13 @@ import type {
   SetQueue,
 } from '@synod/jobs';
 import { NO_QUEUE_SETTINGS } from '@synod/jobs';
-import { writeQueue } from '@synod/wire';
+import { writeQueue, writeQueueSettings } from '@synod/wire';
 import type {
   GivenQueueSettings,
   WirePauseQueueRequest,
   WireQueueInput,
   WireQueueSettings,
+  WireQueueSettingsInput,
   WireRateLimit,
   WireRedriveQueueRequest,
   WireResetQueueRequest,
@@ -125,6 +126,10 @@ export function queueToWire(record: QueueRecord): WireQueueInput {
   });
 }
 
-export function givenSettings({ placement, ...settings }: QueueSettings): GivenQueueSettings {
+export function queueSettingsToWire(settings: QueueSettings): WireQueueSettingsInput {
+  return writeQueueSettings(givenSettings(settings));
+}
+
+function givenSettings({ placement, ...settings }: QueueSettings): GivenQueueSettings {
   return { ...settings, placement: placement?.policy, placementOptions: placement?.options };
 }

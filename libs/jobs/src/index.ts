@@ -127,6 +127,11 @@ export type {
 } from './features/schedules/schedule.js';
 export { withoutWebhookKey } from './features/webhooks/webhook-keys.js';
 export type { DeliverWebhook, WebhookDelivery, WebhookSpec, WebhookVerification } from './features/webhooks/webhook.js';
+export { definitionIdOf, isDeletion } from './features/definitions/definition-commands.js';
+export type { DefinitionCommand, DeleteDefinition, SetDefinition } from './features/definitions/definition-commands.js';
+export type { DefinitionAction, Judgement } from './features/definitions/judge.js';
+export { DEFINITION_KINDS, definitionKey } from './features/definitions/records.js';
+export type { ApplyTerms, DefinitionConflict, DefinitionId, DefinitionKind } from './features/definitions/records.js';
 export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
 export { bundlesOf } from './features/bundles/bundles-of-spec.js';
 export type { BundlesView, CommitBundle } from './features/bundles/records.js';

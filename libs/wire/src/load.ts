@@ -7,6 +7,7 @@ import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
 import type { ProtoGrpcType as BundleTypes } from './generated/bundle_service.js';
 import type { ProtoGrpcType as ClusterTypes } from './generated/cluster_service.js';
+import type { ProtoGrpcType as DefinitionTypes } from './generated/definition_service.js';
 import type { ProtoGrpcType as ErrorDetailTypes } from './generated/error_details.js';
 import type { ProtoGrpcType as JobTypes } from './generated/job_service.js';
 import type { ProtoGrpcType as NotificationTypes } from './generated/notification_service.js';
@@ -22,6 +23,7 @@ type SynodTypes = JobTypes['synod']['v1'] &
   AccessTypes['synod']['v1'] &
   AgentTypes['synod']['v1'] &
   BundleTypes['synod']['v1'] &
+  DefinitionTypes['synod']['v1'] &
   NotificationTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
   PlacementTypes['synod']['v1'] &
@@ -106,6 +108,9 @@ export const services: Services = {
   },
   get ClusterService() {
     return loadService('ClusterService');
+  },
+  get DefinitionService() {
+    return loadService('DefinitionService');
   },
   get JobService() {
     return loadService('JobService');

@@ -18,7 +18,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .command('export')
     .summary('export queues and schedules as a job file')
     .description(
-      'Writes schedules, working days and queue settings as YAML that `synod submit` accepts, for review or for moving them to ' +
+      'Writes schedules, working days and queue settings as YAML that `synod apply` accepts, for review or for moving them to ' +
         'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
         'as secret. The files that scheduled jobs send are written to the folder NAME.files beside the file, which ' +
         'only admins may do. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
@@ -28,7 +28,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
   withExamples(command, [
     ['synod cluster export | diff production.yaml -', 'show what was changed by hand'],
     [
-      'synod cluster export all.yaml && SYNOD_ADDRESS=new:7401 synod submit all.yaml',
+      'synod cluster export all.yaml && SYNOD_ADDRESS=new:7401 synod apply all.yaml',
       'copy queues and schedules to another cluster',
     ],
   ]);

@@ -111,7 +111,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
 };
 
-const WITH_OWN_SPEC = ['validate', 'schedule', 'import', 'login', 'workdays'];
+const WITH_OWN_SPEC = ['apply', 'diff', 'validate', 'schedule', 'import', 'login', 'workdays'];
 const names = Object.keys(ROWS);
 const line = commandLine;
 

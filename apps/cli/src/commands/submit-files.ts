@@ -37,6 +37,7 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   const key = keyOf(files, names, flags);
   await refuseUnknownWorkdays(session.client, files);
   await uploadBundles(session.client, files.flatMap(jobsIn));
+  if (files.some(namesSet)) session.note('the key set is ignored: only synod apply puts definitions into sets');
   // Set the working days of all files first, because a schedule may use a set from a later file.
   for (const { place, name, spec } of files.flatMap((file) => file.workdays)) {
     const set = session.client.workdays.set(name, spec);
@@ -52,6 +53,10 @@ export async function submitFiles(session: CliSession, names: readonly string[],
       : await placed(session.client.submitMany(jobs, { ...key, file: sourceText(...names) }), placeOf);
   await session.show({ jobIds }, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
   if (flags.wait === true) session.exitStatus = await waitForAll(session, jobIds);
+}
+
+function namesSet({ queues, schedules, notifications, workdays }: JobFile): boolean {
+  return [...queues, ...schedules, ...notifications, ...workdays].some(({ set }) => set !== undefined);
 }
 
 /** Picks the submission's idempotency key. `--idempotency-key` takes precedence over a key in the job file. */

@@ -13,11 +13,12 @@ import { formatDuration } from '@synod/config';
 import { messageShape, type FieldShape } from '@synod/wire';
 import { yamlText } from '../output/json.js';
 import { plainName } from '../text/field-names.js';
+import type { InSet } from './applied-set.js';
 import { taskFields } from './exported-tasks.js';
 import type { Fields } from './fields.js';
 import { parameterFields } from './parameters.js';
 
-interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
+interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused' | 'set'> {
   readonly spec: ScheduleSpec;
 }
 
@@ -26,15 +27,19 @@ interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
  * without settings are omitted. Returns undefined if the format is JSON and a job contains binary data.
  */
 export function exportedFile(
-  queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],
+  queues: readonly (Pick<Queue, 'queue' | 'settings' | 'paused'> & InSet)[],
   schedules: readonly ExportedSchedule[],
   format: 'yaml' | 'json' = 'yaml',
   workdays: readonly WorkdaySet[] = [],
 ): string | undefined {
   const ofQueues = queues
-    .map((queue) => [queue.queue, { ...pauseField(queue), ...queueFields(queue.settings) }] as const)
+    .map(
+      (queue) => [queue.queue, { ...setField(queue), ...pauseField(queue), ...queueFields(queue.settings) }] as const,
+    )
     .filter(([, fields]) => Object.keys(fields).length > 0);
-  const ofWorkdays = workdays.map(({ name, spec }) => [name, fieldsOf('WorkdaysSpec', spec)] as const);
+  const ofWorkdays = workdays.map(
+    ({ name, spec, set }) => [name, { ...setField({ set }), ...fieldsOf('WorkdaysSpec', spec) }] as const,
+  );
   const document = {
     queues: Object.fromEntries(ofQueues),
     ...(ofWorkdays.length === 0 ? {} : { workdays: Object.fromEntries(ofWorkdays) }),
@@ -49,11 +54,15 @@ function hasBytes(value: unknown): boolean {
   return value instanceof Uint8Array || Object.values(value).some(hasBytes);
 }
 
+function setField({ set }: InSet): Fields {
+  return set === undefined ? {} : { set };
+}
+
 function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
   return paused ? { paused } : {};
 }
 
-function queueFields(settings: QueueSettings): Fields {
+export function queueFields(settings: QueueSettings): Fields {
   return fieldsOf('QueueSettings', settings, {
     rate: (rate) => rateText(rate as RateLimit),
     placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
@@ -64,9 +73,10 @@ function rateText({ tokens, perMs, burst = 0 }: RateLimit): string {
   return `${tokens}/${formatDuration(perMs)}${burst === 0 || burst === tokens ? '' : `/${burst}`}`;
 }
 
-function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
+export function scheduleFields({ spec, ...schedule }: Omit<ExportedSchedule, 'scheduleId'>): Fields {
   const { timing, job, overlap, catchUp, ...rules } = spec;
   return {
+    ...setField(schedule),
     ...timingFields(timing),
     ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),
     ...(catchUp === 'latest' ? {} : { catchUp }),
@@ -89,7 +99,7 @@ function timingFields(timing: ScheduleSpec['timing']): Fields {
   return { every: formatDuration(everyMs), ...(offsetMs === 0 ? {} : { offset: formatDuration(offsetMs) }) };
 }
 
-function jobFields(job: JobSpec): Fields {
+export function jobFields(job: JobSpec): Fields {
   const { exec: _exec, http: _http, handler: _handler, wait: _wait, workflow, queue, ...options } = job;
   const own = {
     placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
@@ -107,7 +117,7 @@ function jobFields(job: JobSpec): Fields {
  * Serializes a workflow step. Its queue is written even if it is `default`, because the step would otherwise inherit
  * the workflow's queue.
  */
-function stepFields({ job, items, ...step }: StepSpec): Fields {
+export function stepFields({ job, items, ...step }: StepSpec): Fields {
   return { ...step, ...(items && { forEach: items }), ...jobFields(job), ...(job.queue && { queue: job.queue }) };
 }
 
@@ -117,7 +127,7 @@ type Writer = (value: unknown) => unknown;
  * Converts an API message to job-file form: each field that is set is written under its job-file key. `own` supplies
  * custom writers for individual fields.
  */
-function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
+export function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
   const given = value as Fields;
   const present = messageShape(message).fields.filter((field) => isSet(field, given[field.name]));
   return Object.fromEntries(

@@ -1,8 +1,9 @@
 import type { NotificationSpec } from '@synod/client';
 import { isFields, keysOf, malformed, messageOf, refuseUnknown, scalar } from './fields.js';
+import { parseSet, type InSet } from './applied-set.js';
 import type { FilePlace } from './file-place.js';
 
-export interface NotificationOfFile {
+export interface NotificationOfFile extends InSet {
   readonly place: FilePlace;
   readonly name: string;
   readonly spec: NotificationSpec;
@@ -15,8 +16,13 @@ export function parseNotifications(notifications: unknown, place: FilePlace): No
     const at = place.at(name);
     if (!isFields(fields))
       throw malformed(at, 'needs a mapping, as in: notifications: {ops: {to: [mailto:ops@example.org]}}');
-    refuseUnknown(fields, keysOf('NotificationSpec'), at);
-    return { place: at, name, spec: messageOf('NotificationSpec', fields, at, { to: oneOrSeveral, on: oneOrSeveral }) };
+    refuseUnknown(fields, [...keysOf('NotificationSpec'), 'set'], at);
+    return {
+      place: at,
+      ...parseSet(fields, at),
+      name,
+      spec: messageOf('NotificationSpec', fields, at, { to: oneOrSeveral, on: oneOrSeveral }),
+    };
   });
 }
 

@@ -1,11 +1,12 @@
 import type { QueueSettings, RateLimit } from '@synod/client';
 import { parseRate } from '../flags/time-flags.js';
 import { flag, isFields, keysOf, malformed, messageOf, parsed, placementOptions, refuseUnknown } from './fields.js';
+import { parseSet, type InSet } from './applied-set.js';
 import type { FilePlace } from './file-place.js';
 
-const QUEUE_KEYS: readonly string[] = ['paused', ...keysOf('QueueSettings')];
+const QUEUE_KEYS: readonly string[] = ['paused', 'set', ...keysOf('QueueSettings')];
 
-export interface QueueOfFile {
+export interface QueueOfFile extends InSet {
   readonly place: FilePlace;
   readonly queue: string;
   readonly settings: QueueSettings;
@@ -24,7 +25,13 @@ export function parseQueues(queues: unknown, place: FilePlace): QueueOfFile[] {
     if (!isFields(fields)) throw malformed(at, 'needs a mapping');
     refuseUnknown(fields, QUEUE_KEYS, at);
     const paused = fields['paused'] === undefined ? undefined : flag(fields['paused'], at.at('paused'));
-    return { place: at, queue, settings: messageOf('QueueSettings', fields, at, { rate, placementOptions }), paused };
+    return {
+      place: at,
+      ...parseSet(fields, at),
+      queue,
+      settings: messageOf('QueueSettings', fields, at, { rate, placementOptions }),
+      paused,
+    };
   });
 }
 

@@ -14,13 +14,14 @@ import {
   type Fields,
   type Reader,
 } from './fields.js';
+import { parseSet, type InSet } from './applied-set.js';
 import type { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs } from './foreign-keys.js';
 import { parseParameters } from './parameters.js';
 import { parseWebhook } from './webhook.js';
 
 /** A schedule defined in a job file. */
-export interface ScheduleOfFile {
+export interface ScheduleOfFile extends InSet {
   readonly place: FilePlace;
   readonly scheduleId: string;
   readonly spec: ScheduleDefinition;
@@ -46,6 +47,7 @@ const KEYS: readonly string[] = [
   'from',
   'until',
   'paused',
+  'set',
   'job',
   'jobs',
   ...ENVIRONMENT_KEYS,
@@ -63,7 +65,7 @@ export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: J
     const at = place.at(scheduleId);
     const paused =
       isFields(fields) && fields['paused'] !== undefined ? flag(fields['paused'], at.at('paused')) : undefined;
-    return { place: at, scheduleId, spec: parseSchedule(fields, at, parseJob), paused };
+    return { place: at, ...parseSet(fields, at), scheduleId, spec: parseSchedule(fields, at, parseJob), paused };
   });
 }
 

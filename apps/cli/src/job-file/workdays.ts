@@ -1,9 +1,10 @@
 import type { WorkdaysSpec } from '@synod/client';
 import { isFields, keysOf, malformed, messageOf, refuseUnknown } from './fields.js';
+import { parseSet, type InSet } from './applied-set.js';
 import type { FilePlace } from './file-place.js';
 
 /** A set of working days defined in a job file. */
-export interface WorkdaysOfFile {
+export interface WorkdaysOfFile extends InSet {
   readonly place: FilePlace;
   readonly name: string;
   readonly spec: WorkdaysSpec;
@@ -17,10 +18,10 @@ export function parseWorkdays(sets: unknown, place: FilePlace): WorkdaysOfFile[]
   return Object.entries(sets).map(([name, fields]) => {
     const at = place.at(name);
     if (!isFields(fields)) throw malformed(at, NEEDS_MAPPING);
-    refuseUnknown(fields, keysOf('WorkdaysSpec'), at);
+    refuseUnknown(fields, [...keysOf('WorkdaysSpec'), 'set'], at);
     const { weekdays } = fields;
     if (Array.isArray(weekdays) && weekdays.length === 0)
       throw malformed(at.at('weekdays'), 'is empty: name at least one day');
-    return { place: at, name, spec: messageOf('WorkdaysSpec', fields, at) };
+    return { place: at, ...parseSet(fields, at), name, spec: messageOf('WorkdaysSpec', fields, at) };
   });
 }

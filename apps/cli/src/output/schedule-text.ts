@@ -59,6 +59,7 @@ export function scheduleText(schedule: Schedule): string {
     ['waiting', schedule.waitingJobIds.join(', ') || '-'],
     ['changed', `${localTime(schedule.changedAtMs)}, revision ${schedule.revision}`],
     ...sourceLines(schedule),
+    ...(schedule.set === undefined ? [] : [['set', schedule.set] as [string, string]]),
   ];
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
 }

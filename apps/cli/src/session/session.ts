@@ -12,6 +12,7 @@ import {
   type ResolvedOptions,
   type UsageCommand,
 } from '@synod/config';
+import { EXIT } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
 import { writeOut } from '../io/io.js';
 import { painter, type Paint } from '../output/colours.js';
@@ -63,6 +64,8 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 /** The state that commands share during one run of the CLI: global flags, the client connection and the output. */
 export class CliSession {
   exitStatus = 0;
+  /** The exit status for an error that has no more specific one. */
+  failureStatus: number = EXIT.failure;
   /** The command-line arguments, without the paths of node and the script. */
   argv: readonly string[] = [];
   private opened: SynodClient | undefined;

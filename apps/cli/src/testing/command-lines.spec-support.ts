@@ -10,6 +10,8 @@ export const TOKEN = '281474976710657';
 export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   run: ['--', 'true'],
   submit: ['--', 'true'],
+  apply: [__dirname, '--set', 'all', '--prune', '--allow-empty'],
+  diff: [__dirname, '--set', 'all', '--allow-empty'],
   jobs: [],
   'job show': ['j1'],
   'job logs': ['j1'],

@@ -8,13 +8,13 @@ import { withoutSentData } from './sent-data-files.js';
  * Replaces each folder in `paths` with the job files in it and in its subfolders, sorted by name. Hidden entries,
  * `node_modules` and JSON Schemas are skipped, and so is data that the job files send with their jobs. A file that is
  * reached twice is listed once. Any other path is kept, even if it doesn't exist, so that reading it reports the error.
- * @throws CliError `fileUnreadable`
+ * @throws CliError `fileUnreadable`, also for a folder without a job file unless `allowEmpty` is set
  */
-export function findJobFiles(paths: readonly string[]): string[] {
+export function findJobFiles(paths: readonly string[], { allowEmpty = false } = {}): string[] {
   const byRealPath = new Map<string, string>();
   for (const path of paths) {
     const files = path !== '-' && isFolder(path) ? withoutSentData(filesIn(path, new Set())) : [path];
-    if (files.length === 0)
+    if (files.length === 0 && !allowEmpty)
       throw new CliError('fileUnreadable', `${path} has no .yaml, .yml or .json file`, EXIT.usage);
     for (const file of files) {
       const realPath = realPathOf(file);

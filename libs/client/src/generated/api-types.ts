@@ -1735,6 +1735,8 @@ export interface Queue {
    * ready.
    */
   readonly oldestReadyMs: number | undefined;
+  /** The set that the queue was applied under (see DefinitionService). Unset if it is in no set. */
+  readonly set: string | undefined;
 }
 
 /**

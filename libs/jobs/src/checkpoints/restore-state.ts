@@ -59,6 +59,7 @@ export class StateRestore {
     this.finishOrders(counters.orderCounter);
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
+    state.applied.finishRestore();
     this.finishChildren();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
@@ -125,6 +126,8 @@ export class StateRestore {
           return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
         case 'i':
           return rows.incidents.restore(number, value, (row) => requireRestored(this.state.incidents.restore(row)));
+        case 'r':
+          return rows.applied.restore(number, value, (row) => requireRestored(this.state.applied.restore(row)));
         case 'o':
           return rows.outbox.restore(number, value, (row) => requireRestored(this.state.outbox.restore(row)));
         case 'p':

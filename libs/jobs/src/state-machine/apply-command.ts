@@ -1,6 +1,8 @@
 import { unreachable } from '@synod/base';
 import { checkCaller } from '../features/access/check-caller.js';
 import { recordAuditEvent } from '../features/access/record-audit-event.js';
+import { isDefinitionCommand } from '../features/definitions/definition-commands.js';
+import { changeDefinition } from '../features/definitions/handlers.js';
 import type { CommandEnvelope } from './commands.js';
 import type { EntryContext } from './entry-context.js';
 import { neededFeatureLevel } from './feature-levels.js';
@@ -51,7 +53,12 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
   if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
   const refusal = checkCaller(state, body, envelope.caller);
   if (refusal !== undefined) return { type: 'refused', refusal };
-  return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
+  if (!isDefinitionCommand(body)) return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
+  return recordAuditEvent(state, envelope, () =>
+    changeDefinition(state, body, envelope.principal, (command) =>
+      handle(state, entry, { ...envelope, body: command }),
+    ),
+  );
 }
 
 /** Dispatches the command to its handler. */

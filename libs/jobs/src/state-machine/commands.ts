@@ -1,5 +1,6 @@
 import { accessMode, commandCaller, newToken } from '../features/access/tokens.js';
 import { commitBundleCommand, stageBundleCommand } from '../features/bundles/records.js';
+import { applyTerms } from '../features/definitions/records.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../features/jobs/job.js';
 import { NOTIFICATION_COMMANDS } from '../features/notifications/commands.js';
 import { workerChoice } from '../features/placement/placement.js';
@@ -137,6 +138,7 @@ const setQueue = record({
    * settings yet.
    */
   ifRevision: orUndefined(count),
+  apply: optional(applyTerms),
 });
 /** Replaces all settings of a queue. Does not change whether the queue is paused. */
 export type SetQueue = ValueOf<typeof setQueue>;
@@ -144,7 +146,12 @@ export type SetQueue = ValueOf<typeof setQueue>;
 const pauseQueue = record({ type: only('pauseQueue'), queue: text, paused: flag, reason: text });
 export type PauseQueue = ValueOf<typeof pauseQueue>;
 
-const resetQueue = record({ type: only('resetQueue'), queue: text, ifRevision: orUndefined(count) });
+const resetQueue = record({
+  type: only('resetQueue'),
+  queue: text,
+  ifRevision: orUndefined(count),
+  apply: optional(applyTerms),
+});
 /** Removes a queue's settings and resumes the queue. Its jobs stay. */
 export type ResetQueue = ValueOf<typeof resetQueue>;
 
@@ -309,11 +316,17 @@ const setSchedule = record({
    * feature level 7.
    */
   source: optional(jobSource),
+  apply: optional(applyTerms),
 });
 /** Creates a schedule, or replaces its definition. */
 export type SetSchedule = ValueOf<typeof setSchedule>;
 
-const deleteSchedule = record({ type: only('deleteSchedule'), scheduleId: text, ifRevision: optional(count) });
+const deleteSchedule = record({
+  type: only('deleteSchedule'),
+  scheduleId: text,
+  ifRevision: optional(count),
+  apply: optional(applyTerms),
+});
 export type DeleteSchedule = ValueOf<typeof deleteSchedule>;
 
 const pauseSchedule = record({

@@ -167,6 +167,7 @@ function usesInputs(command: Command): boolean {
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if ('apply' in command && command.apply !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'retryJob' && (command.failedItemsOnly ?? command.item ?? command.corrected) !== undefined) {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }

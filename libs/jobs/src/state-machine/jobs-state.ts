@@ -19,6 +19,7 @@ import { record } from '../record-declarations/records.js';
 import { writeOne } from '../record-declarations/shape.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from '../features/access/access-table.js';
+import { appliedRecord, definitionKey } from '../features/definitions/records.js';
 import { ActiveByQueue } from '../features/placement/active-by-queue.js';
 import { AUDIT_ROWS, AuditTable } from '../features/access/audit-table.js';
 import { ARCHIVE_ROWS, BundleTable, CHUNK_ROWS } from '../features/bundles/bundle-table.js';
@@ -84,6 +85,7 @@ export class JobsState {
     outbox: new RowTable(keyedRowKind('o', outboxMessage), this.hash),
     staged: new RowTable(STAGED_ROWS, this.hash),
     queues: new RowTable(QUEUE_ROWS, this.hash),
+    applied: new RowTable(keyedRowKind('r', appliedRecord), this.hash),
     deliveries: new RowTable(DELIVERY_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
@@ -117,6 +119,7 @@ export class JobsState {
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);
   readonly deliveries = new DeliveryTable(this.rows.deliveries);
   readonly audit = new AuditTable(this.rows.audit);
+  readonly applied = new KeyedRows(this.rows.applied, (applied) => definitionKey(applied));
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));

@@ -1,3 +1,4 @@
+import { definitionConflict } from '../features/definitions/records.js';
 import { jobState } from '../features/jobs/job.js';
 import type { JobId } from '../features/jobs/job.js';
 import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../record-declarations/cells.js';
@@ -56,6 +57,8 @@ const commandRefusal = choice('code', {
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
   /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
   jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
+  /** Applying or pruning the definition would overwrite somebody else's work. */
+  definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
   /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
   sessionEvicted: record({ code: only('sessionEvicted') }),
@@ -176,6 +179,11 @@ export const storedReply = choice('type', {
    * number of schedules that continue from the current time.
    */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
+  /** The reply to a command that sets or deletes a definition as part of an apply. */
+  definitionApplied: record({
+    type: only('definitionApplied'),
+    change: word('created', 'updated', 'adopted', 'deleted', 'unchanged'),
+  }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),

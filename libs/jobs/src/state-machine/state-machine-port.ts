@@ -12,6 +12,7 @@ import type { NotificationsView } from '../features/notifications/records.js';
 import type { Placement, PlacementRequest } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
 import type { Resources } from '../features/placement/resources.js';
+import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
@@ -80,6 +81,7 @@ export interface JobsView {
    * runs `synod cluster release`.
    */
   readonly hold: Hold | undefined;
+  readonly definitions: DefinitionsView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
   readonly notifications: NotificationsView;

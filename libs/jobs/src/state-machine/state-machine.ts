@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { accessView } from '../features/access/access-view.js';
 import { bundlesView } from '../features/bundles/bundles-view.js';
+import { definitionsView } from '../features/definitions/definitions-view.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from './commands.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
@@ -100,6 +101,7 @@ export function restoreJobsStateMachine(
 class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
+  readonly definitions = definitionsView(() => this.state);
   readonly notifications: NotificationsView = {
     get: (name) => this.state.notifications.get(name),
     all: () => this.state.notifications.all(),

@@ -22,6 +22,8 @@ import type {
   WireCreateTokenRequestInput,
   WireCronTiming,
   WireCronTimingInput,
+  WireDefinition,
+  WireDefinitionChange,
   WireDurations,
   WireEvent,
   WireExecLimits,
@@ -71,6 +73,7 @@ import type {
   WirePastTime,
   WirePlacementOptions,
   WirePlacementOptionsInput,
+  WirePlanDefinitionsResponse,
   WirePlanJobsResponse,
   WirePlannedJob,
   WirePreferredWorker,
@@ -128,6 +131,7 @@ import type {
   WireWaitTaskInput,
   WireWebhookSpec,
   WireWebhookSpecInput,
+  WireWorkdaysSpec,
   WireWorker,
   WireWorkerChoice,
   WireWorkerEffect,
@@ -394,6 +398,7 @@ export interface ReadNotification {
   readonly incidents: readonly (ReadIncident)[];
   readonly unsent: readonly (ReadUnsentMessage)[];
   readonly dropped: number;
+  readonly set: string | undefined;
 }
 
 export function readNotification(wire: WireNotification): ReadNotification {
@@ -403,6 +408,7 @@ export function readNotification(wire: WireNotification): ReadNotification {
     incidents: wire.incidents.map(readIncident),
     unsent: wire.unsent.map(readUnsentMessage),
     dropped: Number(wire.dropped),
+    set: wire.set,
   };
 }
 
@@ -1236,6 +1242,7 @@ export interface ReadQueue {
   readonly tokens: number | undefined;
   readonly nextTokenMs: number | undefined;
   readonly oldestReadyMs: number | undefined;
+  readonly set: string | undefined;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1253,6 +1260,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     tokens: wire.tokens,
     nextTokenMs: wire.nextTokenMs === undefined ? undefined : Number(wire.nextTokenMs),
     oldestReadyMs: wire.oldestReadyMs === undefined ? undefined : Number(wire.oldestReadyMs),
+    set: wire.set,
   };
 }
 
@@ -1312,6 +1320,7 @@ export interface ReadSchedule {
   readonly lastSuccessMs: number | undefined;
   readonly lateSinceMs: number | undefined;
   readonly previousWebhookKeyUntilMs: number | undefined;
+  readonly set: string | undefined;
 }
 
 export function readSchedule(wire: WireSchedule): ReadSchedule {
@@ -1339,6 +1348,7 @@ export function readSchedule(wire: WireSchedule): ReadSchedule {
     lastSuccessMs: wire.lastSuccessMs === undefined ? undefined : Number(wire.lastSuccessMs),
     lateSinceMs: wire.lateSinceMs === undefined ? undefined : Number(wire.lateSinceMs),
     previousWebhookKeyUntilMs: wire.previousWebhookKeyUntilMs === undefined ? undefined : Number(wire.previousWebhookKeyUntilMs),
+    set: wire.set,
   };
 }
 
@@ -1971,6 +1981,88 @@ export function readAuditRecord(wire: WireAuditRecord): ReadAuditRecord {
     count: Number(wire.count),
     formerSchedule: wire.formerSchedule ? readScheduleSpec(wire.formerSchedule) : undefined,
     formerQueue: wire.formerQueue ? readQueueSettings(wire.formerQueue) : undefined,
+  };
+}
+
+export interface ReadPlanDefinitionsResponse {
+  readonly changes: readonly (ReadDefinitionChange)[];
+}
+
+export function readPlanDefinitionsResponse(wire: WirePlanDefinitionsResponse): ReadPlanDefinitionsResponse {
+  return {
+    changes: wire.changes.map(readDefinitionChange),
+  };
+}
+
+export interface ReadDefinitionChange {
+  readonly kind: string;
+  readonly name: string;
+  readonly action: string;
+  readonly revision: number;
+  readonly before: ReadDefinition | undefined;
+  readonly after: ReadDefinition | undefined;
+  readonly secretChanges: boolean;
+  readonly conflict: string;
+  readonly conflictMessage: string;
+  readonly denial: string;
+  readonly problem: string;
+  readonly warnings: readonly (string)[];
+  readonly missingBundles: readonly (string)[];
+}
+
+export function readDefinitionChange(wire: WireDefinitionChange): ReadDefinitionChange {
+  return {
+    kind: wire.kind,
+    name: wire.name,
+    action: wire.action,
+    revision: Number(wire.revision),
+    before: wire.before ? readDefinition(wire.before) : undefined,
+    after: wire.after ? readDefinition(wire.after) : undefined,
+    secretChanges: wire.secretChanges,
+    conflict: wire.conflict,
+    conflictMessage: wire.conflictMessage,
+    denial: wire.denial,
+    problem: wire.problem,
+    warnings: wire.warnings,
+    missingBundles: wire.missingBundles,
+  };
+}
+
+export interface ReadDefinition {
+  readonly name: string;
+  readonly schedule: ReadScheduleSpec | undefined;
+  readonly queue: ReadQueueSettings | undefined;
+  readonly workdays: ReadWorkdaysSpec | undefined;
+  readonly notification: ReadNotificationSpec | undefined;
+  readonly set: string;
+  readonly paused: boolean;
+  readonly file: string;
+}
+
+export function readDefinition(wire: WireDefinition): ReadDefinition {
+  return {
+    name: wire.name,
+    schedule: wire.schedule ? readScheduleSpec(wire.schedule) : undefined,
+    queue: wire.queue ? readQueueSettings(wire.queue) : undefined,
+    workdays: wire.workdays ? readWorkdaysSpec(wire.workdays) : undefined,
+    notification: wire.notification ? readNotificationSpec(wire.notification) : undefined,
+    set: wire.set,
+    paused: wire.paused,
+    file: wire.file,
+  };
+}
+
+export interface ReadWorkdaysSpec {
+  readonly weekdays: readonly (string)[];
+  readonly except: readonly (string)[];
+  readonly also: readonly (string)[];
+}
+
+export function readWorkdaysSpec(wire: WireWorkdaysSpec): ReadWorkdaysSpec {
+  return {
+    weekdays: wire.weekdays,
+    except: wire.except,
+    also: wire.also,
   };
 }
 
@@ -3065,6 +3157,7 @@ export interface GivenQueue {
   readonly tokens?: number | undefined;
   readonly nextTokenMs?: number | string | undefined;
   readonly oldestReadyMs?: number | string | undefined;
+  readonly set?: string | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -3082,6 +3175,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     tokens: given.tokens,
     nextTokenMs: given.nextTokenMs,
     oldestReadyMs: given.oldestReadyMs,
+    set: given.set,
   };
 }
 
@@ -3110,6 +3204,7 @@ export interface GivenSchedule {
   readonly lastSuccessMs?: number | string | undefined;
   readonly lateSinceMs?: number | string | undefined;
   readonly previousWebhookKeyUntilMs?: number | string | undefined;
+  readonly set?: string | undefined;
 }
 
 export function writeSchedule(given: GivenSchedule): WireScheduleInput {
@@ -3137,6 +3232,7 @@ export function writeSchedule(given: GivenSchedule): WireScheduleInput {
     lastSuccessMs: given.lastSuccessMs,
     lateSinceMs: given.lateSinceMs,
     previousWebhookKeyUntilMs: given.previousWebhookKeyUntilMs,
+    set: given.set,
   };
 }
 

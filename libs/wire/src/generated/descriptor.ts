@@ -794,6 +794,11 @@ const schema: unknown = {
                   "oneof": [
                     "oldestReadyMs"
                   ]
+                },
+                "_set": {
+                  "oneof": [
+                    "set"
+                  ]
                 }
               },
               "fields": {
@@ -854,6 +859,13 @@ const schema: unknown = {
                 "oldestReadyMs": {
                   "type": "uint64",
                   "id": 13,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "set": {
+                  "type": "string",
+                  "id": 90,
                   "options": {
                     "proto3_optional": true
                   }
@@ -2648,6 +2660,11 @@ const schema: unknown = {
                   "oneof": [
                     "previousWebhookKeyUntilMs"
                   ]
+                },
+                "_set": {
+                  "oneof": [
+                    "set"
+                  ]
                 }
               },
               "fields": {
@@ -2754,6 +2771,13 @@ const schema: unknown = {
                 "previousWebhookKeyUntilMs": {
                   "type": "int64",
                   "id": 70,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "set": {
+                  "type": "string",
+                  "id": 90,
                   "options": {
                     "proto3_optional": true
                   }
@@ -3308,6 +3332,13 @@ const schema: unknown = {
               }
             },
             "WorkdaySet": {
+              "oneofs": {
+                "_set": {
+                  "oneof": [
+                    "set"
+                  ]
+                }
+              },
               "fields": {
                 "name": {
                   "type": "string",
@@ -3316,6 +3347,13 @@ const schema: unknown = {
                 "spec": {
                   "type": "WorkdaysSpec",
                   "id": 2
+                },
+                "set": {
+                  "type": "string",
+                  "id": 90,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6323,6 +6361,236 @@ const schema: unknown = {
                 }
               }
             },
+            "DefinitionService": {
+              "methods": {
+                "PlanDefinitions": {
+                  "requestType": "PlanDefinitionsRequest",
+                  "responseType": "PlanDefinitionsResponse"
+                },
+                "ApplyDefinition": {
+                  "requestType": "ApplyDefinitionRequest",
+                  "responseType": "ApplyDefinitionResponse"
+                },
+                "PruneDefinition": {
+                  "requestType": "PruneDefinitionRequest",
+                  "responseType": "PruneDefinitionResponse"
+                }
+              }
+            },
+            "Definition": {
+              "oneofs": {
+                "spec": {
+                  "oneof": [
+                    "schedule",
+                    "queue",
+                    "workdays",
+                    "notification"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "schedule": {
+                  "type": "ScheduleSpec",
+                  "id": 2
+                },
+                "queue": {
+                  "type": "QueueSettings",
+                  "id": 3
+                },
+                "workdays": {
+                  "type": "WorkdaysSpec",
+                  "id": 4
+                },
+                "notification": {
+                  "type": "NotificationSpec",
+                  "id": 5
+                },
+                "set": {
+                  "type": "string",
+                  "id": 6
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 7
+                },
+                "file": {
+                  "type": "string",
+                  "id": 8
+                }
+              }
+            },
+            "PlanDefinitionsRequest": {
+              "fields": {
+                "definitions": {
+                  "rule": "repeated",
+                  "type": "Definition",
+                  "id": 1
+                },
+                "pruneSet": {
+                  "type": "string",
+                  "id": 2
+                },
+                "allowEmpty": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "PlanDefinitionsResponse": {
+              "fields": {
+                "changes": {
+                  "rule": "repeated",
+                  "type": "DefinitionChange",
+                  "id": 1
+                }
+              }
+            },
+            "DefinitionChange": {
+              "fields": {
+                "kind": {
+                  "type": "string",
+                  "id": 1
+                },
+                "name": {
+                  "type": "string",
+                  "id": 2
+                },
+                "action": {
+                  "type": "string",
+                  "id": 3
+                },
+                "revision": {
+                  "type": "uint64",
+                  "id": 4
+                },
+                "before": {
+                  "type": "Definition",
+                  "id": 5
+                },
+                "after": {
+                  "type": "Definition",
+                  "id": 6
+                },
+                "secretChanges": {
+                  "type": "bool",
+                  "id": 7
+                },
+                "conflict": {
+                  "type": "string",
+                  "id": 8
+                },
+                "conflictMessage": {
+                  "type": "string",
+                  "id": 9
+                },
+                "denial": {
+                  "type": "string",
+                  "id": 10
+                },
+                "problem": {
+                  "type": "string",
+                  "id": 11
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 12
+                },
+                "missingBundles": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 13
+                }
+              }
+            },
+            "ApplyDefinitionRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "definition": {
+                  "type": "Definition",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "force": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "ApplyDefinitionResponse": {
+              "fields": {
+                "change": {
+                  "type": "string",
+                  "id": 1
+                },
+                "generatedKey": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "PruneDefinitionRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "kind": {
+                  "type": "string",
+                  "id": 1
+                },
+                "name": {
+                  "type": "string",
+                  "id": 2
+                },
+                "set": {
+                  "type": "string",
+                  "id": 3
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "force": {
+                  "type": "bool",
+                  "id": 5
+                }
+              }
+            },
+            "PruneDefinitionResponse": {
+              "fields": {
+                "change": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
             "NotificationService": {
               "methods": {
                 "SetNotification": {
@@ -6379,6 +6647,13 @@ const schema: unknown = {
               }
             },
             "Notification": {
+              "oneofs": {
+                "_set": {
+                  "oneof": [
+                    "set"
+                  ]
+                }
+              },
               "fields": {
                 "name": {
                   "type": "string",
@@ -6401,6 +6676,13 @@ const schema: unknown = {
                 "dropped": {
                   "type": "uint64",
                   "id": 5
+                },
+                "set": {
+                  "type": "string",
+                  "id": 90,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

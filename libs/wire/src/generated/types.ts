@@ -255,6 +255,15 @@ export type { ReleaseClusterResponse as WireReleaseClusterResponseInput, Release
 export type { Hold as WireHoldInput, Hold__Output as WireHold } from './synod/v1/Hold.js';
 export type { TransferLeadershipRequest as WireTransferLeadershipRequestInput, TransferLeadershipRequest__Output as WireTransferLeadershipRequest } from './synod/v1/TransferLeadershipRequest.js';
 export type { TransferLeadershipResponse as WireTransferLeadershipResponseInput, TransferLeadershipResponse__Output as WireTransferLeadershipResponse } from './synod/v1/TransferLeadershipResponse.js';
+export type { DefinitionServiceClient, DefinitionServiceDefinition } from './synod/v1/DefinitionService.js';
+export type { Definition as WireDefinitionInput, Definition__Output as WireDefinition } from './synod/v1/Definition.js';
+export type { PlanDefinitionsRequest as WirePlanDefinitionsRequestInput, PlanDefinitionsRequest__Output as WirePlanDefinitionsRequest } from './synod/v1/PlanDefinitionsRequest.js';
+export type { PlanDefinitionsResponse as WirePlanDefinitionsResponseInput, PlanDefinitionsResponse__Output as WirePlanDefinitionsResponse } from './synod/v1/PlanDefinitionsResponse.js';
+export type { DefinitionChange as WireDefinitionChangeInput, DefinitionChange__Output as WireDefinitionChange } from './synod/v1/DefinitionChange.js';
+export type { ApplyDefinitionRequest as WireApplyDefinitionRequestInput, ApplyDefinitionRequest__Output as WireApplyDefinitionRequest } from './synod/v1/ApplyDefinitionRequest.js';
+export type { ApplyDefinitionResponse as WireApplyDefinitionResponseInput, ApplyDefinitionResponse__Output as WireApplyDefinitionResponse } from './synod/v1/ApplyDefinitionResponse.js';
+export type { PruneDefinitionRequest as WirePruneDefinitionRequestInput, PruneDefinitionRequest__Output as WirePruneDefinitionRequest } from './synod/v1/PruneDefinitionRequest.js';
+export type { PruneDefinitionResponse as WirePruneDefinitionResponseInput, PruneDefinitionResponse__Output as WirePruneDefinitionResponse } from './synod/v1/PruneDefinitionResponse.js';
 export type { NotificationServiceClient, NotificationServiceDefinition } from './synod/v1/NotificationService.js';
 export type { NotificationSpec as WireNotificationSpecInput, NotificationSpec__Output as WireNotificationSpec } from './synod/v1/NotificationSpec.js';
 export type { Notification as WireNotificationInput, Notification__Output as WireNotification } from './synod/v1/Notification.js';

@@ -38,6 +38,8 @@ export const READ = { roles: ['reader', 'runner', 'submitter', 'operator', 'admi
 export const ANY_TOKEN = { ...READ, roles: [...READ.roles, 'worker'] } as const;
 export const SUBMIT = { roles: ['submitter', 'operator', 'admin'], byQueue: true, isChange: true } as const;
 export const TRIGGER = { ...SUBMIT, roles: ['runner', ...SUBMIT.roles] } as const;
+/** For what the schedules of every queue may use, which a token that is limited to some queues can't change. */
+export const SUBMIT_TO_ALL_QUEUES = { roles: SUBMIT.roles, isChange: true } as const;
 export const SUBMIT_MANY = { roles: SUBMIT.roles, byQueue: true } as const;
 export const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const;
 export const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;

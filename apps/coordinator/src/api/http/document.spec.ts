@@ -55,6 +55,7 @@ describe('the OpenAPI document', () => {
       'AccessService',
       'NotificationService',
       'BundleService',
+      'DefinitionService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

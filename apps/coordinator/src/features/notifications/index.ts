@@ -1,3 +1,4 @@
+import type { NotificationSpec } from '@synod/jobs';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -10,6 +11,12 @@ import { addNotificationMetrics } from './notification-metrics.js';
 import { notificationRpcs } from './notification-rpcs.js';
 import type { NotifySettings } from './notify-options.js';
 import { sender } from './send.js';
+import { notificationWarnings } from './set-notification.js';
+
+export { generatedSigningKey, setNotificationCommand } from './set-notification.js';
+
+/** Returns what will go wrong with a notification because of this coordinator's settings. */
+export type NotificationWarnings = (spec: NotificationSpec) => string[];
 
 export interface NotificationsOptions {
   readonly propose: ProposeFor;
@@ -60,7 +67,9 @@ export function notificationsFeature(
     dispatcher.wake();
   });
   const canMail = smtp !== undefined;
+  const warnings: NotificationWarnings = (spec) => notificationWarnings({ canMail, makesPlainBackups }, spec);
   return {
+    exports: { warnings },
     rpcs: notificationRpcs({ clusterId, consoleUrl, view, reads, propose, send, canMail, makesPlainBackups, wallMs }),
     leaderTasks: [dispatcher, monitor],
     metrics: (registry) => addNotificationMetrics(registry, view),

@@ -1,9 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import {
   CommandRefusedError,
   notificationNameFromWire,
   notificationSpecFromWire,
-  parseReceiver,
   shownReceiver,
 } from '@synod/contracts';
 import type { Command, NotificationSpec } from '@synod/jobs';
@@ -16,8 +14,8 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { incidentKeyOf, messageOf, testMessage, titleOf } from './message.js';
 import type { MessageSource } from './message.js';
-import { NO_MAIL_SERVER } from './send.js';
 import type { Send } from './send.js';
+import { generatedSigningKey, notificationWarnings, setNotificationCommand } from './set-notification.js';
 
 export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, MessageSource {
   readonly send: Send;
@@ -27,7 +25,6 @@ export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads
   readonly wallMs: () => number;
 }
 
-const KEY_BYTES = 32;
 const MAX_SHOWN_MESSAGES = 100;
 
 /** The RPCs of NotificationService. */
@@ -141,25 +138,12 @@ async function set(
   spec: NotificationSpec,
   call: CallContext,
 ): Promise<WireSetNotificationResponseInput> {
-  const has = (kind: string): boolean => spec.to.some((to) => parseReceiver(to)?.kind === kind);
-  const hasUrl = has('webhook') || has('slack');
-  const newKey = has('webhook') ? `whsec_${randomBytes(KEY_BYTES).toString('base64')}` : '';
-  const keepsKey = hasUrl && spec.signingKey === undefined;
-  const notification = keepsKey ? { ...spec, signingKey: newKey } : spec;
-  const { change } = expectReply(
-    await propose(modules, { type: 'setNotification', name, notification, keepsKey }, call),
-    'notificationChanged',
-  );
-  const warnings = [];
-  if (has('mail') && !modules.canMail) warnings.push(NO_MAIL_SERVER);
-  if (hasUrl && modules.makesPlainBackups)
-    warnings.push(
-      'its URLs are secret, so backups fail from now on unless they are encrypted: start every coordinator with --backup-key-file',
-    );
+  const command = setNotificationCommand(name, spec);
+  const { change } = expectReply(await propose(modules, command, call), 'notificationChanged');
   return {
     change,
-    warnings,
-    signingKey: modules.view.notifications.get(name)?.spec.signingKey === newKey ? newKey : '',
+    warnings: notificationWarnings(modules, spec),
+    signingKey: generatedSigningKey(modules.view, command),
   };
 }
 
@@ -171,6 +155,7 @@ function list(modules: NotificationRpcModules): WireNotificationInput[] {
   return byName.map(({ name, spec, dropped }) => ({
     name,
     dropped,
+    set: modules.view.definitions.setOf({ kind: 'notification', name }),
     spec: { ...spec, to: spec.to.map(shownReceiver), signingKey: '' },
     incidents: incidents
       .filter(({ notification, isOver }) => notification === name && !isOver)

@@ -34,6 +34,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));
     return records.map((record) => ({
       ...queueToWire(record),
+      set: view.definitions.setOf({ kind: 'queue', name: record.queue }),
       oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
     }));
   };

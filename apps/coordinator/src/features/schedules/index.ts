@@ -7,6 +7,8 @@ import { addScheduleMetrics } from './schedule-metrics.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 
 export { datesOf } from './run-dates.js';
+export { refuseDroppedFields } from './older-edits.js';
+export { setScheduleCommand } from './set-schedule.js';
 export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
 export { trigger } from './trigger.js';

@@ -30,7 +30,7 @@ import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { requireTiming, timesOfRequest, timingOfRecord, zoneOf } from './schedule-timing.js';
-import { setSchedule } from './set-schedule.js';
+import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
 import type { TriggerModules } from './trigger.js';
 import { requireWorkdays, workdaysRpcs } from './workdays-rpcs.js';
@@ -75,11 +75,8 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await refuseDroppedFields({ view, readPoint }, request, call);
-        const { reply, webhookKey } = await setSchedule(
-          { view, readPoint, propose: (command) => propose(command, call) },
-          request,
-        );
-        const { revision, change: what } = expectReply(reply, 'scheduleChanged');
+        const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, request);
+        const { revision, change: what } = await change(command, call);
         return { revision, change: what, webhookKey };
       }),
     },
@@ -289,6 +286,7 @@ function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeo
   const next = record.paused ? undefined : modules.times.of(record).next(after);
   return {
     ...scheduleToWire(record, timing, next, jobs),
+    set: modules.view.definitions.setOf({ kind: 'schedule', name: record.scheduleId }),
     lateSinceMs: modules.times.lateSinceMs(record, modules.wallMs()),
   };
 }

@@ -1,15 +1,13 @@
 import { SECRET_MASK } from '@synod/jobs';
-import type { CommandReply, JobsView } from '@synod/jobs';
+import type { JobsView } from '@synod/jobs';
 import { loadWire } from '@synod/wire';
 import { WorkPerTurn } from '../../testing/turns.spec-support.js';
-import { setSchedule } from './set-schedule.js';
+import { setScheduleCommand } from './set-schedule.js';
 
 const STEPS = 1_000;
-const CREATED: CommandReply = { type: 'scheduleChanged', revision: 1, change: 'created' };
 const modules = {
   view: { schedule: () => undefined } as unknown as JobsView,
   readPoint: () => Promise.resolve(),
-  propose: () => Promise.resolve(CREATED),
 };
 
 it.each([
@@ -31,7 +29,7 @@ it.each([
     // Only validation reads a step's `items`.
     Object.defineProperty(step, 'items', { get: () => validated.count() });
   }
-  const result = await setSchedule(modules, request).then(
+  const result = await setScheduleCommand(modules, request).then(
     () => 'created',
     (error: { readonly code: string }) => error.code,
   );

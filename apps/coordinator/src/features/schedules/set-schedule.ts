@@ -1,7 +1,7 @@
 import { hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
 import { formatTiming } from '@synod/cron';
 import { SECRET_MASK } from '@synod/jobs';
-import type { Command, CommandReply, JobsView, SetSchedule } from '@synod/jobs';
+import type { JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { timesOfRequest } from './schedule-timing.js';
 import { readableBy } from '../../api/rpc-context.js';
@@ -11,21 +11,20 @@ export interface SetScheduleModules {
   readonly view: JobsView;
   /** Resolves once `view` includes every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
-  readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
 /**
- * Creates or replaces a schedule. Clients see a schedule's secrets only as masked placeholders. If the request contains
- * such a placeholder, the existing schedule's secret is kept in its place. A webhook without a key also keeps the
- * existing key, or else gets a new one, which is returned as `webhookKey`.
+ * Returns the command that creates or replaces a schedule. Clients see a schedule's secrets only as masked
+ * placeholders. If the request contains such a placeholder, the existing schedule's secret is kept in its place. A
+ * webhook without a key also keeps the existing key, or else gets a new one, which is returned as `webhookKey`.
  */
-export async function setSchedule(
-  { view, readPoint, propose }: SetScheduleModules,
+export async function setScheduleCommand(
+  { view, readPoint }: SetScheduleModules,
   request: WireSetScheduleRequest,
-): Promise<{ readonly reply: CommandReply; readonly webhookKey?: string | undefined }> {
+): Promise<{ readonly command: SetSchedule; readonly webhookKey?: string | undefined }> {
   const { spec } = request;
   const lacksKey = spec?.webhook?.key === '' || spec?.webhook?.key === SECRET_MASK;
-  if (!spec?.job || !(lacksKey || hasMasks(spec.job))) return { reply: await propose(await commandOf(view, request)) };
+  if (!spec?.job || !(lacksKey || hasMasks(spec.job))) return { command: await commandOf(view, request) };
   await readPoint();
   const kept = view.schedule(request.scheduleId);
   const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
@@ -35,7 +34,7 @@ export async function setSchedule(
   const command = await commandOf(view, { ...request, spec: { ...spec, job, webhook } });
   // The new spec contains secrets copied from the existing schedule. `ifRevision` makes the command fail if that
   // schedule has changed since. Otherwise the command could undo someone's concurrent update of a secret.
-  return { reply: await propose({ ifRevision: kept?.revision ?? 0, ...command }), webhookKey };
+  return { command: { ifRevision: kept?.revision ?? 0, ...command }, webhookKey };
 }
 
 async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promise<SetSchedule> {

@@ -7,7 +7,7 @@ import { specToResubmit } from '../jobs/ended-jobs.js';
 import { hasScheduleChanged } from '../workflows/index.js';
 import { backfill } from './backfill.js';
 import { ScheduleTimes } from './schedule-times.js';
-import { setSchedule } from './set-schedule.js';
+import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
 
 const NIGHTLY = { cron: '30 0 * * *', timeZone: 'Europe/Berlin' };
@@ -19,10 +19,12 @@ const readPoint = () => Promise.resolve();
 const jobs = (): JobRecord[] =>
   (state.machine.schedule('s')?.ledger ?? []).flatMap(({ jobId = '' }) => state.machine.job(jobId) ?? []);
 
-function define(spec: WireScheduleSpecInput): Promise<unknown> {
+async function define(spec: WireScheduleSpecInput): Promise<unknown> {
   const { requestSerialize, requestDeserialize } = services.ScheduleService.service.SetSchedule;
   const request = { scheduleId: 's', spec: { job: { exec: { command: 'true' } }, ...spec } };
-  return setSchedule({ view: state.machine, readPoint, propose }, requestDeserialize(requestSerialize(request)));
+  const received = requestDeserialize(requestSerialize(request));
+  const { command } = await setScheduleCommand({ view: state.machine, readPoint }, received);
+  return propose(command);
 }
 
 function run(changes: Partial<TriggerSchedule>, proposing = propose): Promise<CommandReply> {

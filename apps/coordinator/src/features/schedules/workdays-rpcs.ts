@@ -4,13 +4,10 @@ import type { Command, JobsView, WorkdaySet } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireWorkdaySetInput } from '@synod/wire';
-import { READ, SUBMIT } from '../../api/access/permissions.js';
+import { READ, SUBMIT_TO_ALL_QUEUES } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-
-/** Schedules of every queue may use a set, so a token that is limited to some queues can't change one. */
-const SUBMIT_TO_ALL_QUEUES = { roles: SUBMIT.roles, isChange: true } as const;
 
 /** The RPCs of ScheduleService that manage sets of working days. */
 export function workdaysRpcs({ view, reads, propose }: Pick<RpcContext, 'view' | 'reads' | 'propose'>) {
@@ -47,7 +44,7 @@ export function workdaysRpcs({ view, reads, propose }: Pick<RpcContext, 'view' |
       handler: unary(async (request, call) => {
         const name = workdaysNameFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return { workdays: toWire(requireWorkdays(view, name)) };
+        return { workdays: toWire(view, requireWorkdays(view, name)) };
       }),
     },
 
@@ -62,7 +59,7 @@ export function workdaysRpcs({ view, reads, propose }: Pick<RpcContext, 'view' |
       handler: unary(async (_request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const byName = [...view.workdaySets()].sort((left, right) => (left.name < right.name ? -1 : 1));
-        return { workdays: byName.map(toWire) };
+        return { workdays: byName.map((set) => toWire(view, set)) };
       }),
     },
 
@@ -91,6 +88,10 @@ export function requireWorkdays(view: JobsView, name: string): WorkdaySet {
   return set;
 }
 
-function toWire({ name, days }: WorkdaySet): WireWorkdaySetInput {
-  return { name, spec: { weekdays: [...days.weekdays], except: [...days.except], also: [...days.also] } };
+function toWire(view: JobsView, { name, days }: WorkdaySet): WireWorkdaySetInput {
+  return {
+    name,
+    spec: { weekdays: [...days.weekdays], except: [...days.except], also: [...days.also] },
+    set: view.definitions.setOf({ kind: 'workdays', name }),
+  };
 }

@@ -18,7 +18,7 @@ export function recordAuditEvent(
   const auditEvent = caller === undefined ? undefined : auditEventOf(body);
   if (caller === undefined || auditEvent === undefined) return apply();
   const former = formerOf(state, body);
-  const detail = [childOf(state, body), auditEvent.detail].filter((text) => text !== '').join(': ');
+  const detail = [childOf(state, body), auditEvent.detail, applyOf(body)].filter((text) => text !== '').join(': ');
   const reply = apply();
   if (changedNothing(reply)) return reply;
   if (body.type === 'deliverWebhook' && reply.type === 'scheduleTriggered' && reply.jobId === undefined) return reply;
@@ -34,6 +34,7 @@ export function recordAuditEvent(
 function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'submittedRange') return reply.replayed;
   if (reply.type === 'scheduleTriggered') return reply.replayed === true;
+  if (reply.type === 'definitionApplied') return reply.change === 'unchanged';
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
   if (reply.type === 'jobSignalled') return reply.outcome !== 'delivered' && reply.outcome !== 'kept';
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
@@ -54,6 +55,13 @@ function childOf(state: JobsState, command: Command): string {
   const step = parent && stepsOf(parent.spec)[command.part];
   if (step === undefined) return `task ${command.part}`;
   return retry?.item === undefined ? `step ${step.name}` : `step ${step.name}, item ${retry.item}`;
+}
+
+/** Says that a command is part of an apply, and under which set. Empty for other commands. */
+function applyOf(command: Command): string {
+  if (!('apply' in command) || command.apply === undefined) return '';
+  const { set, force } = command.apply;
+  return ['by apply', ...(set === '' ? [] : [`set ${set}`]), ...(force ? ['forced'] : [])].join(', ');
 }
 
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {

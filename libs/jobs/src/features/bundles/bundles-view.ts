@@ -5,6 +5,7 @@ import type { BundlesView } from './records.js';
 export function bundlesView(current: () => JobsState): BundlesView {
   return {
     has: (sha256) => current().bundles.bundle(sha256) !== undefined,
+    isUploadedBy: (sha256, tokenId) => current().bundles.bundle(sha256)?.uploaders.includes(tokenId) === true,
     chunks(sha256) {
       const { bundles } = current();
       const bundle = bundles.bundle(sha256);

@@ -68,6 +68,8 @@ export type CommitBundle = ValueOf<typeof commitBundleCommand>;
 /** Read access to the stored bundles. */
 export interface BundlesView {
   has(sha256: string): boolean;
+  /** Whether the bundle is stored, and was uploaded with this token. The id is empty for a caller without a token. */
+  isUploadedBy(sha256: string, tokenId: string): boolean;
   /** Returns the chunks of a bundle's archive in order, each in base64. */
   chunks(sha256: string): readonly string[] | undefined;
   /** Counts the bundles, and the bytes that they and the incomplete uploads take from the budget. */

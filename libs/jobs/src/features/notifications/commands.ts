@@ -1,6 +1,7 @@
-import { count, flag, integer, only, text, texts } from '../../record-declarations/cells.js';
+import { count, flag, integer, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { applyTerms } from '../definitions/records.js';
 import { notificationSpec } from './records.js';
 
 const setNotification = record({
@@ -12,10 +13,11 @@ const setNotification = record({
    * keeps its current key.
    */
   keepsKey: flag,
+  apply: optional(applyTerms),
 });
 export type SetNotification = ValueOf<typeof setNotification>;
 
-const deleteNotification = record({ type: only('deleteNotification'), name: text });
+const deleteNotification = record({ type: only('deleteNotification'), name: text, apply: optional(applyTerms) });
 const redriveNotification = record({ type: only('redriveNotification'), name: text });
 
 const reviewIncidents = record({

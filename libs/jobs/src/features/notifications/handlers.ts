@@ -1,7 +1,7 @@
 import type { NotificationCommand, SetNotification } from './commands.js';
 import { messagesOf, reportMessage, resend } from './outbox.js';
 import { notificationSpec } from './records.js';
-import type { NotificationRecord } from './records.js';
+import type { NotificationRecord, NotificationSpec } from './records.js';
 import { reviewIncidents } from './alerts.js';
 import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -10,7 +10,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
  * The most notification rules that a cluster may have. The number is limited because every finished job is matched
  * against all rules. All replicas must enforce the same limit, so changing it requires a new feature level.
  */
-const MAX_NOTIFICATIONS = 200;
+export const MAX_NOTIFICATIONS = 200;
 
 export function applyNotificationCommand(state: JobsState, command: NotificationCommand): StoredReply {
   if (command.type === 'setNotification') return setNotification(state, command);
@@ -25,7 +25,8 @@ export function applyNotificationCommand(state: JobsState, command: Notification
   return command.type === 'deleteNotification' ? deleteNotification(state, known) : redrive(state, name);
 }
 
-function setNotification(state: JobsState, { name, notification, keepsKey }: SetNotification): StoredReply {
+function setNotification(state: JobsState, command: SetNotification): StoredReply {
+  const { name, notification } = command;
   const { notifications } = state;
   const known = notifications.get(name);
   if (known === undefined) {
@@ -34,9 +35,8 @@ function setNotification(state: JobsState, { name, notification, keepsKey }: Set
     notifications.set({ order: state.nextOrder(), name, spec: notification, dropped: 0 });
     return changed('created');
   }
-  const { signingKey = '' } = known.spec;
-  const spec = keepsKey && signingKey !== '' ? { ...notification, signingKey } : notification;
-  if (notificationSpec.equal(spec, known.spec)) return changed('unchanged');
+  if (isSameNotification(known, command)) return changed('unchanged');
+  const spec = withKeptKey(known, command);
   notifications.set({ ...known, spec });
   // If this update replaces one receiver with another, assume that the user corrected the address. The new receiver
   // then gets the messages that could not be delivered to the old one.
@@ -48,6 +48,16 @@ function setNotification(state: JobsState, { name, notification, keepsKey }: Set
     else resend(state, message, corrected);
   }
   return changed('updated');
+}
+
+/** Whether the command would leave the notification as it is. */
+export function isSameNotification(known: NotificationRecord, command: SetNotification): boolean {
+  return notificationSpec.equal(withKeptKey(known, command), known.spec);
+}
+
+function withKeptKey(known: NotificationRecord, { notification, keepsKey }: SetNotification): NotificationSpec {
+  const { signingKey = '' } = known.spec;
+  return keepsKey && signingKey !== '' ? { ...notification, signingKey } : notification;
 }
 
 function deleteNotification(state: JobsState, known: NotificationRecord): StoredReply {

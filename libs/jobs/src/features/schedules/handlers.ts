@@ -73,6 +73,11 @@ export function setSchedule(
   return changed(state, entry, known, 'updated');
 }
 
+/** Whether the command would leave the schedule as it is. */
+export function isSameSchedule(known: ScheduleEntry, { spec }: SetSchedule): boolean {
+  return jobSpec.equal(known.job, spec.job) && scheduleRules.equal(known.rules, rulesOf(spec));
+}
+
 /**
  * Gives a schedule a new revision, because its set of working days has changed. Runs that the leader computed from the
  * old days are then refused, and computed again.

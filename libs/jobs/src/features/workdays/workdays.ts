@@ -1,6 +1,7 @@
-import { count, only, text, texts } from '../../record-declarations/cells.js';
+import { count, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { applyTerms } from '../definitions/records.js';
 
 export const workdaysSpec = record({
   /** The days of the week that are working days, from `mon` to `sun`. */
@@ -20,11 +21,16 @@ export const workdaySet = record({ name: text, order: count, days: workdaysSpec 
 /** A named set of working days, which schedules refer to. Available since feature level 10. */
 export type WorkdaySet = ValueOf<typeof workdaySet>;
 
-export const setWorkdaysCommand = record({ type: only('setWorkdays'), name: text, days: workdaysSpec });
+export const setWorkdaysCommand = record({
+  type: only('setWorkdays'),
+  name: text,
+  days: workdaysSpec,
+  apply: optional(applyTerms),
+});
 /** Creates a set of working days, or replaces its days. */
 export type SetWorkdays = ValueOf<typeof setWorkdaysCommand>;
 
-export const deleteWorkdaysCommand = record({ type: only('deleteWorkdays'), name: text });
+export const deleteWorkdaysCommand = record({ type: only('deleteWorkdays'), name: text, apply: optional(applyTerms) });
 export type DeleteWorkdays = ValueOf<typeof deleteWorkdaysCommand>;
 
 /**

@@ -11,6 +11,8 @@ export interface Notification {
   'incidents'?: readonly (_synod_v1_Incident)[] | undefined;
   'unsent'?: readonly (_synod_v1_UnsentMessage)[] | undefined;
   'dropped'?: (number | string | Long) | undefined;
+  'set'?: (string) | undefined;
+  '_set'?: "set" | undefined;
 }
 
 export interface Notification__Output {
@@ -19,4 +21,6 @@ export interface Notification__Output {
   'incidents': (_synod_v1_Incident__Output)[];
   'unsent': (_synod_v1_UnsentMessage__Output)[];
   'dropped': (string);
+  'set'?: (string);
+  '_set'?: "set";
 }

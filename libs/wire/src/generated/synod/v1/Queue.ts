@@ -17,9 +17,11 @@ export interface Queue {
   'tokens'?: (number) | undefined;
   'nextTokenMs'?: (number | string | Long) | undefined;
   'oldestReadyMs'?: (number | string | Long) | undefined;
+  'set'?: (string) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
+  '_set'?: "set" | undefined;
 }
 
 export interface Queue__Output {
@@ -36,7 +38,9 @@ export interface Queue__Output {
   'tokens'?: (number);
   'nextTokenMs'?: (string);
   'oldestReadyMs'?: (string);
+  'set'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";
+  '_set'?: "set";
 }

@@ -29,10 +29,12 @@ export interface Schedule {
   'lastSuccessMs'?: (number | string | Long) | undefined;
   'lateSinceMs'?: (number | string | Long) | undefined;
   'previousWebhookKeyUntilMs'?: (number | string | Long) | undefined;
+  'set'?: (string) | undefined;
   '_nextNominalMs'?: "nextNominalMs" | undefined;
   '_lastSuccessMs'?: "lastSuccessMs" | undefined;
   '_lateSinceMs'?: "lateSinceMs" | undefined;
   '_previousWebhookKeyUntilMs'?: "previousWebhookKeyUntilMs" | undefined;
+  '_set'?: "set" | undefined;
 }
 
 export interface Schedule__Output {
@@ -59,8 +61,10 @@ export interface Schedule__Output {
   'lastSuccessMs'?: (string);
   'lateSinceMs'?: (string);
   'previousWebhookKeyUntilMs'?: (string);
+  'set'?: (string);
   '_nextNominalMs'?: "nextNominalMs";
   '_lastSuccessMs'?: "lastSuccessMs";
   '_lateSinceMs'?: "lateSinceMs";
   '_previousWebhookKeyUntilMs'?: "previousWebhookKeyUntilMs";
+  '_set'?: "set";
 }

@@ -5,9 +5,13 @@ import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _s
 export interface WorkdaySet {
   'name'?: (string) | undefined;
   'spec'?: (_synod_v1_WorkdaysSpec | null) | undefined;
+  'set'?: (string) | undefined;
+  '_set'?: "set" | undefined;
 }
 
 export interface WorkdaySet__Output {
   'name': (string);
   'spec': (_synod_v1_WorkdaysSpec__Output | null);
+  'set'?: (string);
+  '_set'?: "set";
 }

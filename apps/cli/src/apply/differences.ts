@@ -1,0 +1,83 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { DefinitionChange } from '@synod/client';
+import { isFields, type Fields } from '../job-file/fields.js';
+import { writtenForm } from './written-form.js';
+
+/** One setting that a change adds, removes or replaces. A side is undefined if the setting is absent or at its default. */
+export interface Difference {
+  /** The keys that lead to the setting, such as `jobs.load.env.REGION`. */
+  readonly path: string;
+  readonly before?: unknown;
+  readonly after?: unknown;
+}
+
+interface Leaf extends Omit<Difference, 'path'> {
+  readonly keys: readonly string[];
+}
+
+/** What the cluster returns in place of a secret value. */
+const SECRET_MASK = '[synod:secret]';
+
+/** The settings that the steps of a workflow inherit. The cluster stores a copy in each step. */
+const INHERITED_KEYS = ['env', 'cwd', 'secrets', 'secretEnv', 'files'];
+
+/** Lists the settings that a change creates or updates. A deletion has none. */
+export function differencesOf({ action, before, after }: DefinitionChange): Difference[] {
+  if (after === undefined || (action === 'update' && before === undefined)) return [];
+  // A new definition's set is what the command line or the file says, so it isn't repeated.
+  const shown = before === undefined ? { ...after, set: undefined } : after;
+  const leaves = compare(before && writtenForm(before), writtenForm(shown), []);
+  const commandSteps = after.schedule?.job.workflow?.steps.filter(({ job }) => job.exec !== undefined).length ?? 0;
+  return mergeInherited(leaves, commandSteps).map(({ keys, ...sides }) => ({ path: keys.join('.'), ...sides }));
+}
+
+function compare(before: unknown, after: unknown, keys: readonly string[]): Leaf[] {
+  if (before instanceof Map || after instanceof Map) return compareSteps(stepsIn(before), stepsIn(after), keys);
+  if (isMappingOrAbsent(before) && isMappingOrAbsent(after)) {
+    const [left, right] = [new Map(Object.entries(before ?? {})), new Map(Object.entries(after ?? {}))];
+    const names = new Set([...right.keys(), ...left.keys()]);
+    return [...names].flatMap((name) => compare(left.get(name), right.get(name), [...keys, name]));
+  }
+  if (isDeepStrictEqual(before, after)) return [];
+  // A value that becomes secret, or stops being secret, is probably the same on both sides.
+  if (before === SECRET_MASK && after !== undefined) return [{ keys, before, after: '(no longer secret)' }];
+  if (after === SECRET_MASK && before !== undefined) return [{ keys, before: '(not secret)', after }];
+  return [{ keys, before, after }];
+}
+
+type Steps = ReadonlyMap<string, Fields>;
+
+function compareSteps(before: Steps, after: Steps, keys: readonly string[]): Leaf[] {
+  const orderOf = (steps: Steps) => [...steps.keys()].filter((name) => before.has(name) && after.has(name));
+  return [
+    ...compare(orderOf(before), orderOf(after), keys),
+    ...[...after].flatMap(([name, step]) => compare(before.get(name), step, [...keys, name])),
+    ...[...before.keys()].filter((name) => !after.has(name)).map((name) => ({ keys: [...keys, name], before: '…' })),
+  ];
+}
+
+/** Replaces a difference that all command steps have by one difference of the workflow, where it was written. */
+function mergeInherited(leaves: readonly Leaf[], commandSteps: number): Leaf[] {
+  const identities = leaves.map(({ keys: [section, , ...keys], before, after }) =>
+    section === 'jobs' && INHERITED_KEYS.includes(keys[0] ?? '') ? JSON.stringify([keys, before, after]) : undefined,
+  );
+  const counts = new Map<string | undefined, number>();
+  for (const identity of identities) counts.set(identity, (counts.get(identity) ?? 0) + 1);
+  const merged = new Map<string, Leaf>();
+  const others: Leaf[] = [];
+  for (const [index, leaf] of leaves.entries()) {
+    const identity = identities[index];
+    if (identity === undefined || commandSteps < 2 || counts.get(identity) !== commandSteps) others.push(leaf);
+    else merged.set(identity, { ...leaf, keys: leaf.keys.slice(2) });
+  }
+  const isOfStep = ({ keys }: Leaf) => keys[0] === 'jobs';
+  return [...others.filter((leaf) => !isOfStep(leaf)), ...merged.values(), ...others.filter(isOfStep)];
+}
+
+function stepsIn(value: unknown): Steps {
+  return value instanceof Map ? (value as Steps) : new Map();
+}
+
+function isMappingOrAbsent(value: unknown): value is Fields | undefined {
+  return value === undefined || isFields(value);
+}

@@ -1,0 +1,175 @@
+import { describeError } from '@synod/contracts';
+import { SECRET_MASK } from '@synod/jobs';
+import type { Command, CommandReply, TokenRecord } from '@synod/jobs';
+import { ClientPool, createRpcServer, knownFieldsMetadata } from '@synod/rpc';
+import type { RpcServer } from '@synod/rpc';
+import { services } from '@synod/wire';
+import type { WireDefinitionInput, WirePlanDefinitionsRequestInput } from '@synod/wire';
+import { setCaller } from '../../api/access/caller.js';
+import type { Caller } from '../../api/access/caller.js';
+import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
+import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { definitionRpcs } from './definition-rpcs.js';
+
+const SECURITY = { insecure: true } as never;
+const JOB = { exec: { command: 'true' } };
+
+const DAYS = { name: 'de', set: 'red', workdays: {} };
+const QUEUE = { name: 'mail', set: 'red', queue: { maxRunning: 1 } };
+const alertTo = (url: string) => ({ name: 'ops', set: 'red', notification: { to: [url] } });
+const schedule = (name: string, more: object = {}) => ({
+  name,
+  set: 'red',
+  schedule: { cron: '0 2 * * *', job: JOB, ...more },
+});
+const withPassword = (PW: string, more: object = {}) =>
+  schedule('s', { job: { exec: { command: 'true', env: { PW }, secretEnv: ['PW'] } }, ...more });
+const withHook = (key: string) =>
+  schedule('s', { webhook: { verify: 'WEBHOOK_VERIFICATION_TOKEN', key: key.repeat(4) } });
+
+let server: RpcServer;
+let state: TestState;
+let pool: ClientPool<InstanceType<(typeof services)['DefinitionService']>>;
+let address: string;
+let token: Pick<TokenRecord, 'role' | 'queues'>;
+
+async function start(level: number): Promise<void> {
+  state = new TestState('c1', { maxSchedules: 3 });
+  state.apply({ type: 'setFeatureLevel', level });
+  token = { role: 'admin', queues: [] };
+  server = createRpcServer({
+    security: SECURITY,
+    logger: quiet,
+    describe: describeError,
+    guard: () => (call) => void setCaller(call, { token, queues: token.queues } as Caller),
+  });
+  const rpcs = definitionRpcs({
+    view: state.machine,
+    reads: { pass: () => Promise.resolve() } as never,
+    propose: (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply),
+    notificationWarnings: () => [],
+  });
+  server.addService(services.DefinitionService, handlersFor(services.DefinitionService, rpcs));
+  address = await server.listen('127.0.0.1:0');
+  pool = new ClientPool(services.DefinitionService, SECURITY);
+}
+
+afterEach(async () => {
+  pool.close();
+  await server.stop(0);
+});
+
+const callOptions = () => ({ metadata: knownFieldsMetadata('ScheduleSpec') });
+
+async function plan(definitions: WireDefinitionInput[], more: WirePlanDefinitionsRequestInput = {}) {
+  return (await callPatiently(pool.get(address), 'planDefinitions', { definitions, ...more }, callOptions())).changes;
+}
+
+const applyOne = (definition: WireDefinitionInput) =>
+  callPatiently(pool.get(address), 'applyDefinition', { definition }, callOptions());
+
+async function apply(...definitions: WireDefinitionInput[]): Promise<void> {
+  for (const definition of definitions) await applyOne(definition);
+}
+
+it('a plan needs feature level 10', async () => {
+  await start(9);
+  expect(await plan([QUEUE]).catch(codeOf)).toBe('FEATURE_LEVEL_TOO_LOW');
+});
+
+describe('a plan', () => {
+  beforeEach(() => start(10));
+
+  it('creates what schedules refer to first, and deletes it last', async () => {
+    const all = [schedule('s', { workdays: 'de' }), alertTo('mailto:ops'), QUEUE, DAYS];
+    expect((await plan(all)).map(({ kind, problem }) => kind + problem)).toEqual([
+      'workdays',
+      'queue',
+      'notification',
+      'schedule',
+    ]);
+    await apply(...all.reverse(), { ...schedule('other'), set: 'blue' });
+    const deletions = await plan([], { pruneSet: 'red', allowEmpty: true });
+    expect(deletions.map(({ name, problem }) => name + problem)).toEqual(['s', 'ops', 'mail', 'de']);
+  });
+
+  it.each([
+    ['no definition to keep', [], { pruneSet: 'red' }],
+    ['a name twice', [QUEUE, QUEUE], {}],
+    ['an invalid cron expression', [schedule('s', { cron: '0 25 * * *' })], {}],
+    ['a mask without a stored secret', [withPassword(SECRET_MASK)], {}],
+    ['a definition of no kind', [{ name: 'x' }], {}],
+  ])('is refused with %s', async (_, definitions, more) => {
+    expect(await plan(definitions, more).catch(codeOf)).toBe('INVALID_REQUEST');
+  });
+
+  it('finds working days that are unknown, about to be pruned, or still in use', async () => {
+    await apply(DAYS, { ...schedule('other', { workdays: 'de' }), set: 'blue' });
+    const changes = await plan([schedule('a', { workdays: 'fr' }), schedule('b', { workdays: 'de' })], {
+      pruneSet: 'red',
+    });
+    expect(changes.map(({ problem }) => problem)).toEqual([
+      expect.stringContaining('no set of working days fr'),
+      expect.stringContaining('no set of working days de'),
+      expect.stringContaining('schedules: other'),
+    ]);
+  });
+
+  it('finds the first definition beyond a limit, and bundles that are not uploaded', async () => {
+    await apply(schedule('a'));
+    const sha256 = 'ab'.repeat(32);
+    const withFiles = schedule('b', { job: { exec: { command: 'true', files: [{ sha256 }] } } });
+    const changes = await plan([schedule('a'), withFiles, schedule('c'), schedule('d')]);
+    expect(changes.map(({ problem }) => problem !== '')).toEqual([false, false, false, true]);
+    expect(changes[1]?.missingBundles).toEqual([sha256]);
+  });
+
+  it.each([
+    ['a variable', withPassword('old-secret'), withPassword('new-secret')],
+    ['a variable and the time', withPassword('old-secret'), withPassword('new-secret', { cron: '0 3 * * *' })],
+    ['a webhook’s key', withHook('old-secret'), withHook('new-secret')],
+    ['the path of a URL', alertTo('https://h.example/old-secret'), alertTo('https://h.example/new-secret')],
+  ])('reports a secret without showing it, if %s changes', async (_, before, after) => {
+    await apply(before);
+    expect(await plan([before])).toMatchObject([{ action: 'none' }]);
+    const changes = await plan([after]);
+    expect(changes).toMatchObject([{ action: 'update', secretChanges: true }]);
+    expect(JSON.stringify(changes)).not.toMatch(/-secret|whsec_/);
+  });
+
+  it('takes a mask for the stored secret', async () => {
+    await apply(withPassword('right'));
+    expect(await plan([withPassword(SECRET_MASK)])).toMatchObject([{ action: 'none' }]);
+  });
+
+  it.each([{}, { cron: '0 3 * * *' }])('tells a reader nothing about a guessed secret, with %j', async (more) => {
+    await apply(withPassword('right'));
+    token = { role: 'reader', queues: [] };
+    expect(await plan([withPassword('wrong', more)])).toEqual(await plan([withPassword('right', more)]));
+  });
+
+  it('names the changes that a submitter may not make, which are then refused', async () => {
+    token = { role: 'submitter', queues: [] };
+    const all = [DAYS, QUEUE, alertTo('mailto:ops'), schedule('s')];
+    expect((await plan(all)).map(({ denial }) => denial !== '')).toEqual([false, true, true, false]);
+    const results = await Promise.all(all.map((it) => applyOne(it).then(({ change }) => change, codeOf)));
+    expect(results).toEqual(['created', 'WRONG_ROLE', 'WRONG_ROLE', 'created']);
+  });
+
+  it('shows a token nothing outside its queues', async () => {
+    await apply(schedule('s'));
+    token = { role: 'operator', queues: ['own'] };
+    const own = schedule('s', { job: { ...JOB, queue: 'own' } });
+    for (const definition of [own, QUEUE, alertTo('mailto:ops')]) {
+      expect(await plan([definition]).catch(codeOf)).toBe('WRONG_QUEUE');
+    }
+    expect(await plan([DAYS], { pruneSet: 'red' }).catch(codeOf)).toBe('WRONG_QUEUE');
+  });
+
+  it('is followed by an apply that returns a generated key only once', async () => {
+    expect((await applyOne(alertTo('https://h.example/a'))).generatedKey).toMatch(/^whsec_/);
+    expect(await applyOne(alertTo('https://h.example/b'))).toEqual({ change: 'updated', generatedKey: '' });
+    expect((await applyOne(withHook(''))).generatedKey).not.toBe('');
+    expect(await applyOne(withHook(''))).toEqual({ change: 'unchanged', generatedKey: '' });
+  });
+});

@@ -1,0 +1,85 @@
+import { applyDefinitionFromWire, planDefinitionsFromWire, pruneDefinitionFromWire } from '@synod/contracts';
+import type { DefinitionCommand } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { READ, SUBMIT } from '../../api/access/permissions.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { NotificationWarnings } from '../notifications/index.js';
+import { checkMayChange } from './definition-access.js';
+import { generatedKeyOf, prepareDefinition } from './definition-command.js';
+import { planDefinitions } from './plan-definitions.js';
+
+export interface DefinitionRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
+  readonly notificationWarnings: NotificationWarnings;
+}
+
+const EXAMPLE = {
+  name: 'backup',
+  set: 'production',
+  schedule: { cron: '30 2 * * *', job: { queue: 'night', exec: { command: 'echo', args: ['good night'] } } },
+};
+
+/** The RPCs of DefinitionService. Each handler also checks the role that the kind of definition needs. */
+export function definitionRpcs(modules: DefinitionRpcModules) {
+  const { view, reads, propose } = modules;
+  const change = async (command: DefinitionCommand, call: CallContext) => {
+    checkMayChange(call, command);
+    const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
+    return expectReply(reply, 'definitionApplied').change;
+  };
+  return defineRpcs({
+    planDefinitions: {
+      permission: READ,
+      http: {
+        method: 'POST',
+        path: '/v1/definitions:plan',
+        tag: 'schedules',
+        summary: 'Compare schedules, queues, working days and notifications with those in the cluster',
+        bodyRequired: true,
+        problems: [409],
+        example: { definitions: [EXAMPLE], pruneSet: 'production' },
+      },
+      handler: unary(async (request, call) => {
+        const query = planDefinitionsFromWire(request);
+        await reads.pass(leaderWaitMs(call.remainingMs));
+        return { changes: await planDefinitions(modules, query, call) };
+      }),
+    },
+
+    applyDefinition: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/definitions:apply',
+        tag: 'schedules',
+        summary: 'Create or replace one definition, unless that overwrites a change by somebody else',
+        bodyRequired: true,
+        problems: [404, 409],
+        example: { definition: EXAMPLE },
+      },
+      handler: unary(async (request, call) => {
+        const { definition, terms } = applyDefinitionFromWire(request);
+        await reads.pass(leaderWaitMs(call.remainingMs));
+        const prepared = await prepareDefinition(view, definition, request.submitter, call);
+        const changed = await change({ ...prepared.command, apply: terms }, call);
+        return { change: changed, generatedKey: generatedKeyOf(view, prepared) };
+      }),
+    },
+
+    pruneDefinition: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/definitions:prune',
+        tag: 'schedules',
+        summary: 'Delete one definition, if it belongs to the given set',
+        bodyRequired: true,
+        problems: [409],
+        example: { kind: 'workdays', name: 'holidays', set: 'production' },
+      },
+      handler: unary(async (request, call) => ({ change: await change(pruneDefinitionFromWire(request), call) })),
+    },
+  });
+}

@@ -1,0 +1,15 @@
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Feature } from '../feature.js';
+import type { NotificationWarnings } from '../notifications/index.js';
+import { definitionRpcs } from './definition-rpcs.js';
+
+export interface DefinitionsOptions {
+  readonly propose: ProposeFor;
+  readonly notificationWarnings: NotificationWarnings;
+}
+
+/** Plans, applies and prunes schedules, queues, sets of working days and notifications, for `synod apply`. */
+export function definitionsFeature({ view, reads }: Kernel, options: DefinitionsOptions) {
+  return { rpcs: definitionRpcs({ view, reads, ...options }) } satisfies Feature;
+}

@@ -1,0 +1,125 @@
+import { CommandRefusedError, describeError } from '@synod/contracts';
+import { definitionIdOf, definitionKey, isDeletion, workdaysUnknown } from '@synod/jobs';
+import type {
+  CommandRefusal,
+  DefinitionAction,
+  DefinitionCommand,
+  DefinitionId,
+  DefinitionKind,
+  JobsView,
+} from '@synod/jobs';
+import type { NotificationWarnings } from '../notifications/index.js';
+
+/** One command of a plan. */
+export interface PlannedCommand {
+  readonly command: DefinitionCommand;
+  readonly set: string;
+  /** Whether the definition starts paused if it is created. */
+  readonly paused: boolean;
+}
+
+const TOO_MANY = {
+  workdays: 'tooManyWorkdays',
+  queue: 'tooManyQueues',
+  notification: 'tooManyNotifications',
+  schedule: 'tooManySchedules',
+} as const;
+
+/** Finds what the cluster would refuse halfway through a plan, and what a person should know before carrying it out. */
+export class PlanChecks {
+  private readonly commands: ReadonlyMap<string, DefinitionCommand>;
+  private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
+
+  constructor(
+    private readonly view: JobsView,
+    planned: readonly PlannedCommand[],
+    private readonly notificationWarnings: NotificationWarnings,
+  ) {
+    this.commands = new Map(planned.map(({ command }) => [definitionKey(definitionIdOf(command)), command]));
+  }
+
+  /** Returns why the cluster would refuse a command. Call it once for each change, in the order of the plan. */
+  problemOf(command: DefinitionCommand, action: DefinitionAction): string | undefined {
+    const overLimit = action === 'create' ? this.countCreation(definitionIdOf(command)) : undefined;
+    const refusal = overLimit ?? this.brokenReference(command);
+    return refusal && describeError(new CommandRefusedError(refusal))?.message;
+  }
+
+  warningsOf({ command, paused }: PlannedCommand, action: DefinitionAction): string[] {
+    const { kind, name } = definitionIdOf(command);
+    if (paused && action !== 'create' && this.isRunning({ kind, name })) {
+      return [`is not paused, because paused: true counts only at creation; to pause it: synod ${kind} pause ${name}`];
+    }
+    if (command.type === 'resetQueue') return this.warningsOfPrunedQueue(name);
+    if (command.type === 'deleteNotification') {
+      const unsent = this.view.notifications.outbox().filter(({ incident }) => incident.notification === name).length;
+      return unsent === 0 ? [] : [`its undelivered messages (${unsent}) are deleted with it`];
+    }
+    if (command.type !== 'setNotification' || (action !== 'create' && action !== 'update')) return [];
+    const { schedule } = command.notification;
+    const isDangling = schedule !== '' && !this.willHaveSchedule(schedule);
+    return [
+      ...this.notificationWarnings(command.notification),
+      ...(isDangling ? [`there is no schedule ${schedule}`] : []),
+    ];
+  }
+
+  /** Deletions come last, so they make no room for what the same plan creates. */
+  private countCreation({ kind, name }: DefinitionId): CommandRefusal | undefined {
+    // A queue that is only paused already counts against the limit.
+    if (kind === 'queue' && (this.view.queue(name)?.revision ?? 0) > 0) return undefined;
+    this.created[kind] += 1;
+    const { used, limit } = this.view.definitions.capacity(kind);
+    return used + this.created[kind] > limit ? { code: TOO_MANY[kind], limit } : undefined;
+  }
+
+  private brokenReference(command: DefinitionCommand): CommandRefusal | undefined {
+    if (command.type === 'deleteWorkdays') {
+      const { name } = command;
+      const scheduleIds = [...this.view.scheduleIds()].filter((id) => this.futureWorkdaysOf(id) === name).sort();
+      return scheduleIds.length === 0
+        ? undefined
+        : { code: 'workdaysInUse', name, scheduleIds, count: scheduleIds.length };
+    }
+    const name = command.type === 'setSchedule' ? command.spec.workdays : undefined;
+    if (name === undefined) return undefined;
+    const ofWorkdays = this.commandFor({ kind: 'workdays', name });
+    if (ofWorkdays === undefined ? this.view.workdaySet(name) !== undefined : !isDeletion(ofWorkdays)) return undefined;
+    return workdaysUnknown(
+      name,
+      this.view.workdaySets().filter((set) => set.name !== name),
+    );
+  }
+
+  /** Returns the working days that an existing schedule uses once the plan is carried out. */
+  private futureWorkdaysOf(name: string): string | undefined {
+    const command = this.commandFor({ kind: 'schedule', name });
+    if (command === undefined) return this.view.schedule(name)?.spec.workdays;
+    return command.type === 'setSchedule' ? command.spec.workdays : undefined;
+  }
+
+  private willHaveSchedule(name: string): boolean {
+    const command = this.commandFor({ kind: 'schedule', name });
+    return command === undefined ? this.view.schedule(name) !== undefined : !isDeletion(command);
+  }
+
+  private isRunning({ kind, name }: DefinitionId): boolean {
+    if (kind === 'queue') return this.view.queue(name)?.paused === false;
+    return kind === 'schedule' && this.view.schedule(name)?.paused === false;
+  }
+
+  private warningsOfPrunedQueue(name: string): string[] {
+    const queue = this.view.queue(name);
+    if (queue === undefined) return [];
+    const { waiting, ready, assigned, running } = queue.counts;
+    const unfinished = waiting + ready + assigned + running;
+    return [
+      ...(unfinished === 0 ? [] : [`its unfinished jobs (${unfinished}) are kept, and run without its limits`]),
+      ...(queue.paused ? ['it stays paused'] : []),
+    ];
+  }
+
+  private commandFor(id: DefinitionId): DefinitionCommand | undefined {
+    return this.commands.get(definitionKey(id));
+  }
+}

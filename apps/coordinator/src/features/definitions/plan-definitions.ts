@@ -1,0 +1,140 @@
+import { CommandRefusedError, conflictText, deletionOf, specBytesBound } from '@synod/contracts';
+import type { GivenDefinition } from '@synod/contracts';
+import {
+  bundlesOf,
+  DEFINITION_KINDS,
+  definitionIdOf,
+  definitionKey,
+  isDeletion,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from '@synod/jobs';
+import type { DefinitionCommand, DefinitionId, JobsView, Judgement, SetDefinition } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
+import { callerOf } from '../../api/access/caller.js';
+import type { NotificationWarnings } from '../notifications/index.js';
+import { checkMaySee, denialOf } from './definition-access.js';
+import { prepareDefinition } from './definition-command.js';
+import { PlanChecks } from './plan-checks.js';
+import type { PlannedCommand } from './plan-checks.js';
+import { changesSecret, lookAlike, shownDefinition, storedDefinition } from './shown-definitions.js';
+
+/** How many definitions are handled before other work gets a turn. */
+const DEFINITIONS_PER_TURN = 20;
+/** The most bytes of definitions in one response. The rest of a message's 8 MiB is left for the other fields. */
+const MAX_SHOWN_BYTES = 5 * 2 ** 20;
+
+interface PlanModules {
+  readonly view: JobsView;
+  readonly notificationWarnings: NotificationWarnings;
+}
+
+/**
+ * Works out what applying the definitions and pruning `pruneSet` would do, in the order in which to do it. A definition
+ * is set before those that may refer to it, and deleted after them. `view` must be up to date.
+ */
+export async function planDefinitions(
+  { view, notificationWarnings }: PlanModules,
+  { definitions, pruneSet }: { readonly definitions: readonly GivenDefinition[]; readonly pruneSet: string },
+  call: CallContext,
+): Promise<WireDefinitionChangeInput[]> {
+  const level = view.featureLevel;
+  if (level < WORKFLOW_CORRECTIONS_LEVEL) {
+    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: WORKFLOW_CORRECTIONS_LEVEL, level });
+  }
+  const planned: PlannedCommand[] = [];
+  for await (const definition of inTurns(inCreationOrder(definitions))) {
+    const { set, paused } = definition.wire;
+    const { command } = await prepareDefinition(view, definition, '', call);
+    planned.push({ command, set, paused });
+  }
+  for (const id of inCreationOrder(leftOver(view, definitions, pruneSet)).reverse()) {
+    planned.push({ command: deletionOf(id), set: pruneSet, paused: false });
+  }
+
+  const checks = new PlanChecks(view, planned, notificationWarnings);
+  const show = shownWithin(MAX_SHOWN_BYTES);
+  const changes: WireDefinitionChangeInput[] = [];
+  for await (const step of inTurns(planned)) {
+    checkMaySee(view, call, step.command);
+    changes.push(changeOf({ view, checks, show }, step, call));
+  }
+  return changes;
+}
+
+type Show = (definition: SetDefinition, set: string) => WireDefinitionInput | undefined;
+
+function changeOf(
+  { view, checks, show }: { readonly view: JobsView; readonly checks: PlanChecks; readonly show: Show },
+  step: PlannedCommand,
+  call: CallContext,
+): WireDefinitionChangeInput {
+  const { command, set } = step;
+  const id = definitionIdOf(command);
+  const denial = denialOf(call, id.kind)?.message;
+  const before = storedDefinition(view, id);
+  const after = isDeletion(command) ? undefined : command;
+  // A caller who may only read must not learn whether a guessed secret is right, so such a caller's secrets are ignored.
+  const isGuess = denial !== undefined && before !== undefined && after !== undefined && lookAlike(before, after);
+  const { action, conflict, known } = view.definitions.judge(isGuess ? before : command, set);
+  const change = { ...id, revision: known?.revision ?? 0, warnings: checks.warningsOf(step, action) };
+  if (action === 'none' || action === 'adopt') return { ...change, action: denial === undefined ? action : 'none' };
+  const formerSet = known?.set ?? '';
+  return {
+    ...change,
+    action: action === 'move' ? 'update' : action,
+    before: action === 'create' ? undefined : before && show(before, formerSet),
+    after: after && show(after, set || formerSet),
+    secretChanges: denial === undefined && updatesSecret(action, before, after),
+    conflict: conflict?.cause,
+    conflictMessage: conflict && conflictText(conflict),
+    denial,
+    problem: checks.problemOf(command, action),
+    missingBundles: missingBundles(view, call, before, after),
+  };
+}
+
+function updatesSecret(action: Judgement['action'], before?: SetDefinition, after?: SetDefinition): boolean {
+  if (action !== 'update' || before === undefined || after === undefined) return false;
+  return changesSecret(before, after) || lookAlike(before, after);
+}
+
+/** A schedule keeps the bundles that it has, and may get only those that the caller has uploaded. */
+function missingBundles(view: JobsView, call: CallContext, before?: SetDefinition, after?: SetDefinition): string[] {
+  const idsIn = (definition?: SetDefinition) =>
+    new Set(definition?.type === 'setSchedule' ? bundlesOf(definition.spec.job).map(({ sha256 }) => sha256) : []);
+  const kept = idsIn(before);
+  const tokenId = callerOf(call)?.tokenId ?? '';
+  return [...idsIn(after)].filter((sha256) => !kept.has(sha256) && !view.bundles.isUploadedBy(sha256, tokenId));
+}
+
+/** Returns the definitions of a set that are not among the given ones. */
+function leftOver(view: JobsView, definitions: readonly DefinitionId[], set: string): readonly DefinitionId[] {
+  if (set === '') return [];
+  const kept = new Set(definitions.map(definitionKey));
+  return view.definitions.inSet(set).filter((id) => !kept.has(definitionKey(id)));
+}
+
+function inCreationOrder<Id extends DefinitionId>(ids: readonly Id[]): Id[] {
+  return DEFINITION_KINDS.flatMap((kind) => ids.filter((id) => id.kind === kind));
+}
+
+/** Returns a function that converts definitions to their API form, and returns undefined once they take `maxBytes`. */
+function shownWithin(maxBytes: number): Show {
+  let bytes = 0;
+  return (definition, set) => {
+    bytes += sizeBound(definition);
+    return bytes > maxBytes ? undefined : { ...shownDefinition(definition), set };
+  };
+}
+
+function sizeBound(command: DefinitionCommand): number {
+  return command.type === 'setSchedule' ? specBytesBound(command.spec.job) : JSON.stringify(command).length;
+}
+
+async function* inTurns<Item>(items: readonly Item[]): AsyncGenerator<Item> {
+  for (const [index, item] of items.entries()) {
+    if (index > 0 && index % DEFINITIONS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+    yield item;
+  }
+}

@@ -1,0 +1,48 @@
+import type { ReadDefinition, ReadDefinitionChange, WireDefinitionInput } from '@synod/wire';
+import type { Definition, DefinitionChange, DefinitionKind, ShownDefinition } from '../definition-types.js';
+import { setNotificationRequest, type NotificationSpec } from '../notifications.js';
+import { setQueueRequest } from '../queues.js';
+import { setWorkdaysRequest } from '../workdays.js';
+import { checked, invalid, required, within } from './checks.js';
+import { scheduleSpecOf, scheduleSpecToWire } from './schedule.js';
+
+/** Converts a definition to its protobuf form. @throws SynodClientError `invalidArgument` */
+export function definitionToWire(definition: Definition): WireDefinitionInput {
+  const { schedule, queue, workdays, notification, ...rest } = required(definition, 'definition');
+  const common = checked('Definition', rest);
+  const { name } = common;
+  if ([schedule, queue, workdays, notification].filter((spec) => spec !== undefined).length !== 1)
+    throw invalid('spec', 'must be exactly one of `schedule`, `queue`, `workdays` and `notification`');
+  return {
+    ...common,
+    schedule: schedule && within('schedule', () => scheduleSpecToWire(schedule)),
+    queue: queue && within('queue', () => setQueueRequest(name, queue).settings),
+    workdays: workdays && within('workdays', () => setWorkdaysRequest(name, workdays).spec),
+    notification: notification && within('notification', () => setNotificationRequest(name, notification).spec),
+  };
+}
+
+export function changeFromWire({ conflictMessage, ...change }: ReadDefinitionChange): DefinitionChange {
+  const { before, after, conflict, denial, problem } = change;
+  return {
+    ...change,
+    kind: change.kind as DefinitionKind,
+    action: change.action as DefinitionChange['action'],
+    before: before && shownDefinition(before),
+    after: after && shownDefinition(after),
+    conflict: conflict === '' ? undefined : { cause: conflict, message: conflictMessage },
+    denial: denial || undefined,
+    problem: problem || undefined,
+  };
+}
+
+function shownDefinition({ name, set, schedule, queue, workdays, notification }: ReadDefinition): ShownDefinition {
+  return {
+    name,
+    ...(set === '' ? {} : { set }),
+    ...(schedule && { schedule: scheduleSpecOf(schedule) }),
+    ...(queue && { queue }),
+    ...(workdays && { workdays }),
+    ...(notification && { notification: notification as NotificationSpec }),
+  };
+}

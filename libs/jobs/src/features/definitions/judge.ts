@@ -1,0 +1,43 @@
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { definitionIdOf, isDefined, isDeletion, isInPlace } from './definition-commands.js';
+import type { DefinitionCommand } from './definition-commands.js';
+import { definitionKey } from './records.js';
+import type { AppliedRecord, DefinitionConflict } from './records.js';
+
+/**
+ * What a command of an apply does. `move` changes only the definition's set. `adopt` changes neither the definition nor
+ * its set, and records that the definition is as it was applied.
+ */
+export type DefinitionAction = 'create' | 'update' | 'move' | 'adopt' | 'delete' | 'none';
+
+export interface Judgement {
+  readonly action: DefinitionAction;
+  readonly conflict: DefinitionConflict | undefined;
+  /** Undefined if the definition was never applied. */
+  readonly known: AppliedRecord | undefined;
+}
+
+/**
+ * Decides what a command would do as part of an apply under `set`. Both the plan and the state machine use this
+ * function, so a plan is exact for as long as the state doesn't change.
+ */
+export function judgeDefinition(state: JobsState, command: DefinitionCommand, set: string): Judgement {
+  const id = definitionIdOf(command);
+  const known = state.applied.get(definitionKey(id));
+  const judged = (action: DefinitionAction, cause?: DefinitionConflict['cause']): Judgement => ({
+    action,
+    conflict: cause && { cause, ...id, set: known?.set ?? '', ...(known?.edit && { edit: known.edit }) },
+    known,
+  });
+  if (!isDefined(state, id)) return judged(isDeletion(command) ? 'none' : 'create');
+  const ifEdited = known?.edit === undefined ? undefined : 'edited';
+  if (isDeletion(command)) return judged('delete', set !== '' && known?.set === set ? ifEdited : 'otherSet');
+
+  const isOfOtherSet = known !== undefined && known.set !== '' && known.set !== set;
+  if (!isInPlace(state, command)) {
+    if (known === undefined) return judged('update', 'notApplied');
+    return judged('update', isOfOtherSet ? 'otherSet' : ifEdited);
+  }
+  if (set !== '' && set !== known?.set) return judged('move', isOfOtherSet ? 'otherSet' : undefined);
+  return judged(known === undefined || known.edit !== undefined ? 'adopt' : 'none');
+}

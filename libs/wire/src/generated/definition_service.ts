@@ -1,0 +1,242 @@
+import type * as grpc from '@grpc/grpc-js';
+import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
+
+import type { ApplyDefinitionRequest as _synod_v1_ApplyDefinitionRequest, ApplyDefinitionRequest__Output as _synod_v1_ApplyDefinitionRequest__Output } from './synod/v1/ApplyDefinitionRequest.js';
+import type { ApplyDefinitionResponse as _synod_v1_ApplyDefinitionResponse, ApplyDefinitionResponse__Output as _synod_v1_ApplyDefinitionResponse__Output } from './synod/v1/ApplyDefinitionResponse.js';
+import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
+import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
+import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, BackfillScheduleRequest__Output as _synod_v1_BackfillScheduleRequest__Output } from './synod/v1/BackfillScheduleRequest.js';
+import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from './synod/v1/BackfillScheduleResponse.js';
+import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
+import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _synod_v1_CalendarRow__Output } from './synod/v1/CalendarRow.js';
+import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
+import type { Definition as _synod_v1_Definition, Definition__Output as _synod_v1_Definition__Output } from './synod/v1/Definition.js';
+import type { DefinitionChange as _synod_v1_DefinitionChange, DefinitionChange__Output as _synod_v1_DefinitionChange__Output } from './synod/v1/DefinitionChange.js';
+import type { DefinitionServiceClient as _synod_v1_DefinitionServiceClient, DefinitionServiceDefinition as _synod_v1_DefinitionServiceDefinition } from './synod/v1/DefinitionService.js';
+import type { DeleteNotificationRequest as _synod_v1_DeleteNotificationRequest, DeleteNotificationRequest__Output as _synod_v1_DeleteNotificationRequest__Output } from './synod/v1/DeleteNotificationRequest.js';
+import type { DeleteNotificationResponse as _synod_v1_DeleteNotificationResponse, DeleteNotificationResponse__Output as _synod_v1_DeleteNotificationResponse__Output } from './synod/v1/DeleteNotificationResponse.js';
+import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from './synod/v1/DeleteScheduleRequest.js';
+import type { DeleteScheduleResponse as _synod_v1_DeleteScheduleResponse, DeleteScheduleResponse__Output as _synod_v1_DeleteScheduleResponse__Output } from './synod/v1/DeleteScheduleResponse.js';
+import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWorkdaysRequest__Output as _synod_v1_DeleteWorkdaysRequest__Output } from './synod/v1/DeleteWorkdaysRequest.js';
+import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from './synod/v1/DeleteWorkdaysResponse.js';
+import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
+import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
+import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_ExecTask__Output } from './synod/v1/ExecTask.js';
+import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from './synod/v1/FiringDecision.js';
+import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from './synod/v1/GetCalendarRequest.js';
+import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from './synod/v1/GetCalendarResponse.js';
+import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Output as _synod_v1_GetQueueRequest__Output } from './synod/v1/GetQueueRequest.js';
+import type { GetQueueResponse as _synod_v1_GetQueueResponse, GetQueueResponse__Output as _synod_v1_GetQueueResponse__Output } from './synod/v1/GetQueueResponse.js';
+import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from './synod/v1/GetScheduleRequest.js';
+import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from './synod/v1/GetScheduleResponse.js';
+import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from './synod/v1/GetWorkdaysRequest.js';
+import type { GetWorkdaysResponse as _synod_v1_GetWorkdaysResponse, GetWorkdaysResponse__Output as _synod_v1_GetWorkdaysResponse__Output } from './synod/v1/GetWorkdaysResponse.js';
+import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _synod_v1_HandlerTask__Output } from './synod/v1/HandlerTask.js';
+import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
+import type { Incident as _synod_v1_Incident, Incident__Output as _synod_v1_Incident__Output } from './synod/v1/Incident.js';
+import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
+import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
+import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { ListNotificationsRequest as _synod_v1_ListNotificationsRequest, ListNotificationsRequest__Output as _synod_v1_ListNotificationsRequest__Output } from './synod/v1/ListNotificationsRequest.js';
+import type { ListNotificationsResponse as _synod_v1_ListNotificationsResponse, ListNotificationsResponse__Output as _synod_v1_ListNotificationsResponse__Output } from './synod/v1/ListNotificationsResponse.js';
+import type { ListQueuesRequest as _synod_v1_ListQueuesRequest, ListQueuesRequest__Output as _synod_v1_ListQueuesRequest__Output } from './synod/v1/ListQueuesRequest.js';
+import type { ListQueuesResponse as _synod_v1_ListQueuesResponse, ListQueuesResponse__Output as _synod_v1_ListQueuesResponse__Output } from './synod/v1/ListQueuesResponse.js';
+import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from './synod/v1/ListSchedulesRequest.js';
+import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
+import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
+import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
+import type { Notification as _synod_v1_Notification, Notification__Output as _synod_v1_Notification__Output } from './synod/v1/Notification.js';
+import type { NotificationServiceClient as _synod_v1_NotificationServiceClient, NotificationServiceDefinition as _synod_v1_NotificationServiceDefinition } from './synod/v1/NotificationService.js';
+import type { NotificationSpec as _synod_v1_NotificationSpec, NotificationSpec__Output as _synod_v1_NotificationSpec__Output } from './synod/v1/NotificationSpec.js';
+import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
+import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
+import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
+import type { PauseQueueRequest as _synod_v1_PauseQueueRequest, PauseQueueRequest__Output as _synod_v1_PauseQueueRequest__Output } from './synod/v1/PauseQueueRequest.js';
+import type { PauseQueueResponse as _synod_v1_PauseQueueResponse, PauseQueueResponse__Output as _synod_v1_PauseQueueResponse__Output } from './synod/v1/PauseQueueResponse.js';
+import type { PauseScheduleRequest as _synod_v1_PauseScheduleRequest, PauseScheduleRequest__Output as _synod_v1_PauseScheduleRequest__Output } from './synod/v1/PauseScheduleRequest.js';
+import type { PauseScheduleResponse as _synod_v1_PauseScheduleResponse, PauseScheduleResponse__Output as _synod_v1_PauseScheduleResponse__Output } from './synod/v1/PauseScheduleResponse.js';
+import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
+import type { PlanDefinitionsRequest as _synod_v1_PlanDefinitionsRequest, PlanDefinitionsRequest__Output as _synod_v1_PlanDefinitionsRequest__Output } from './synod/v1/PlanDefinitionsRequest.js';
+import type { PlanDefinitionsResponse as _synod_v1_PlanDefinitionsResponse, PlanDefinitionsResponse__Output as _synod_v1_PlanDefinitionsResponse__Output } from './synod/v1/PlanDefinitionsResponse.js';
+import type { PreviewScheduleRequest as _synod_v1_PreviewScheduleRequest, PreviewScheduleRequest__Output as _synod_v1_PreviewScheduleRequest__Output } from './synod/v1/PreviewScheduleRequest.js';
+import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, PreviewScheduleResponse__Output as _synod_v1_PreviewScheduleResponse__Output } from './synod/v1/PreviewScheduleResponse.js';
+import type { PruneDefinitionRequest as _synod_v1_PruneDefinitionRequest, PruneDefinitionRequest__Output as _synod_v1_PruneDefinitionRequest__Output } from './synod/v1/PruneDefinitionRequest.js';
+import type { PruneDefinitionResponse as _synod_v1_PruneDefinitionResponse, PruneDefinitionResponse__Output as _synod_v1_PruneDefinitionResponse__Output } from './synod/v1/PruneDefinitionResponse.js';
+import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output } from './synod/v1/Queue.js';
+import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
+import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
+import type { RateLimit as _synod_v1_RateLimit, RateLimit__Output as _synod_v1_RateLimit__Output } from './synod/v1/RateLimit.js';
+import type { RedriveNotificationRequest as _synod_v1_RedriveNotificationRequest, RedriveNotificationRequest__Output as _synod_v1_RedriveNotificationRequest__Output } from './synod/v1/RedriveNotificationRequest.js';
+import type { RedriveNotificationResponse as _synod_v1_RedriveNotificationResponse, RedriveNotificationResponse__Output as _synod_v1_RedriveNotificationResponse__Output } from './synod/v1/RedriveNotificationResponse.js';
+import type { RedriveQueueRequest as _synod_v1_RedriveQueueRequest, RedriveQueueRequest__Output as _synod_v1_RedriveQueueRequest__Output } from './synod/v1/RedriveQueueRequest.js';
+import type { RedriveQueueResponse as _synod_v1_RedriveQueueResponse, RedriveQueueResponse__Output as _synod_v1_RedriveQueueResponse__Output } from './synod/v1/RedriveQueueResponse.js';
+import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
+import type { ResetQueueRequest as _synod_v1_ResetQueueRequest, ResetQueueRequest__Output as _synod_v1_ResetQueueRequest__Output } from './synod/v1/ResetQueueRequest.js';
+import type { ResetQueueResponse as _synod_v1_ResetQueueResponse, ResetQueueResponse__Output as _synod_v1_ResetQueueResponse__Output } from './synod/v1/ResetQueueResponse.js';
+import type { ResumeQueueRequest as _synod_v1_ResumeQueueRequest, ResumeQueueRequest__Output as _synod_v1_ResumeQueueRequest__Output } from './synod/v1/ResumeQueueRequest.js';
+import type { ResumeQueueResponse as _synod_v1_ResumeQueueResponse, ResumeQueueResponse__Output as _synod_v1_ResumeQueueResponse__Output } from './synod/v1/ResumeQueueResponse.js';
+import type { ResumeScheduleRequest as _synod_v1_ResumeScheduleRequest, ResumeScheduleRequest__Output as _synod_v1_ResumeScheduleRequest__Output } from './synod/v1/ResumeScheduleRequest.js';
+import type { ResumeScheduleResponse as _synod_v1_ResumeScheduleResponse, ResumeScheduleResponse__Output as _synod_v1_ResumeScheduleResponse__Output } from './synod/v1/ResumeScheduleResponse.js';
+import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
+import type { Schedule as _synod_v1_Schedule, Schedule__Output as _synod_v1_Schedule__Output } from './synod/v1/Schedule.js';
+import type { ScheduleResult as _synod_v1_ScheduleResult, ScheduleResult__Output as _synod_v1_ScheduleResult__Output } from './synod/v1/ScheduleResult.js';
+import type { ScheduleServiceClient as _synod_v1_ScheduleServiceClient, ScheduleServiceDefinition as _synod_v1_ScheduleServiceDefinition } from './synod/v1/ScheduleService.js';
+import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from './synod/v1/ScheduleSpec.js';
+import type { SetNotificationRequest as _synod_v1_SetNotificationRequest, SetNotificationRequest__Output as _synod_v1_SetNotificationRequest__Output } from './synod/v1/SetNotificationRequest.js';
+import type { SetNotificationResponse as _synod_v1_SetNotificationResponse, SetNotificationResponse__Output as _synod_v1_SetNotificationResponse__Output } from './synod/v1/SetNotificationResponse.js';
+import type { SetQueueRequest as _synod_v1_SetQueueRequest, SetQueueRequest__Output as _synod_v1_SetQueueRequest__Output } from './synod/v1/SetQueueRequest.js';
+import type { SetQueueResponse as _synod_v1_SetQueueResponse, SetQueueResponse__Output as _synod_v1_SetQueueResponse__Output } from './synod/v1/SetQueueResponse.js';
+import type { SetScheduleRequest as _synod_v1_SetScheduleRequest, SetScheduleRequest__Output as _synod_v1_SetScheduleRequest__Output } from './synod/v1/SetScheduleRequest.js';
+import type { SetScheduleResponse as _synod_v1_SetScheduleResponse, SetScheduleResponse__Output as _synod_v1_SetScheduleResponse__Output } from './synod/v1/SetScheduleResponse.js';
+import type { SetWorkdaysRequest as _synod_v1_SetWorkdaysRequest, SetWorkdaysRequest__Output as _synod_v1_SetWorkdaysRequest__Output } from './synod/v1/SetWorkdaysRequest.js';
+import type { SetWorkdaysResponse as _synod_v1_SetWorkdaysResponse, SetWorkdaysResponse__Output as _synod_v1_SetWorkdaysResponse__Output } from './synod/v1/SetWorkdaysResponse.js';
+import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
+import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
+import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
+import type { TestNotificationRequest as _synod_v1_TestNotificationRequest, TestNotificationRequest__Output as _synod_v1_TestNotificationRequest__Output } from './synod/v1/TestNotificationRequest.js';
+import type { TestNotificationResponse as _synod_v1_TestNotificationResponse, TestNotificationResponse__Output as _synod_v1_TestNotificationResponse__Output } from './synod/v1/TestNotificationResponse.js';
+import type { TestedReceiver as _synod_v1_TestedReceiver, TestedReceiver__Output as _synod_v1_TestedReceiver__Output } from './synod/v1/TestedReceiver.js';
+import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Output } from './synod/v1/Timing.js';
+import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, TriggerScheduleRequest__Output as _synod_v1_TriggerScheduleRequest__Output } from './synod/v1/TriggerScheduleRequest.js';
+import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
+import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { UnsentMessage as _synod_v1_UnsentMessage, UnsentMessage__Output as _synod_v1_UnsentMessage__Output } from './synod/v1/UnsentMessage.js';
+import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
+import type { WebhookSpec as _synod_v1_WebhookSpec, WebhookSpec__Output as _synod_v1_WebhookSpec__Output } from './synod/v1/WebhookSpec.js';
+import type { WorkdaySet as _synod_v1_WorkdaySet, WorkdaySet__Output as _synod_v1_WorkdaySet__Output } from './synod/v1/WorkdaySet.js';
+import type { WorkdaysSpec as _synod_v1_WorkdaysSpec, WorkdaysSpec__Output as _synod_v1_WorkdaysSpec__Output } from './synod/v1/WorkdaysSpec.js';
+import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
+
+type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
+  new(...args: ConstructorParameters<Constructor>): Subtype;
+};
+
+export interface ProtoGrpcType {
+  synod: {
+    v1: {
+      ApplyDefinitionRequest: MessageTypeDefinition<_synod_v1_ApplyDefinitionRequest, _synod_v1_ApplyDefinitionRequest__Output>
+      ApplyDefinitionResponse: MessageTypeDefinition<_synod_v1_ApplyDefinitionResponse, _synod_v1_ApplyDefinitionResponse__Output>
+      ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
+      Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
+      AttemptState: EnumTypeDefinition
+      BackfillScheduleRequest: MessageTypeDefinition<_synod_v1_BackfillScheduleRequest, _synod_v1_BackfillScheduleRequest__Output>
+      BackfillScheduleResponse: MessageTypeDefinition<_synod_v1_BackfillScheduleResponse, _synod_v1_BackfillScheduleResponse__Output>
+      Backoff: EnumTypeDefinition
+      Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
+      CatchUpPolicy: EnumTypeDefinition
+      CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
+      Definition: MessageTypeDefinition<_synod_v1_Definition, _synod_v1_Definition__Output>
+      DefinitionChange: MessageTypeDefinition<_synod_v1_DefinitionChange, _synod_v1_DefinitionChange__Output>
+      DefinitionService: SubtypeConstructor<typeof grpc.Client, _synod_v1_DefinitionServiceClient> & { service: _synod_v1_DefinitionServiceDefinition }
+      DeleteNotificationRequest: MessageTypeDefinition<_synod_v1_DeleteNotificationRequest, _synod_v1_DeleteNotificationRequest__Output>
+      DeleteNotificationResponse: MessageTypeDefinition<_synod_v1_DeleteNotificationResponse, _synod_v1_DeleteNotificationResponse__Output>
+      DeleteScheduleRequest: MessageTypeDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleRequest__Output>
+      DeleteScheduleResponse: MessageTypeDefinition<_synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleResponse__Output>
+      DeleteWorkdaysRequest: MessageTypeDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysRequest__Output>
+      DeleteWorkdaysResponse: MessageTypeDefinition<_synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysResponse__Output>
+      DstRule: EnumTypeDefinition
+      Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
+      ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
+      ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
+      ExecutionMode: EnumTypeDefinition
+      FiringDecision: MessageTypeDefinition<_synod_v1_FiringDecision, _synod_v1_FiringDecision__Output>
+      FiringOrigin: EnumTypeDefinition
+      FiringOutcome: EnumTypeDefinition
+      GetCalendarRequest: MessageTypeDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarRequest__Output>
+      GetCalendarResponse: MessageTypeDefinition<_synod_v1_GetCalendarResponse, _synod_v1_GetCalendarResponse__Output>
+      GetQueueRequest: MessageTypeDefinition<_synod_v1_GetQueueRequest, _synod_v1_GetQueueRequest__Output>
+      GetQueueResponse: MessageTypeDefinition<_synod_v1_GetQueueResponse, _synod_v1_GetQueueResponse__Output>
+      GetScheduleRequest: MessageTypeDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleRequest__Output>
+      GetScheduleResponse: MessageTypeDefinition<_synod_v1_GetScheduleResponse, _synod_v1_GetScheduleResponse__Output>
+      GetWorkdaysRequest: MessageTypeDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysRequest__Output>
+      GetWorkdaysResponse: MessageTypeDefinition<_synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysResponse__Output>
+      HandlerTask: MessageTypeDefinition<_synod_v1_HandlerTask, _synod_v1_HandlerTask__Output>
+      HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
+      Incident: MessageTypeDefinition<_synod_v1_Incident, _synod_v1_Incident__Output>
+      IntervalTiming: MessageTypeDefinition<_synod_v1_IntervalTiming, _synod_v1_IntervalTiming__Output>
+      Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
+      JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
+      JobState: EnumTypeDefinition
+      LimitsPolicy: EnumTypeDefinition
+      ListNotificationsRequest: MessageTypeDefinition<_synod_v1_ListNotificationsRequest, _synod_v1_ListNotificationsRequest__Output>
+      ListNotificationsResponse: MessageTypeDefinition<_synod_v1_ListNotificationsResponse, _synod_v1_ListNotificationsResponse__Output>
+      ListQueuesRequest: MessageTypeDefinition<_synod_v1_ListQueuesRequest, _synod_v1_ListQueuesRequest__Output>
+      ListQueuesResponse: MessageTypeDefinition<_synod_v1_ListQueuesResponse, _synod_v1_ListQueuesResponse__Output>
+      ListSchedulesRequest: MessageTypeDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesRequest__Output>
+      ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
+      ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
+      ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
+      Notification: MessageTypeDefinition<_synod_v1_Notification, _synod_v1_Notification__Output>
+      NotificationService: SubtypeConstructor<typeof grpc.Client, _synod_v1_NotificationServiceClient> & { service: _synod_v1_NotificationServiceDefinition }
+      NotificationSpec: MessageTypeDefinition<_synod_v1_NotificationSpec, _synod_v1_NotificationSpec__Output>
+      OverlapPolicy: EnumTypeDefinition
+      Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
+      ParameterType: EnumTypeDefinition
+      PartState: EnumTypeDefinition
+      Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
+      PastTime: MessageTypeDefinition<_synod_v1_PastTime, _synod_v1_PastTime__Output>
+      PauseQueueRequest: MessageTypeDefinition<_synod_v1_PauseQueueRequest, _synod_v1_PauseQueueRequest__Output>
+      PauseQueueResponse: MessageTypeDefinition<_synod_v1_PauseQueueResponse, _synod_v1_PauseQueueResponse__Output>
+      PauseScheduleRequest: MessageTypeDefinition<_synod_v1_PauseScheduleRequest, _synod_v1_PauseScheduleRequest__Output>
+      PauseScheduleResponse: MessageTypeDefinition<_synod_v1_PauseScheduleResponse, _synod_v1_PauseScheduleResponse__Output>
+      PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
+      PlacementPolicy: EnumTypeDefinition
+      PlanDefinitionsRequest: MessageTypeDefinition<_synod_v1_PlanDefinitionsRequest, _synod_v1_PlanDefinitionsRequest__Output>
+      PlanDefinitionsResponse: MessageTypeDefinition<_synod_v1_PlanDefinitionsResponse, _synod_v1_PlanDefinitionsResponse__Output>
+      PreviewScheduleRequest: MessageTypeDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleRequest__Output>
+      PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
+      PruneDefinitionRequest: MessageTypeDefinition<_synod_v1_PruneDefinitionRequest, _synod_v1_PruneDefinitionRequest__Output>
+      PruneDefinitionResponse: MessageTypeDefinition<_synod_v1_PruneDefinitionResponse, _synod_v1_PruneDefinitionResponse__Output>
+      Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
+      QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
+      QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>
+      RateLimit: MessageTypeDefinition<_synod_v1_RateLimit, _synod_v1_RateLimit__Output>
+      RedriveNotificationRequest: MessageTypeDefinition<_synod_v1_RedriveNotificationRequest, _synod_v1_RedriveNotificationRequest__Output>
+      RedriveNotificationResponse: MessageTypeDefinition<_synod_v1_RedriveNotificationResponse, _synod_v1_RedriveNotificationResponse__Output>
+      RedriveQueueRequest: MessageTypeDefinition<_synod_v1_RedriveQueueRequest, _synod_v1_RedriveQueueRequest__Output>
+      RedriveQueueResponse: MessageTypeDefinition<_synod_v1_RedriveQueueResponse, _synod_v1_RedriveQueueResponse__Output>
+      RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
+      ResetQueueRequest: MessageTypeDefinition<_synod_v1_ResetQueueRequest, _synod_v1_ResetQueueRequest__Output>
+      ResetQueueResponse: MessageTypeDefinition<_synod_v1_ResetQueueResponse, _synod_v1_ResetQueueResponse__Output>
+      ResumeQueueRequest: MessageTypeDefinition<_synod_v1_ResumeQueueRequest, _synod_v1_ResumeQueueRequest__Output>
+      ResumeQueueResponse: MessageTypeDefinition<_synod_v1_ResumeQueueResponse, _synod_v1_ResumeQueueResponse__Output>
+      ResumeScheduleRequest: MessageTypeDefinition<_synod_v1_ResumeScheduleRequest, _synod_v1_ResumeScheduleRequest__Output>
+      ResumeScheduleResponse: MessageTypeDefinition<_synod_v1_ResumeScheduleResponse, _synod_v1_ResumeScheduleResponse__Output>
+      RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
+      Schedule: MessageTypeDefinition<_synod_v1_Schedule, _synod_v1_Schedule__Output>
+      ScheduleResult: MessageTypeDefinition<_synod_v1_ScheduleResult, _synod_v1_ScheduleResult__Output>
+      ScheduleService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ScheduleServiceClient> & { service: _synod_v1_ScheduleServiceDefinition }
+      ScheduleSpec: MessageTypeDefinition<_synod_v1_ScheduleSpec, _synod_v1_ScheduleSpec__Output>
+      SetNotificationRequest: MessageTypeDefinition<_synod_v1_SetNotificationRequest, _synod_v1_SetNotificationRequest__Output>
+      SetNotificationResponse: MessageTypeDefinition<_synod_v1_SetNotificationResponse, _synod_v1_SetNotificationResponse__Output>
+      SetQueueRequest: MessageTypeDefinition<_synod_v1_SetQueueRequest, _synod_v1_SetQueueRequest__Output>
+      SetQueueResponse: MessageTypeDefinition<_synod_v1_SetQueueResponse, _synod_v1_SetQueueResponse__Output>
+      SetScheduleRequest: MessageTypeDefinition<_synod_v1_SetScheduleRequest, _synod_v1_SetScheduleRequest__Output>
+      SetScheduleResponse: MessageTypeDefinition<_synod_v1_SetScheduleResponse, _synod_v1_SetScheduleResponse__Output>
+      SetWorkdaysRequest: MessageTypeDefinition<_synod_v1_SetWorkdaysRequest, _synod_v1_SetWorkdaysRequest__Output>
+      SetWorkdaysResponse: MessageTypeDefinition<_synod_v1_SetWorkdaysResponse, _synod_v1_SetWorkdaysResponse__Output>
+      Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>
+      StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
+      Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
+      TestNotificationRequest: MessageTypeDefinition<_synod_v1_TestNotificationRequest, _synod_v1_TestNotificationRequest__Output>
+      TestNotificationResponse: MessageTypeDefinition<_synod_v1_TestNotificationResponse, _synod_v1_TestNotificationResponse__Output>
+      TestedReceiver: MessageTypeDefinition<_synod_v1_TestedReceiver, _synod_v1_TestedReceiver__Output>
+      Timing: MessageTypeDefinition<_synod_v1_Timing, _synod_v1_Timing__Output>
+      TriggerScheduleRequest: MessageTypeDefinition<_synod_v1_TriggerScheduleRequest, _synod_v1_TriggerScheduleRequest__Output>
+      TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
+      Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
+      UnsentMessage: MessageTypeDefinition<_synod_v1_UnsentMessage, _synod_v1_UnsentMessage__Output>
+      WaitReason: EnumTypeDefinition
+      WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
+      WebhookSpec: MessageTypeDefinition<_synod_v1_WebhookSpec, _synod_v1_WebhookSpec__Output>
+      WebhookVerification: EnumTypeDefinition
+      WorkdaySet: MessageTypeDefinition<_synod_v1_WorkdaySet, _synod_v1_WorkdaySet__Output>
+      WorkdaysSpec: MessageTypeDefinition<_synod_v1_WorkdaysSpec, _synod_v1_WorkdaysSpec__Output>
+      WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
+    }
+  }
+}
+
