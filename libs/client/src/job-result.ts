@@ -33,8 +33,8 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
 }
 
 /**
- * Returns the value that a finished job's handler returned, or the data of a `wait` step's signal. JSON is parsed, other
- * text is returned as a string, and an empty result is undefined. The type `Result` is not checked at run time.
+ * Returns the value that a finished job's handler returned, or the data of a `wait` step's signal. JSON is parsed,
+ * other text is returned as a string, and an empty result is undefined. The type `Result` is not checked at run time.
  * @throws JobFailedError unless the job succeeded
  */
 export function resultOf<Result = unknown>(job: Job): Result {

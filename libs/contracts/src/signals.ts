@@ -16,7 +16,7 @@ export const readWaitTask = messageReader<WaitTask>('WaitTask', {
   timeoutMs: span(DELAY_MAX_MS),
 });
 
-/** Rejects the settings of a `wait` step that only apply to a job on a worker. `isLoop` is true for a `forEach` step. */
+/** Rejects the settings of a `wait` step that need a worker. `isLoop` is true for a `forEach` step. */
 export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violations: Violations): void {
   if (isLoop) violations.add(prefix, 'wait', 'is given together with forEach: wait once, and loop in the next step');
   if (spec.startToCloseTimeoutMs > 0) {

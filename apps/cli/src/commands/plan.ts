@@ -18,7 +18,7 @@ import type { SubmitFlags } from './submit.js';
 const COLUMNS = [
   { title: 'job', value: ({ index, step }: PlannedJob) => step || String(index + 1) },
   { title: 'runs', value: ({ runs }: PlannedJob) => String(runs ?? '?'), align: 'right' as const },
-  { title: 'workers', value: ({ workers }: PlannedJob) => `${workers?.fitting} of ${workers?.online}` },
+  { title: 'workers', value: ({ workers }: PlannedJob) => (workers ? `${workers.fitting} of ${workers.online}` : '-') },
   { title: 'outcome', value: ({ outcome, message }: PlannedJob) => `${outcome}: ${message}` },
 ];
 

@@ -1,5 +1,6 @@
 import type { Job, Parts } from '@synod/client';
 import { resourcesText } from './resources-text.js';
+import { awaitsOnlySignals } from './signal-text.js';
 
 const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
 const MAX_WARNINGS = 10;
@@ -32,10 +33,12 @@ export function stepWarnings(parts: Parts | undefined): string[] {
  */
 export function childJobLines(job: Job): [string, string][] {
   const { parts, parent, spec } = job;
+  // Steps that wait for a signal have lines of their own.
+  const pendingReason = awaitsOnlySignals(job) ? undefined : parts?.pendingReason;
   const lines: [string, string][] = [
     ['child job', parent === undefined ? '' : jobName(job)],
     ['child jobs', parts === undefined ? '' : `${progressText(parts)}; see: synod jobs --parent ${job.jobId}`],
-    ['pending', parts?.pendingReason ? `${parts.pendingReason}; see: synod job explain ${job.jobId}` : ''],
+    ['pending', pendingReason ? `${pendingReason}; see: synod job explain ${job.jobId}` : ''],
     ['failure', parts?.failure ?? ''],
     ['failed', parts?.failedIndexes ?? ''],
     ...stepWarnings(parts).map((warning): [string, string] => ['warning', warning]),

@@ -10,7 +10,7 @@ import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
 import { inputLines } from './parameter-text.js';
 import { secretLines } from './secret-text.js';
-import { promptText, signalLines } from './signal-text.js';
+import { awaitsOnlySignals, promptText, signalLines } from './signal-text.js';
 import { duration, localTime } from './times.js';
 
 /** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
@@ -58,7 +58,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
       'state',
       paintState(paint, stateOf(job)) +
         (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : '') +
-        (job.parts?.pendingReason ? ', but no child job can start' : ''),
+        stalledText(job),
     ],
     ['task', taskText(spec)],
     ...filesLines(spec),
@@ -94,6 +94,11 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     job.attempts.map((attempt) => attemptText(attempt, paint)).join('') +
     tailText(failureTail(job.attempts.at(-1)))
   );
+}
+
+function stalledText(job: Job): string {
+  if (awaitsOnlySignals(job)) return ', waiting for a signal';
+  return job.parts?.pendingReason ? ', but no child job can start' : '';
 }
 
 const NAME_WIDTH = 12;

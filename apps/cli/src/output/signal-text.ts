@@ -22,6 +22,12 @@ export function stepSignalText({ awaitedSignal, signal, state }: StepStatus): st
   return signal === undefined ? '' : signalText(signal) + useText(state);
 }
 
+/** Whether the job is a workflow in which nothing can happen until a step gets a signal. */
+export function awaitsOnlySignals({ parts }: Job): boolean {
+  if (parts === undefined || parts.ready === 0 || parts.running > 0) return false;
+  return parts.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined).length === parts.ready;
+}
+
 /** Returns the commands that give a workflow's waiting steps their signals. */
 export function signalCommands({ jobId, parts }: Job): string[] {
   const waiting = parts?.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined) ?? [];

@@ -299,8 +299,8 @@ export class SchedulerChecker {
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
     for (const signal of this.signals.learnCommands(applied, envelopes, isNew)) this.workflows.signalled(signal);
     this.parameters.learn(applied, envelopes, isNew, specs);
-    this.workflows.learn(events, specs);
     this.signals.learn(applied, specs);
+    this.workflows.learn(events, specs);
     this.queues.learn(applied, envelopes, specs);
     const assigned = new Set<string>();
     for (const event of events) {

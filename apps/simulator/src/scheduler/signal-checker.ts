@@ -1,4 +1,4 @@
-import type { AppliedEntry, CommandEnvelope, JobEvent, JobSpec, SignalJob } from '@synod/jobs';
+import type { AppliedEntry, CommandEnvelope, JobEvent, JobSpec, SignalJob, Step } from '@synod/jobs';
 import type { WireSignalJobResponse } from '@synod/wire';
 import type { QueueCheckerModules } from './queue-checker.js';
 
@@ -23,6 +23,8 @@ const runOf = (jobId: string, index: number, retries = 0): string => `${jobId}.$
 
 /** Checks `wait` steps against the signals in the log. It must see each log entry once, in order. */
 export class SignalChecker {
+  /** The steps of each workflow. */
+  private readonly steps = new Map<string, readonly Step[]>();
   private readonly waits = new Map<string, Wait>();
   /** The signal that each run of a step accepted. */
   private readonly signals = new Map<string, AcceptedSignal>();
@@ -53,7 +55,7 @@ export class SignalChecker {
     return accepted;
   }
 
-  /** Checks the events of a log entry. `specs` has the specs of the jobs that the entry created. */
+  /** Checks the events of a log entry. `specs` has the specs of the jobs that were submitted in it. */
   learn({ events, timeMs }: AppliedEntry, specs: ReadonlyMap<string, JobSpec>): void {
     for (const event of events) this.follow(event, timeMs, specs);
     this.lastMs = timeMs;
@@ -90,8 +92,10 @@ export class SignalChecker {
     const { expect, reigns } = this.modules;
     const { jobId, part } = event;
     if (event.type === 'jobReopened') return increment(this.retryEvents, jobId);
-    const task = event.type === 'jobSubmitted' ? specs.get(jobId)?.task : undefined;
-    if (task?.kind === 'wait' && part !== undefined) {
+    const submitted = event.type === 'jobSubmitted' ? specs.get(jobId)?.task : undefined;
+    if (submitted?.kind === 'workflow') this.steps.set(jobId, submitted.steps);
+    const task = part && this.steps.get(part.parent)?.[part.index]?.job.task;
+    if (event.type === 'jobSubmitted' && task?.kind === 'wait' && part !== undefined) {
       const run = runOf(part.parent, part.index, this.retryEvents.get(part.parent));
       const { timeoutMs } = task;
       this.waits.set(jobId, { run, timeoutMs, earliestTurnMs: this.lastMs, latestTurnMs: timeMs, reign: reigns() });

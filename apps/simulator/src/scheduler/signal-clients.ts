@@ -10,7 +10,7 @@ import { PLAIN } from './workflow-shapes.js';
 export interface SignalClientModules {
   readonly random: SeededRandom;
   readonly checker: SchedulerChecker;
-  /** Sends a request, and retries until it gets a response. Returns undefined if it is refused for one of `refusals`. */
+  /** Sends a request until it gets a response. Returns undefined if it is refused for one of `refusals`. */
   readonly call: (
     method: 'submit' | 'cancel' | 'retryJob' | 'signalJob',
     request: unknown,

@@ -1687,6 +1687,7 @@ export interface PlannedJob {
   readonly outcome: string;
   /** A human-readable reason for the outcome. */
   readonly message: string;
+  /** Unset for a `wait` step, which needs no worker. */
   readonly workers: WorkerSearch | undefined;
 }
 

@@ -11,7 +11,8 @@ export interface PlannedJob {
   readonly runs: number | undefined;
   readonly outcome: 'starts' | 'waits' | 'refused';
   readonly message: string;
-  readonly workers: WorkerSearch;
+  /** Undefined for a `wait` step, which needs no worker. */
+  readonly workers: WorkerSearch | undefined;
 }
 
 /** A job, or one step of a workflow, whose outcome is to be predicted. For a step, `whole` is the entire workflow. */
@@ -123,8 +124,7 @@ function plannedWait(step: Step, { timeoutMs }: WaitTask): PlannedJob {
   const limit = timeoutMs === 0 ? '' : `, at most ${timeoutText(timeoutMs)}`;
   const signal = `for a signal${limit}: synod job signal ID.${step.name}`;
   const message = needs === undefined ? signal : `${needs}; then ${signal}`;
-  const workers = { online: 0, fitting: 0, room: 0, rejections: [] };
-  return { step: step.name, runs: 1, outcome: 'waits', message, workers };
+  return { step: step.name, runs: 1, outcome: 'waits', message, workers: undefined };
 }
 
 function* subjectsOf(whole: JobSpec): Generator<Subject> {

@@ -579,6 +579,7 @@ export const comments: Readonly<Record<string, string>> = {
   "PlannedJob.runs": "How many times the job or step would run, such as once for each index of an array. Unset if the number depends on the result of an earlier workflow step.",
   "PlannedJob.outcome": "What would happen to the job if it were submitted now: `starts`, `waits` or `refused`.",
   "PlannedJob.message": "A human-readable reason for the outcome.",
+  "PlannedJob.workers": "Unset for a `wait` step, which needs no worker.",
   "Hindrance": "One reason why a job can't start yet.",
   "Hindrance.code": "A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal` or `ahead`. `message` explains the code. New codes may be added.",
   "Hindrance.message": "A human-readable description of the reason.",

@@ -93,8 +93,8 @@ const facts = record({
   /** The number of lost workers that are left out of the `workers` list, because that list has a maximum length. */
   unnamedWorkers: optional(count),
   /**
-   * For an alert about a step that waits for a signal. `untilMs` is 0 if the step has no timeout, and `outcome` is empty
-   * until the wait ends. Available since feature level 10.
+   * For an alert about a step that waits for a signal. `untilMs` is 0 if the step has no timeout, and `outcome` is
+   * empty until the wait ends. Available since feature level 10.
    */
   wait: added(record({ prompt: text, untilMs: count, outcome: text })),
 });

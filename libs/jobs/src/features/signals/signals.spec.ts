@@ -240,6 +240,21 @@ describe('a stopped workflow', () => {
   });
 });
 
+describe('a restored cluster', () => {
+  it('takes signals until its release, and then fails the waits whose timeout has passed', () => {
+    const signalled = driver.awaitingApproval(DAY_MS);
+    const forgotten = driver.awaitingApproval(DAY_MS);
+    driver.nowMs += 2 * DAY_MS;
+    driver.machine.beginNewGroup(1_000_000, driver.nowMs);
+    driver.nowMs += DAY_MS;
+    expect(driver.signal(signalled, 1)).toBe('delivered');
+    driver.command({ type: 'release', decidedAtMs: driver.nowMs });
+    driver.pass(1);
+    expect(driver.states(signalled)).toBe('running: succeeded succeeded ready');
+    expect(driver.states(forgotten)).toBe('failed: succeeded failed cancelled');
+  });
+});
+
 describe('a notification on signal', () => {
   const notification = { to: ['mailto:ops'], on: ['signal'], queue: '', schedule: '', labels: {} } as const;
   const subscription = { type: 'setNotification', name: 'ask', notification, keepsKey: false } as const;

@@ -102,7 +102,7 @@ const childNote = record({
    * since feature level 10.
    */
   signal: added(signalRecord),
-  /** The keys of the last signals that a `wait` step accepted. Kept through a retry. Available since feature level 10. */
+  /** The keys of a `wait` step's last signals. Kept through a retry. Available since feature level 10. */
   signalKeys: added(texts),
 });
 export type ChildNote = ValueOf<typeof childNote>;
