@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { packBundle } from '@synod/bundles';
-import { connect, knownFieldsMetadata } from '@synod/rpc';
+import { connect, knownFieldsMetadata, messagesOf } from '@synod/rpc';
 import { services } from '@synod/wire';
+import type { WireAssignment, WireSessionResponse } from '@synod/wire';
 import { callPatiently } from '../../testing/calls.spec-support.js';
 import { HttpBench } from '../../testing/http.spec-support.js';
 import { CHUNK_BYTES } from './bundle-uploads.js';
@@ -142,16 +143,78 @@ describe('bundles', () => {
   });
 });
 
-describe('bundles that have expired', () => {
+describe('an agent', () => {
   beforeAll(async () => {
-    bench = await HttpBench.start(undefined, { bundles: { bundleBudget: MIB, bundleRetention: 1 } });
+    bench = await HttpBench.start();
   });
   afterAll(() => bench.stop());
 
-  it('are dropped by the leader without any other command', async () => {
-    expect(await upload((await pack('brief')).archive)).toMatchObject({ status: 200 });
+  it('gets the bundles of an attempt that it holds, and no others', async () => {
+    const own = await pack('of the command');
+    const ofOnFailure = await pack('of the onFailure job');
+    for (const { archive } of [own, ofOnFailure]) await upload(archive);
+    await bench.submit({ exec: own.exec, onFailure: { exec: ofOnFailure.exec }, lostAfterMs: 3_600_000 });
+    const agents = connect(services.AgentService, bench.address, { insecure: true });
+    const bundles = connect(services.BundleService, bench.address, { insecure: true });
+    const session = agents.session();
+    const responses = messagesOf<WireSessionResponse>(session)[Symbol.asyncIterator]();
+    const next = async () => (await responses.next()).value as WireSessionResponse;
+    try {
+      session.write({ hello: { workerId: 'w1', incarnation: 1, capacity: 1, runsExec: true, features: ['files'] } });
+      let assignment: WireAssignment | undefined;
+      while (assignment === undefined) assignment = (await next()).assignments?.assignments[0];
+      const attempt = { jobId: assignment.jobId, attempt: 1, fencingToken: assignment.fencingToken };
+      const download = (changes: object) =>
+        callPatiently(bundles, 'downloadAttemptBundle', { workerId: 'w1', attempt, sha256: own.sha256, ...changes });
+      expect(own.archive.equals((await download({})).archive)).toBe(true);
+
+      const notHeld = { status: 'PERMISSION_DENIED', reason: 'ATTEMPT_NOT_HELD' };
+      for (const changes of [
+        { workerId: 'w2' },
+        { sha256: ofOnFailure.sha256 },
+        { attempt: { ...attempt, attempt: 2 } },
+        { attempt: { ...attempt, fencingToken: '999999' } },
+      ]) {
+        await expect(download(changes)).rejects.toMatchObject(notHeld);
+      }
+      const end = { outcome: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0 } as const;
+      session.write({ reports: { sequence: 1, reports: [{ ...attempt, startedAtMs: 1, finishedAtMs: 2, end }] } });
+      while (!(await next()).reportsAcknowledged);
+      await expect(download({})).rejects.toMatchObject(notHeld);
+    } finally {
+      session.cancel();
+      agents.close();
+      bundles.close();
+    }
+  });
+});
+
+describe('a bundle that has expired', () => {
+  const settings = { bundleBudget: MIB, bundleRetention: DAY_MS };
+  beforeAll(async () => {
+    bench = await HttpBench.start(undefined, { bundles: settings });
+  });
+  afterAll(() => bench.stop());
+
+  it('is the stated cause why a job from the history can’t run again', async () => {
+    const { archive, exec } = await pack('brief', 'brief.py');
+    await upload(archive);
+    const jobIds = [
+      await bench.submit({ exec }),
+      await bench.submit({ workflow: { steps: [{ name: 'a', job: { exec } }] } }),
+    ];
+    // The retention is shortened only now, while the jobs keep the bundle from expiring.
+    settings.bundleRetention = 1;
+    await upload(archive);
+    for (const jobId of jobIds) await bench.post(`/v1/jobs/${jobId}:cancel`);
     while ((await usedBytes()) > 0);
-    expect((await bench.get('/metrics')).text).toMatch(/^synod_bundles\S* 0$/m);
+
+    const reason = expect.stringContaining('(brief.py) have expired') as string;
+    for (const path of jobIds.flatMap((jobId) => [`/v1/jobs/${jobId}:retry`, `/v1/jobs/${jobId}:resubmit`])) {
+      expect(await bench.post(path)).toMatchObject({ status: 409, json: { code: 'BUNDLE_EXPIRED', detail: reason } });
+    }
+    const bulk = await bench.post('/v1/jobs:retry', { filter: { states: ['cancelled'] } });
+    expect(bulk.json).toMatchObject({ jobIds: [], skipped: [{ reason }, { reason }] });
   });
 });
 
