@@ -159,6 +159,7 @@ const RULES = {
   catchUpWindowMs: 3_600_000,
   lateMs: 7_200_000,
   workdays: 'de',
+  params: [{ name: 'id', type: 'integer' as const, default: '007', enum: ['007'], pattern: '0.*', description: 'Id' }],
   webhook: { verify: 'github' as const, key: '[synod:secret]', keyGraceMs: 3_600_000 },
   jitterMs: 5_000,
   startAtMs: 1_800_000_000_000,
@@ -171,7 +172,8 @@ describe('an exported file', () => {
       messageShape(message)
         .fields.map(({ name }) => name)
         .sort();
-    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0 };
+    // A schedule declares its parameters beside its job.
+    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0, params: 0, paramValues: 0 };
     const all = {
       JobSpec: job,
       ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0 },
