@@ -17,7 +17,7 @@ interface Answer {
   readonly retryAfter?: string;
 }
 
-describe('webhooks (3 coordinators with mutual TLS and a listener for webhooks, 1 agent)', () => {
+describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks, 1 agent)', () => {
   let authority: Authority;
   let cluster: LocalCluster;
   let security: Awaited<ReturnType<Authority['issue']>>;
@@ -33,7 +33,7 @@ describe('webhooks (3 coordinators with mutual TLS and a listener for webhooks, 
     security = await authority.issue('client', 'ann');
     const listener = (id: string) => (id === 'w1' ? [] : ['--webhook-listen', `127.0.0.1:${portOf(id)}`]);
     const argsOf = (id: string) => [...authority.flagsOf(id), ...listener(id)];
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, security, argsOf });
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, security, needsTokens: true, argsOf });
   });
 
   afterAll(async () => {
@@ -105,7 +105,8 @@ describe('webhooks (3 coordinators with mutual TLS and a listener for webhooks, 
     const user = process.getuid?.() === 0 ? 'daemon' : '';
     const worker = new SynodWorker({
       addresses: cluster.addresses,
-      security: await authority.issue('agent', 'w2'),
+      security,
+      token: cluster.token,
       workerId: 'w2',
       handlers: { digest: ({ webhook }) => `${webhook?.event} ${sha256(webhook?.body ?? '')}` },
     });
@@ -119,7 +120,7 @@ describe('webhooks (3 coordinators with mutual TLS and a listener for webhooks, 
       await set('bodies', { workflow: { steps } });
       const { jobId = '' } = await deliverPatiently('c1', 'bodies', body);
       expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded' });
-      for (const child of ['command', 'tasks[1]', 'handler']) {
+      for (const child of ['command', 'tasks.1', 'handler']) {
         expect(outputOf(await cluster.client.get(`${jobId}.${child}`))).toContain(`push ${sha256(body)}`);
       }
     } finally {
@@ -129,12 +130,14 @@ describe('webhooks (3 coordinators with mutual TLS and a listener for webhooks, 
 
   it('the key is in no export, and in no backup without a passphrase', async () => {
     await set('exported');
-    const exported = await cluster.cli(['cluster', 'export']);
+    const synod = (args: readonly string[], stdin = '') =>
+      cluster.cli([...args, ...authority.flagsOf('ann')], { stdin });
+    const exported = await synod(['cluster', 'export']);
     expect(exported.stdout).toContain('[synod:secret]');
     expect(exported.stdout + exported.stderr).not.toContain(KEY);
-    const submitted = await cluster.cli(['submit', '-'], { stdin: exported.stdout });
+    const submitted = await synod(['submit', '-f', '-'], exported.stdout);
     expect(submitted.stderr).toContain('schedule exported is unchanged');
-    expect((await cluster.cli(['cluster', 'backup', cluster.dataOf('backup')])).stderr).toContain('SYNOD_BACKUP_KEY');
+    expect((await synod(['cluster', 'backup', cluster.dataOf('backup')])).stderr).toContain('SYNOD_BACKUP_KEY');
   });
 
   it('a delivery starts one job, though it goes to all coordinators at once, and again to a new leader', async () => {
