@@ -114,6 +114,7 @@ async function printFormer(session: CliSession, sequence: number): Promise<void>
 function auditEventText({ subject, target, action, detail, count }: AuditRecord): string {
   if (subject === 'submission' && action === 'uploaded') return `uploaded ${target}`;
   if (subject === 'submission') return `submitted ${counted(count, 'job', 'jobs')} to ${target}`;
+  if (action === 'delivered') return `delivered ${counted(count, 'request', 'requests')} to the webhook of ${target}`;
   if (action === 'requested')
     return `asked for ${detail}${target && ` of ${target}`}${count > 1 ? `, ${count} times` : ''}`;
   return `${action} ${subject}${target && ` ${target}`}${detail && `: ${detail}`}`;

@@ -8,6 +8,7 @@ it.each([
   ['--webhook-listen 0.0.0.0:8443', 'needs TLS'],
   ['--webhook-plaintext', 'need --webhook-listen'],
   ['--webhook-listen 0.0.0.0:8443 --webhook-tls-cert a.pem', 'give both'],
+  ['--webhook-listen 0.0.0.0:8443 --webhook-tls-cert none.pem --webhook-tls-key none.key', 'of --webhook-tls-cert'],
   ['--webhook-listen 0.0.0.0:8443 --webhook-tls-cert a.pem --webhook-tls-key a.key --webhook-plaintext', 'give one'],
 ])('%s is refused', (line, advice) => {
   expect(() => settingsOf(line)).toThrow(advice);

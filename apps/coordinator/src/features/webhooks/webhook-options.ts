@@ -1,6 +1,6 @@
 import { option, UsageError } from '@synod/config';
 import type { ResolvedOptions } from '@synod/config';
-import { httpsCredentials, isLoopback, parseAddress } from '@synod/rpc';
+import { httpsCredentials, isLoopback, parseAddress, RpcSetupError } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 
 const group = 'Incoming webhooks';
@@ -46,7 +46,7 @@ export interface WebhookSettings {
 
 type WebhookOptions = ResolvedOptions<typeof WEBHOOK_OPTIONS>;
 
-/** Validates the options. `security` is the coordinator's own. Throws UsageError, or RpcSetupError for bad TLS files. */
+/** Validates the options. `security` is the coordinator's own. Throws UsageError. */
 export function webhookSettings(options: WebhookOptions, security: RpcSecurity): WebhookSettings {
   const { webhookListen: address, webhookRate: ratePerSecond } = options;
   if (address === undefined) {
@@ -62,8 +62,19 @@ export function webhookSettings(options: WebhookOptions, security: RpcSecurity):
       `--webhook-listen ${address} needs TLS: give --webhook-tls-cert and --webhook-tls-key, or --webhook-plaintext behind a proxy that ends TLS`,
     );
   }
-  httpsCredentials(address, listener.security);
+  if (options.webhookTlsCert !== undefined) checkTlsFiles(listener);
   return { ratePerSecond, listener };
+}
+
+/** Loads the listener's own TLS files, and reports a problem under the names of the listener's options. */
+function checkTlsFiles({ address, security }: WebhookListener): void {
+  try {
+    httpsCredentials(address, security);
+  } catch (error) {
+    if (!(error instanceof RpcSetupError)) throw error;
+    const message = `--webhook-listen: ${error.message.replaceAll(/--tls-(cert|key)/g, '--webhook-tls-$1')}`;
+    throw new UsageError({ code: 'invalidValue', option: 'webhook-tls-cert' }, message);
+  }
 }
 
 function listenerSecurity(options: WebhookOptions, security: RpcSecurity): RpcSecurity {
