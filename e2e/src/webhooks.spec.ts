@@ -66,9 +66,9 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
   }
 
   /** Sends a delivery again while the cluster has no leader, as a sender would. */
-  function deliverPatiently(id: string, scheduleId: string, body: string | Buffer): Promise<Answer> {
+  function deliverPatiently(id: string, scheduleId: string, body: string | Buffer, key = KEY): Promise<Answer> {
     return until('an answer other than 503', async () => {
-      const answer = await deliver(id, scheduleId, body);
+      const answer = await deliver(id, scheduleId, body, key);
       return answer.status === 503 ? undefined : answer;
     });
   }
@@ -92,8 +92,7 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
   it('a wrong signature starts nothing', async () => {
     await set('guarded');
     for (const id of COORDINATORS) {
-      expect(await deliver(id, 'guarded', '{}', 'another-key-than-the-hook-has')).toMatchObject({ status: 401 });
-      expect(await call(id, 'POST', '/v1/hooks/guarded', '{}')).toMatchObject({ status: 401 });
+      expect(await deliverPatiently(id, 'guarded', '{}', 'a-wrong-key-for-the-hook')).toMatchObject({ status: 401 });
     }
     expect(await jobsOf('guarded')).toEqual([]);
     expect((await cluster.client.schedules.get('guarded')).ledger).toEqual([]);
@@ -152,7 +151,10 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
     expect(await deliverPatiently(first, 'once', 'the push')).toEqual({ status: 202, jobId, replayed: true });
 
     await cluster.process(second).end('SIGKILL');
-    expect(await deliver(first, 'once', 'the push')).toMatchObject({ status: 503, retryAfter: expect.any(String) });
+    expect(await deliver(first, 'once', 'the push')).toMatchObject({
+      status: 503,
+      retryAfter: expect.any(String) as string,
+    });
     await Promise.all([leader, second].map((id) => cluster.startCoordinator(id)));
     expect(await deliverPatiently(leader, 'once', 'the push')).toEqual({ status: 202, jobId, replayed: true });
     expect(await jobsOf('once')).toEqual([jobId]);

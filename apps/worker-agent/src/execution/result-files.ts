@@ -59,7 +59,7 @@ export class ResultFiles {
     await this.handOver(this.earlier);
   }
 
-  /** Writes the body of a webhook's delivery for the command to read. Like `provide`, call it before the command starts. */
+  /** Writes a webhook's body to a file for the command to read. Like `provide`, call it before the command starts. */
   async provideWebhookBody(body: Buffer): Promise<void> {
     this.webhookBody = join(this.directory, 'webhook-body');
     await writeFile(this.webhookBody, body, { mode: 0o600 });

@@ -114,8 +114,8 @@ export interface StartOrder {
    */
   readonly results?: Readonly<Record<string, string>>;
   /**
-   * The content of the file `$SYNOD_WEBHOOK_BODY`, in base64. Only a guard that lists `webhooks` in its `welcome` message
-   * supports this field.
+   * The content of the file `$SYNOD_WEBHOOK_BODY`, in base64. Only a guard that lists `webhooks` in its `welcome`
+   * message supports this field.
    */
   readonly webhookBody?: string;
   /**

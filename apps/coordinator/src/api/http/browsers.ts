@@ -26,7 +26,7 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
     const { method } = request;
     // Forbid content sniffing. Otherwise another site could load a job's output in a script tag and execute it.
     reply.header('x-content-type-options', 'nosniff');
-    // A webhook checks its own key, which a page can't borrow from the browser. Its sender may use any name for this host.
+    // A webhook checks its own key, which a page can't borrow from the browser. Senders may use any host name.
     if (isWebhookRequest(request)) return;
     const isConsole = origin !== undefined && origins.known().includes(origin);
     checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);

@@ -20,8 +20,8 @@ export interface DeliveryModules {
 }
 
 /**
- * How long a request waits for a leader, once to read the schedule and once to write the delivery. GitHub gives up after
- * ten seconds.
+ * How long a request waits for a leader, once to read the schedule and once to write the delivery. GitHub gives up
+ * after ten seconds.
  */
 const LEADER_WAIT_MS = 4_500;
 /** How often a delivery is verified and proposed, if its schedule changes each time between the two. */

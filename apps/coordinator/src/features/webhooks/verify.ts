@@ -12,7 +12,7 @@ export interface ValidKeys {
   readonly previousKey?: string | undefined;
 }
 
-/** How far the timestamp of a Standard Webhooks delivery may be from this host's clock. Its libraries allow the same. */
+/** How far the timestamp of a Standard Webhooks delivery may be from this host's clock, as in its libraries. */
 export const TIMESTAMP_TOLERANCE_MS = 5 * 60_000;
 
 const CHECKS: Readonly<Record<WebhookVerification, (request: SignedRequest, key: string) => boolean>> = {

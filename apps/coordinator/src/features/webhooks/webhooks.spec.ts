@@ -32,7 +32,10 @@ describe('webhooks over HTTP', () => {
     const key = String((await set('generated', { verify: 'token' })).json?.['webhookKey']);
     expect(key).toMatch(/^whsec_.{32}$/);
     for (const webhook of [{ verify: 'token' }, { verify: 'token', key: SECRET_MASK }, { verify: 'token', key }]) {
-      expect((await set('generated', webhook)).json).toEqual({ revision: expect.any(String), change: 'unchanged' });
+      expect((await set('generated', webhook)).json).toEqual({
+        revision: expect.any(String) as string,
+        change: 'unchanged',
+      });
     }
     await set('generated', { verify: 'token', key: KEY, keyGraceMs: 3_600_000 });
     expect(await deliver('generated', '', withToken(key))).toMatchObject({ status: 202 });

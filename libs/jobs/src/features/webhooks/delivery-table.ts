@@ -98,7 +98,7 @@ export class DeliveryTable {
     if (deliveries.oldestFirst.size === 0) this.bySchedule.delete(scheduleId);
   }
 
-  /** Breaks ties by age, because the order of the schedules differs on a replica that was restored from a checkpoint. */
+  /** Breaks ties by age, because the order of the schedules differs on a replica restored from a checkpoint. */
   private oldestOfBusiestSchedule(): DeliveryRow {
     const schedules = [...this.bySchedule.values()].map(({ oldestFirst }) => oldestFirst);
     const most = schedules.reduce((max, { size }) => Math.max(max, size), 0);

@@ -77,7 +77,7 @@ describe('a delivery', () => {
       type: 'scheduleTriggered',
       outcome: 'fired',
       reason: 'due',
-      jobId: expect.any(String),
+      jobId: expect.any(String) as string,
     });
   });
 
