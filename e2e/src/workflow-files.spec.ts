@@ -110,7 +110,7 @@ it('the manual can be followed', async () => {
   const env = { ...ownEnv(), SYNOD_ADDRESS: cluster.addresses.join() };
   const prelude = `synod() { "${process.execPath}" "${ROOT}/dist/apps/cli/main.cjs" "$@"; }`;
   const run = new SnippetRun({ directory: cluster.directory, env, prelude });
-  expect(await run.follow(FOLLOWED['workflow-files.spec.ts'][0])).toBe(1);
+  expect(await run.follow(FOLLOWED['workflow-files.spec.ts'][0])).toBe(2);
 });
 
 it('a retry keeps what succeeded, with its result; --from runs a step again after the workflow has left the state', async () => {
