@@ -93,7 +93,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     const spec = { job: { exec: { command: 'true' } }, webhook: { verify: 'token' } } as const;
     const { webhookKey = '' } = await cluster.client.schedules.set('hooked', spec);
     expect(await ann.http('POST', '/v1/hooks/hooked', cluster.token)).toMatchObject({ status: '401' });
-    expect(await ann.http('POST', '/v1/hooks/hooked', webhookKey)).toMatchObject({ status: '202' });
+    expect(await ann.http('POST', '/v1/hooks/hooked', webhookKey)).toMatchObject({ status: 'OK' });
     expect(await tryAll(ann, webhookKey)).toMatchObject({ ...only([], 'TOKEN_INVALID'), leaks: false });
     await cluster.client.schedules.delete('hooked');
   });

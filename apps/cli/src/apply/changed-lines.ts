@@ -14,9 +14,11 @@ export function changedLines(before: readonly string[], after: readonly string[]
   const right = after.slice(head, after.length - tail);
   const common = left.length * right.length > MAX_TABLE_CELLS ? () => 0 : longestCommonLengths(left, right);
   const lines: ChangedLine[] = [];
-  let [row, column] = [0, 0];
+  let row = 0;
+  let column = 0;
   while (row < left.length || column < right.length) {
-    const [removed, added] = [left[row], right[column]];
+    const removed = left[row];
+    const added = right[column];
     if (removed === added) {
       row += 1;
       column += 1;

@@ -34,8 +34,12 @@ export function differencesOf({ action, before, after }: DefinitionChange): Diff
 function compare(before: unknown, after: unknown, keys: readonly string[]): Leaf[] {
   if (before instanceof Map || after instanceof Map) return compareSteps(stepsIn(before), stepsIn(after), keys);
   if (isMappingOrAbsent(before) && isMappingOrAbsent(after)) {
-    const [left, right] = [new Map(Object.entries(before ?? {})), new Map(Object.entries(after ?? {}))];
+    const left = new Map(Object.entries(before ?? {}));
+    const right = new Map(Object.entries(after ?? {}));
     const names = new Set([...right.keys(), ...left.keys()]);
+    // An empty mapping, as in `wait: {}`, has no setting that would show it.
+    if (names.size === 0 && keys.length > 0 && (before === undefined) !== (after === undefined))
+      return [{ keys, before, after }];
     return [...names].flatMap((name) => compare(left.get(name), right.get(name), [...keys, name]));
   }
   if (isDeepStrictEqual(before, after)) return [];

@@ -36,6 +36,10 @@ describe('the diff of a new definition', () => {
     ['{cron: 0 2 * * *, job: {exec: ls}}', ['cron: 0 2 * * *', 'job.exec: ls']],
     ['{job: {exec: [ls, -l], retries: 2, array: 3}}', ['job.exec: [ls, -l]', 'job.array: 3', 'job.retries: 2']],
     ['{every: 1h, window: 2h, job: {http: "http://h/"}}', ['every: 1h', 'window: 2h', 'job.http: http://h/']],
+    [
+      '{webhook: {verify: token, key: 0123456789abcdef0123456789abcdef}, job: {exec: ls}}',
+      ['webhook.verify: token', 'job.exec: ls'],
+    ],
     ['{job: {handler: h, placementKey: k, name: n}}', ['job.name: n', 'job.handler: h', 'job.placementKey: k']],
     [
       '{env: {A: b}, jobs: {a: {exec: ls, queue: q}, b: {exec: pwd, needs: [a]}}}',
@@ -51,6 +55,13 @@ describe('the diff of a changed definition', () => {
 
   it.each([
     ['a setting is added', '{job: {exec: ls}}', '{job: {exec: ls, env: {A: b}}}', ['+ job.env.A: b']],
+    ['a parameter is added', '{job: {exec: ls}}', '{params: {day: {}}, job: {exec: ls}}', ['+ params.day: {}']],
+    [
+      'a wait is added',
+      '{jobs: {a: {exec: ls, needs: []}}}',
+      '{jobs: {a: {exec: ls}, ok: {needs: [a], wait: {}}}}',
+      ['+ jobs.ok.needs: [a]', '+ jobs.ok.wait: {}'],
+    ],
     ['a setting is removed', '{job: {exec: ls, retries: 2}}', '{job: {exec: ls}}', ['- job.retries: 2']],
     ['steps inherit it', `{cwd: /a, jobs: ${steps}}`, `{cwd: /b, jobs: ${steps}}`, ['- cwd: /a', '+ cwd: /b']],
     ['a step is removed', `{jobs: ${steps}}`, '{jobs: {a: {exec: ls, needs: []}}}', ['- jobs.b: …']],

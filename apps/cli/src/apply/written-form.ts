@@ -49,12 +49,14 @@ export function writtenForm({ set, schedule, queue, workdays, notification }: Sh
 }
 
 function scheduleForm(spec: ScheduleSpec): Fields {
-  const { job: _, ...rules } = scheduleFields({ spec, paused: false });
+  const { job: _, webhook, ...rules } = scheduleFields({ spec, paused: false });
   const queue = writtenQueue(spec.job);
   const { jobs: _steps, ...job } = jobForm(spec.job, jobFields({ ...spec.job, queue }));
   const steps = spec.job.workflow?.steps.map((step) => [step.name, stepForm(step, queue)] as const);
   return {
     ...without({ timeZone: 'UTC', ...('window' in rules && { catchUp: 'window' }) }, rules),
+    // A webhook always has a key, which is masked. The plan says when that key changes.
+    webhook: isFields(webhook) ? { ...webhook, key: undefined } : undefined,
     job,
     ...(steps && { jobs: new Map(steps) }),
   };
@@ -70,7 +72,10 @@ function stepForm(step: StepSpec, queue: string): Fields {
   const { name: _, needs = {}, ...fields } = stepFields(step);
   const outcomes = Object.entries(needs as Fields);
   const isList = outcomes.length > 0 && outcomes.every(([, outcome]) => outcome === 'succeeded');
-  return { needs: isList ? outcomes.map(([name]) => name) : needs, ...without({ queue }, jobForm(step.job, fields)) };
+  return {
+    needs: isList ? outcomes.map(([name]) => name) : unlessEmpty(needs as Fields),
+    ...without({ queue }, jobForm(step.job, fields)),
+  };
 }
 
 function jobForm(job: JobSpec, { exec, http, retry, array, labels = {}, ...fields }: Fields): Fields {
@@ -81,7 +86,7 @@ function jobForm(job: JobSpec, { exec, http, retry, array, labels = {}, ...field
     ...commandForm(exec),
     http: isFields(http) ? shortened('url', without(HTTP_DEFAULTS, http)) : http,
     ...without({ ...JOB_DEFAULTS, ...implied }, fields),
-    labels: otherLabels,
+    labels: unlessEmpty(otherLabels),
     array: isFields(array) ? shortened('size', array) : array,
     ...filesForm(job),
     ...(isFields(retry) && retryForm(retry)),
@@ -110,7 +115,11 @@ function filesForm({ exec }: JobSpec): Fields {
 }
 
 function retryForm({ maxAttempts, ...policy }: Fields): Fields {
-  return { retries: Number(maxAttempts) - 1, retry: without(RETRY_DEFAULTS, policy) };
+  return { retries: Number(maxAttempts) - 1, retry: unlessEmpty(without(RETRY_DEFAULTS, policy)) };
+}
+
+function unlessEmpty(fields: Fields): Fields | undefined {
+  return Object.keys(fields).length === 0 ? undefined : fields;
 }
 
 function without(defaults: Fields, fields: Fields): Fields {

@@ -100,8 +100,8 @@ function needs(option: string, what: string): UsageError {
   return new UsageError({ code: 'invalidCombination', option }, `${option} needs ${what}`);
 }
 
-/** An empty name, as from an unset variable, would otherwise mean "no set". The cluster checks the rest. */
+/** An empty name, as from an unset variable, would otherwise mean "no set". The cluster checks the characters. */
 function setName(text: string): string {
-  if (text === '') throw needs('--set', 'a name, such as production');
+  if (!/^\S+$/.test(text)) throw needs('--set', 'a name without blanks, such as production');
   return text;
 }

@@ -111,6 +111,7 @@ function queueText(queue: Queue): string {
     const next = queue.nextTokenMs === undefined ? '' : `, next at ${localTime(queue.nextTokenMs)}`;
     lines.push(['tokens', `${queue.tokens}${next}`]);
   }
+  if (queue.set !== undefined) lines.push(['set', queue.set]);
   return lines.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
 }
 

@@ -112,6 +112,7 @@ function Definition({ spec, ...it }: Schedule) {
               <code>POST /v1/hooks/{it.scheduleId}</code>, verify {spec.webhook.verify}
             </>
           ),
+          'Applied in the set': it.set,
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
           Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,

@@ -45,7 +45,7 @@ async function start(level: number): Promise<void> {
   });
   const rpcs = definitionRpcs({
     view: state.machine,
-    reads: { pass: () => Promise.resolve() } as never,
+    reads: { pass: () => Promise.resolve() },
     propose: (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply),
     notificationWarnings: () => [],
   });
