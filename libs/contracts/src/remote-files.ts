@@ -23,7 +23,7 @@ export function readRemoteFiles(
   prefix: string,
   field: string,
 ): readonly RemoteFile[] | undefined {
-  const wires = violations.messages(prefix, field, value, FETCH_MAX) as readonly object[];
+  const wires = violations.messages(prefix, field, value, FETCH_MAX);
   if (wires.length === 0) return undefined;
   const files: RemoteFile[] = [];
   for (const [index, wire] of wires.entries()) {

@@ -2,7 +2,7 @@ import type { JobSpec } from '@synod/jobs';
 import type { AgentMessage } from '../guard/guard-protocol.js';
 import { Bench, ENDED, processOf, ref, spec } from './agent-bench.spec-support.js';
 import { endReport, NO_TAILS } from './attempt-report.js';
-import { NO_RULES, tokenText } from './start-order.js';
+import { NO_RULES } from './start-order.js';
 import { MAX_REPORT_DELAY_MS } from './report-batcher.js';
 import { MAX_PREFETCH_WAIT_MS, WorkerAgent } from './worker-agent.js';
 

@@ -461,7 +461,7 @@ export class WorkerAgent {
     return this.#lease.heardAtMs + leaseMs >= nowMs + MIN_LEASE_LEFT_MS;
   }
 
-  /** Sends an attempt to the guard. If it has files, they are prepared first, and the attempt waits for another turn. */
+  /** Sends an attempt to the guard. If it has files, they are prepared first, and the attempt keeps waiting. */
   #order(held: HeldAttempt, spec: AssignedSpec): void {
     const { task } = spec;
     if (!held.prepared && needsPreparation(task)) {

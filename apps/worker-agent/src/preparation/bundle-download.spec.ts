@@ -17,11 +17,12 @@ describe('downloading a bundle', () => {
   beforeEach(async () => {
     bundle = await bundleOf({ a: 'one' });
     other = await bundleOf({ a: 'two' });
-    first = await new FakeCoordinator().start();
-    second = await new FakeCoordinator().start();
+    const one = await new FakeCoordinator().start();
+    const another = await new FakeCoordinator().start();
     const coordinators = new CoordinatorAddresses();
-    coordinators.set('options', [first.address, second.address]);
-    if (coordinators.first('w1') === second.address) [first, second] = [second, first];
+    coordinators.set('options', [one.address, another.address]);
+    first = coordinators.first('w1') === one.address ? one : another;
+    second = first === one ? another : one;
     second.bundles.set(bundle.sha256, bundle.archive);
     const source = coordinatorBundles('w1', { coordinators, security: { insecure: true }, log });
     download = (signal = NEVER) => source(bundle.sha256, ATTEMPT, signal);

@@ -21,7 +21,7 @@ export async function placeBundle(cached: string, sha256: string, work: string):
   }
 }
 
-/** Copies a cached file into `work`, and replaces anything that is in its way. Returns its size. Throws `cacheDamaged`. */
+/** Copies a cached file into `work`, replacing whatever is in its way. Returns its size. Throws `cacheDamaged`. */
 export async function placeFile(cached: string, file: RemoteFile, work: string, signal: AbortSignal): Promise<number> {
   const target = join(work, file.to);
   await createParents(work, file.to);

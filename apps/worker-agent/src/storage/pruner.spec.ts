@@ -64,6 +64,21 @@ describe('pruning attempts', () => {
     expect(directories.map((it) => existsSync(it))).toEqual([true, false, false, true]);
   });
 
+  test('starts early when more has been copied than may be kept', async () => {
+    attempt('a.1', 1, 100_000);
+    const directory = dataDirectory(root);
+    const files = new AttemptFiles(directory);
+    const pruner = new Pruner(
+      { maxCount: 10, maxBytes: 50_000 },
+      { timers, log, directory, files, isHeld: () => false },
+    );
+    for (const kept of [['a.1'], []]) {
+      pruner.filesCopied(30_000);
+      await pruner.stop();
+      expect(files.keys()).toEqual(kept);
+    }
+  });
+
   test('a working directory outside counts, and goes with its attempt', async () => {
     attempt('a.1', 1, 0);
     const work = createOutsideWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), root);

@@ -378,6 +378,16 @@ describe('explanation of a job that does not run', () => {
     expect(summary()).toBe('it runs on w1');
   });
 
+  it('says that an assigned job waits for its files', () => {
+    const scene = new Scene();
+    const fetch = [{ url: 'https://files.example/a', sha256: 'ab'.repeat(32), to: 'a' }];
+    const jobId = scene.submitOne({
+      task: { kind: 'exec', command: 'a', args: [], env: {}, cwd: '', stdin: '', user: '', fetch },
+    });
+    scene.settle();
+    expect(scene.explain(jobId)?.summary).toBe('it starts when w1 has prepared its files');
+  });
+
   it('reports unreachable workers where that is known, and nothing for a job that is gone', () => {
     const scene = new Scene();
     const jobId = scene.submitOne();

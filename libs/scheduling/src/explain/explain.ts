@@ -122,7 +122,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
 
 const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap', 'signal']);
 
-function summaryOf({ state, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
+function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);
   if (first !== undefined) {
     const more = hindrances.length - 1;
@@ -132,8 +132,11 @@ function summaryOf({ state, attempts, parts }: JobRecord, hindrances: readonly P
     case 'waiting':
     case 'ready':
       return 'nothing holds it: it is assigned with the next plan';
-    case 'assigned':
-      return `it is on its way to ${attempts.at(-1)?.workerId ?? 'its worker'}`;
+    case 'assigned': {
+      const worker = attempts.at(-1)?.workerId ?? 'its worker';
+      const hasFiles = spec.task.kind === 'exec' && (spec.task.files ?? spec.task.fetch) !== undefined;
+      return hasFiles ? `it starts when ${worker} has prepared its files` : `it is on its way to ${worker}`;
+    }
     case 'running':
       return `it runs on ${attempts.at(-1)?.workerId ?? 'its worker'}`;
     default:
