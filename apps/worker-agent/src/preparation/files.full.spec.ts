@@ -35,7 +35,9 @@ describe('an agent that gets jobs with files', () => {
     const next = startAgent(data, [coordinator.address]);
     await next.ready();
     expect((await coordinator.ended('interrupted')).end).toMatchObject({ errorType: 'notStarted' });
-    const nextSession = await coordinator.session(coordinator.sessions.length - 1);
+    const nextSession = await eventually('the next agent has a session', () =>
+      coordinator.sessions.find((it) => it !== session && it.hello?.runsExec === true),
+    );
     nextSession.assign('second', 3, '', { exec: { command: './run.sh', files } });
     expect(stdoutOf(await coordinator.ended('second'))).toBe('ran\n');
     expect(coordinator.bundleRequests).toHaveLength(1);
