@@ -33,6 +33,8 @@ export interface ClusterOptions {
   readonly needsTokens?: boolean;
   /** Returns a command prefix for a coordinator, such as `strace` and its flags. */
   readonly coordinatorWrapper?: (id: string, directory: string) => readonly string[];
+  /** A command prefix for every agent, such as `unshare` and its flags. */
+  readonly agentWrapper?: readonly string[];
   /** The network that the processes run on. Default: loopback. Stopping the cluster closes the network. */
   readonly network?: ClusterNetwork;
   /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
@@ -353,7 +355,7 @@ export class LocalCluster {
     const wrapper =
       app === 'coordinator'
         ? [...this.network.place(id).wrapper, ...(this.options.coordinatorWrapper?.(id, this.directory) ?? [])]
-        : this.network.agentPlace(id).wrapper;
+        : [...this.network.agentPlace(id).wrapper, ...(this.options.agentWrapper ?? [])];
     const logFile = join(this.directory, 'logs', `${id}.log`);
     const process = new AppProcess(
       app,
