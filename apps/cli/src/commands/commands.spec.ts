@@ -232,7 +232,7 @@ describe('completion', () => {
 
   it('bash completes commands, commands of commands, flags and their values', async () => {
     await expect(complete('jo')).resolves.toEqual(['jobs', 'job']);
-    await expect(complete('job', 's')).resolves.toEqual(['show']);
+    await expect(complete('job', 's')).resolves.toEqual(['show', 'signal']);
     await expect(complete('submit', '--prio')).resolves.toEqual(['--priority']);
     await expect(complete('job', 'show', 'j1', '--wa')).resolves.toEqual(['--watch']);
     await expect(complete('jobs', '--output', '')).resolves.toEqual(['table', 'json', 'yaml']);
