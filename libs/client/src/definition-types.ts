@@ -45,7 +45,7 @@ export interface DefinitionChange {
    * calls are noticed.
    */
   readonly action: 'create' | 'update' | 'delete' | 'adopt' | 'none';
-  /** Pass this as `ifRevision` to `apply` or `prune`. It counts separately from the revisions of schedules and queues. */
+  /** Pass this as `ifRevision` to `apply` or `prune`. It is not the revision of a schedule or queue. */
   readonly revision: number;
   /** The definition in the cluster. Set for `update` and `delete`, unless the plan is too large. */
   readonly before: ShownDefinition | undefined;

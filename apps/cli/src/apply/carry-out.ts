@@ -23,8 +23,8 @@ export function refuseBlockedPlan(session: CliSession, plan: Plan, force: boolea
 }
 
 /**
- * Uploads the files that the plan's schedules need. Then makes the changes one after another, each only if its definition
- * is still as the plan saw it. Returns the keys that the cluster has generated, by the title of their definition.
+ * Uploads the files that the plan's schedules need. Then makes the changes one after another, each only if its
+ * definition is still as the plan saw it. Returns the keys that the cluster has generated, by their definition's title.
  */
 export async function carryOut(session: CliSession, plan: Plan, set = ''): Promise<ReadonlyMap<string, string>> {
   const changes = plan.changes.filter(({ action }) => action !== 'none');

@@ -3,7 +3,7 @@ export interface ChangedLine {
   readonly text: string;
 }
 
-/** The largest table that is filled to find the common lines. Beyond it, all lines between two changes count as changed. */
+/** The largest table that is filled to find the common lines. Beyond it, too many lines count as changed. */
 const MAX_TABLE_CELLS = 4_000_000;
 
 /** Returns the lines to remove from `before` and to add to it to get `after`, in order. */

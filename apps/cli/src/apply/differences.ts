@@ -3,7 +3,7 @@ import type { DefinitionChange } from '@synod/client';
 import { isFields, type Fields } from '../job-file/fields.js';
 import { writtenForm } from './written-form.js';
 
-/** One setting that a change adds, removes or replaces. A side is undefined if the setting is absent or at its default. */
+/** One setting that a change adds, removes or replaces. A side that is absent or at its default is undefined. */
 export interface Difference {
   /** The keys that lead to the setting, such as `jobs.load.env.REGION`. */
   readonly path: string;

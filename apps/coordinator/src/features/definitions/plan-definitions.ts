@@ -74,7 +74,7 @@ function changeOf(
   const denial = denialOf(call, id.kind)?.message;
   const before = storedDefinition(view, id);
   const after = isDeletion(command) ? undefined : command;
-  // A caller who may only read must not learn whether a guessed secret is right, so such a caller's secrets are ignored.
+  // A caller who may only read must not learn whether a guessed secret is right, so that caller's secrets are ignored.
   const isGuess = denial !== undefined && before !== undefined && after !== undefined && lookAlike(before, after);
   const { action, conflict, known } = view.definitions.judge(isGuess ? before : command, set);
   const change = { ...id, revision: known?.revision ?? 0, warnings: checks.warningsOf(step, action) };

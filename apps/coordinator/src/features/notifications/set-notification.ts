@@ -7,7 +7,7 @@ type SetNotification = Extract<Command, { readonly type: 'setNotification' }>;
 
 const KEY_BYTES = 32;
 
-/** Returns the command that sets a notification. It carries a new signing key, in case the notification has none yet. */
+/** Returns the command that sets a notification. It carries a new signing key, in case there is none yet. */
 export function setNotificationCommand(name: string, spec: NotificationSpec): SetNotification {
   const newKey = sendsTo(spec, 'webhook') ? `whsec_${randomBytes(KEY_BYTES).toString('base64')}` : '';
   const keepsKey = hasUrl(spec) && spec.signingKey === undefined;
