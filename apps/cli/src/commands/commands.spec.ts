@@ -46,6 +46,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'job check-fence': { before: withJob, text: 'current', json: { current: true } },
   'job retry': { before: withJob, text: 'job j1 is ready to run', json: { jobId: 'j1' } },
   'job change': { before: withJob, text: 'j1', json: { jobId: 'j1' } },
+  'job signal': { text: 'step j1.approve is approved', json: { jobId: 'j1.approve', outcome: 'delivered' } },
   'job explain': {
     before: withJob,
     text: 'queue mail is paused',
