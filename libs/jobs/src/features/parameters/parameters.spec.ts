@@ -112,6 +112,14 @@ describe.each<[string, Partial<JobSpec>, number]>([
   });
 });
 
+it('the runs of a backfill share one spec, however long their values are', () => {
+  const driver = withSchedule({}, [{ name: 'text', type: 'string', default: 'x'.repeat(10_000) }]);
+  const revision = driver.machine.schedule('s')?.revision ?? 0;
+  driver.command({ type: 'backfillSchedule', scheduleId: 's', revision, nominalMs: [1, 2, 3], overlap: 'allowAll' });
+  const specs = driver.machine.scheduleJobs('s').active.map((jobId) => driver.job(jobId).spec);
+  expect([specs.length, new Set(specs).size]).toEqual([3, 1]);
+});
+
 it('a scheduled job without parameters has a date, and still the spec of its schedule, which older workers run', () => {
   const driver = new WorkflowDriver();
   driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });

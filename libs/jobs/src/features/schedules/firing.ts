@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import { createJob } from '../jobs/create-job.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from './schedule.js';
-import type { FiringOrigin } from '../jobs/job.js';
+import type { FiringOrigin, JobSpec } from '../jobs/job.js';
 import { MAX_WAITING_FIRINGS } from './schedule.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -50,13 +50,26 @@ export function fire(
   const { scheduleId, principal, source } = schedule;
   const firing = date === undefined ? { scheduleId, nominalMs, origin } : { scheduleId, nominalMs, origin, date };
   const from = state.jobs.origins.of(principal, source, firing);
-  const job = createJob(state, entry, state.specs.share(withInputs(schedule.job, inputs)), from);
+  const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
   if (reason === 'due') beginJob(state, entry, job);
   else {
     state.jobs.waitForOthers(job);
     entry.events.push({ type: 'jobWaitsForOthers', jobId: job.jobId });
   }
   return { ...base, outcome, jobId: job.jobId };
+}
+
+const specsOfRuns = new WeakMap<RunInputs, JobSpec>();
+
+/**
+ * Returns the spec of a run. The runs that one command starts for a schedule have the same `inputs` object. They get
+ * the same spec object too, so a backfill hashes and stores a large spec only once.
+ */
+function specOfRun({ job }: ScheduleEntry, inputs: RunInputs | undefined): JobSpec {
+  if (inputs === undefined) return job;
+  const spec = specsOfRuns.get(inputs) ?? withInputs(job, inputs);
+  specsOfRuns.set(inputs, spec);
+  return spec;
 }
 
 /** The decision for a run whose day is not one of the schedule's working days. */
