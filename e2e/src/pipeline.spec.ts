@@ -93,6 +93,7 @@ const runAwaitsApproval: Arrange = async () => {
 const changeIsApplied: Arrange = async () => {
   const jobId = (await synod('schedule', 'trigger', 'sales', '--date', '2026-10-17', '--wait')).trim();
   expect(await synod('job', 'logs', `${jobId}.load`)).toBe('stored 2026-10-17 eu: 200\n');
+  expect((await cluster.cli(['schedule', 'logs', 'sales'])).stderr).toContain('with the date 2026-10-17: succeeded');
   return {};
 };
 

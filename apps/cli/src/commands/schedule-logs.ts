@@ -58,9 +58,11 @@ function hasStarted({ attempts, parts, state }: Job): boolean {
   return state !== 'waiting' && state !== 'expired';
 }
 
-function runText({ jobId, nominalMs, state, attempts, parts }: Job): string {
+function runText({ jobId, nominalMs, date, state, attempts, parts }: Job): string {
   const exitCode = attempts.at(-1)?.exitCode;
   const exit = exitCode === undefined ? '' : `, exit ${exitCode}`;
   const failure = parts?.failure ? `, ${parts.failure}` : '';
-  return `job ${jobId}, for ${localTime(nominalMs)}: ${state}${exit}${failure}`;
+  const time = localTime(nominalMs);
+  const otherDate = date === undefined || time.startsWith(date) ? '' : `, with the date ${date}`;
+  return `job ${jobId}, for ${time}${otherDate}: ${state}${exit}${failure}`;
 }
