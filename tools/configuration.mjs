@@ -1,5 +1,5 @@
-// node tools/configuration.mjs: generates docs/reference/configuration.md from the programs' options, and
-// docs/reference/cli.md from the CLI's commands.
+// node tools/configuration.mjs: generates docs/reference/configuration.md from the programs' options,
+// docs/reference/cli.md from the CLI's commands, and docs/reference/job-file.schema.json, which `synod schema` prints.
 //   --check   write nothing, and exit with status 1 if a page is out of date
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -20,11 +20,12 @@ export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts'
 export { REGISTRY_OPTIONS as registry } from './apps/registry/src/options.ts';
 export { GLOBAL_OPTIONS } from './apps/cli/src/session/session.ts';
 export { buildCommands } from './apps/cli/src/bootstrap.ts';
+export { JOB_FILE_SCHEMA } from './apps/cli/src/job-schema/job-file-schema.ts';
 export { InformationRequested } from './libs/config/src/index.ts';
 export { listOptions } from './libs/config/src/list-options.ts';
 `;
 
-const { coordinator, workerAgent, registry, GLOBAL_OPTIONS, listOptions, ...commands } = await load();
+const { coordinator, workerAgent, registry, GLOBAL_OPTIONS, JOB_FILE_SCHEMA, listOptions, ...commands } = await load();
 const cli = {
   name: 'synod',
   summary: 'The command line: options of every command. Those of each command are in [commands](cli.md).',
@@ -32,10 +33,11 @@ const cli = {
 };
 await put('docs/reference/configuration.md', page([coordinator, workerAgent, registry, cli]));
 await put('docs/reference/cli.md', await cliPage(commands));
+await put('docs/reference/job-file.schema.json', JSON.stringify(JOB_FILE_SCHEMA, null, 2));
 
-async function put(name, markdown) {
+async function put(name, content) {
   const path = join(ROOT, name);
-  const text = await formatted(path, markdown);
+  const text = await formatted(path, content);
   if (!process.argv.includes('--check')) writeFileSync(path, text);
   else if (!existsSync(path) || readFileSync(path, 'utf8') !== text) {
     process.stderr.write(`${name} is out of date: run node tools/configuration.mjs\n`);

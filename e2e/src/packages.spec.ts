@@ -85,6 +85,12 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     expect(wanted.filter((it) => !text.includes(it))).toEqual([]);
   });
 
+  it('hold the JSON Schema of job files', () => {
+    const packed = readFileSync(join(directory, 'node_modules', 'synod', 'synod.schema.json'), 'utf8');
+    const published = readFileSync(join(ROOT, 'docs/reference/job-file.schema.json'), 'utf8');
+    expect(JSON.parse(packed)).toEqual(JSON.parse(published));
+  });
+
   it('are imported as ESM and as CommonJS, and both are the same objects', async () => {
     writeFileSync(
       join(directory, 'both.mjs'),
