@@ -6,14 +6,16 @@ import { MEMBERS, WORK } from '../../api/access/permissions.js';
 /**
  * Returns the access checks for RPCs between coordinators while a new cluster is still being formed. Normally each of
  * the coordinator's feature modules supplies the checks for its own RPCs. Those modules don't exist until the cluster
- * does, so this function chooses the check by the gRPC service name. A test verifies that the checks are the same
+ * does, so this function chooses the check by the gRPC method's path. A test verifies that the checks are the same
  * either way.
  */
 export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guardRegistry = registryGuard(security);
   return (path) => {
     if (path.startsWith('/synod.v1.PaxosService/')) return onlyFor(MEMBERS.processes, security);
-    if (path.startsWith('/synod.v1.AgentService/')) return onlyFor(WORK.processes, security);
+    if (path.startsWith('/synod.v1.AgentService/') || path === '/synod.v1.BundleService/DownloadAttemptBundle') {
+      return onlyFor(WORK.processes, security);
+    }
     return guardRegistry(path);
   };
 }
