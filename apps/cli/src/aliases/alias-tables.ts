@@ -22,7 +22,7 @@ export const RESOURCES: Readonly<Record<string, Resource>> = {
       'jobs --state running --watch': 'top',
       dev: 'up? start?',
       'run --': 'exec?',
-      submit: 'apply? create? add? enqueue? push?',
+      submit: 'create? add? enqueue? push?',
       'import crontab': 'crontab?',
     },
   },

@@ -226,6 +226,6 @@ describe('a job file', () => {
     await expect(submitted('')).resolves.toBe(2);
     expect(io.stderr.text).toContain('no job, no schedule and no queue');
     await expect(submitted('queues: {mail: {most: 2}}')).resolves.toBe(2);
-    expect(io.stderr.text).toContain('known are paused, maxRunning');
+    expect(io.stderr.text).toContain('known are paused, set, maxRunning');
   });
 });
