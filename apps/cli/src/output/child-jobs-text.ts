@@ -2,7 +2,6 @@ import type { Job, Parts } from '@synod/client';
 import { resourcesText } from './resources-text.js';
 import { awaitsOnlySignals } from './signal-text.js';
 
-const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
 const MAX_WARNINGS = 10;
 
 /** Returns a job's display name: `PARENT.NAME` for a workflow step or array task, and otherwise the job's id. */
@@ -16,7 +15,19 @@ export function stateOf({ state, skipped }: Job): string {
 
 /** Formats the progress of a workflow or array, such as `3 of 10 succeeded, 2 running, 5 waiting`. */
 export function progressText(parts: Parts): string {
-  const others = LISTED_STATES.filter((state) => parts[state] > 0).map((state) => `${parts[state]} ${state}`);
+  const { running, ready, waiting, failed, cancelled, skipped } = parts;
+  // The API counts a step that waits for its signal as ready.
+  const awaiting = parts.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined).length;
+  const counts = {
+    running,
+    ready: ready - awaiting,
+    'awaiting a signal': awaiting,
+    waiting,
+    failed,
+    cancelled,
+    skipped,
+  };
+  const others = Object.entries(counts).flatMap(([words, count]) => (count > 0 ? `${count} ${words}` : []));
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 

@@ -13,7 +13,16 @@ import { outcomeOf, stateOf } from '../text/jobs.js';
 import { number } from '../text/format.js';
 import { Graph } from './graph.js';
 
-const STATES = ['succeeded', 'failed', 'skipped', 'cancelled', 'running', 'ready', 'waiting'] as const;
+const STATES = [
+  'succeeded',
+  'failed',
+  'skipped',
+  'cancelled',
+  'running',
+  'ready',
+  'awaiting a signal',
+  'waiting',
+] as const;
 const FILTERS = { '': 'All', 'assigned,running': 'Running', 'failed,expired': 'Failed' };
 
 const COLUMNS: readonly Column<Job>[] = [
@@ -46,7 +55,10 @@ const COLUMNS: readonly Column<Job>[] = [
 /** Shows the progress of a workflow or an array. */
 export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
   const { size, waiting, ready, running, steps, failedIndexes } = parts;
-  const present = STATES.filter((state) => parts[state] > 0);
+  // The API counts a step that waits for its signal as ready.
+  const awaiting = steps.filter(({ awaitedSignal }) => awaitedSignal).length;
+  const counts = { ...parts, ready: ready - awaiting, 'awaiting a signal': awaiting };
+  const present = STATES.filter((state) => counts[state] > 0);
   return (
     <Card
       title="Progress"
@@ -58,13 +70,13 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
     >
       <div class="track progress">
         {present.map((state) => (
-          <i key={state} class={state === 'waiting' ? undefined : toneOf(state)} style={{ flexGrow: parts[state] }} />
+          <i key={state} class={state === 'waiting' ? undefined : toneOf(state)} style={{ flexGrow: counts[state] }} />
         ))}
       </div>
       <p class="row legend">
         {present.map((state) => (
           <span key={state}>
-            <i class={`dot ${toneOf(state)}`} /> {number(parts[state])} {state}
+            <i class={`dot ${toneOf(state)}`} /> {number(counts[state])} {state}
           </span>
         ))}
       </p>
