@@ -213,8 +213,16 @@ describe('a bundle that has expired', () => {
     for (const path of jobIds.flatMap((jobId) => [`/v1/jobs/${jobId}:retry`, `/v1/jobs/${jobId}:resubmit`])) {
       expect(await bench.post(path)).toMatchObject({ status: 409, json: { code: 'BUNDLE_EXPIRED', detail: reason } });
     }
-    const bulk = await bench.post('/v1/jobs:retry', { filter: { states: ['cancelled'] } });
-    expect(bulk.json).toMatchObject({ jobIds: [], skipped: [{ reason }, { reason }] });
+    const filter = { states: ['cancelled'] };
+    for (const selection of [
+      { filter, dryRun: true },
+      { filter, jobIds, dryRun: true },
+      { filter },
+      { filter, jobIds },
+    ]) {
+      const bulk = await bench.post('/v1/jobs:retry', selection);
+      expect(bulk.json).toMatchObject({ jobIds: [], skipped: [{ reason }, { reason }] });
+    }
   });
 });
 

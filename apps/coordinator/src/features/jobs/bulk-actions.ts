@@ -1,4 +1,10 @@
-import { cancelJobsFromWire, changeJobsFromWire, RequestRefusedError, retryJobsFromWire } from '@synod/contracts';
+import {
+  cancelJobsFromWire,
+  changeJobsFromWire,
+  CommandRefusedError,
+  RequestRefusedError,
+  retryJobsFromWire,
+} from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
 import { lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
@@ -34,6 +40,11 @@ interface Action {
    * proceed.
    */
   readonly denial: (job: JobRecord) => string | undefined;
+  /**
+   * Returns why the cluster would refuse the action for a job. Unlike a `denial`, this reason is also reported for a
+   * job that a filter found.
+   */
+  readonly refusal?: (job: JobRecord) => string | undefined;
   /**
    * Applies the action to one job. Returns undefined on success, or a text that explains why the action had no effect.
    */
@@ -115,6 +126,13 @@ export function bulkRpcs(modules: BulkModules) {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
+          refusal({ jobId, spec, waitReason }) {
+            const refusal =
+              waitReason === 'signal'
+                ? ({ code: 'jobAwaitsSignal', jobId } as const)
+                : modules.view.bundles.refusalOfRetry(spec);
+            return refusal && reasonOf(modules, new CommandRefusedError(refusal));
+          },
           apply: (jobModules, job) => bulkRetry.retry(jobModules, job),
         });
       }),
@@ -173,12 +191,12 @@ async function act(
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
   const wanted = withStates(selection, action);
-  const found = byFilter ? await find(modules, wanted, action, call) : selection.jobIds;
+  const skipped: WireSkippedJobInput[] = [];
+  const found = byFilter ? await find(modules, wanted, action, call, skipped) : selection.jobIds;
   const chosen = found.slice(0, BULK_MAX_JOBS);
   const more = found.length > chosen.length;
-  if (byFilter && selection.dryRun) return { result: { jobIds: chosen, more } };
+  if (byFilter && selection.dryRun) return { result: { jobIds: chosen, skipped, more } };
   const jobIds: string[] = [];
-  const skipped: WireSkippedJobInput[] = [];
   for (let at = 0; at < chosen.length; at += BATCH_SIZE) {
     throwIfAborted(call);
     const jobModules = changingFor(modules, call);
@@ -213,16 +231,25 @@ function withStates(selection: Selection, { states, defaultStates = states }: Ac
     : { ...selection, filter: { ...selection.filter, states: defaultStates } };
 }
 
-/** Returns the ids of matching jobs that the action applies to. Stops once there are more than `BULK_MAX_JOBS`. */
+/**
+ * Returns the ids of matching jobs that the action applies to. Stops once there are more than `BULK_MAX_JOBS`. Jobs
+ * that the cluster would refuse are added to `skipped` instead, so that they can't crowd out the others.
+ */
 async function find(
   modules: BulkModules,
   { filter }: Selection,
   action: Action,
   call: CallContext,
+  skipped: WireSkippedJobInput[],
 ): Promise<readonly string[]> {
   const jobIds: string[] = [];
   for await (const jobs of matchingJobs(modules, filter, call)) {
-    for (const job of jobs) if (denialOf(job, action) === undefined) jobIds.push(job.jobId);
+    for (const job of jobs) {
+      if (denialOf(job, action) !== undefined) continue;
+      const reason = action.refusal?.(job);
+      if (reason === undefined) jobIds.push(job.jobId);
+      else if (skipped.length < BULK_MAX_JOBS) skipped.push({ jobId: job.jobId, reason });
+    }
     if (jobIds.length > BULK_MAX_JOBS) break;
     throwIfAborted(call);
   }
@@ -240,7 +267,7 @@ async function actOn(
   if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
   // A filter leaves out child jobs unless it asks for them. A child job that was named by its id is asked for.
   const isMatch = matchesFilter(job, job.part === undefined ? filter : { ...filter, parent: job.part.parent });
-  const denial = denialOf(job, action) ?? (isMatch ? undefined : 'the filter does not find it');
+  const denial = denialOf(job, action) ?? (isMatch ? action.refusal?.(job) : 'the filter does not find it');
   return denial !== undefined || dryRun ? denial : action.apply(jobModules, job);
 }
 

@@ -1,6 +1,8 @@
 import { count, flag, only, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import type { CommandRefusal } from '../../state-machine/replies.js';
+import type { JobSpec } from '../jobs/job.js';
 
 // A bundle is a set of files that travels with jobs (ADR 0027). The state machine stores its archive without looking
 // inside: the coordinator that received the upload has verified the archive, and computed both hashes. Everything here
@@ -70,6 +72,8 @@ export interface BundlesView {
   has(sha256: string): boolean;
   /** Whether the bundle is stored, and was uploaded with this token. The id is empty for a caller without a token. */
   isUploadedBy(sha256: string, tokenId: string): boolean;
+  /** Returns the refusal that a retry of a finished job with this spec would get, if a bundle has expired. */
+  refusalOfRetry(spec: JobSpec): CommandRefusal | undefined;
   /** Returns the chunks of a bundle's archive in order, each in base64. */
   chunks(sha256: string): readonly string[] | undefined;
   /** Counts the bundles, and the bytes that they and the incomplete uploads take from the budget. */
