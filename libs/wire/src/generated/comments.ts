@@ -819,7 +819,7 @@ export const comments: Readonly<Record<string, string>> = {
   "DefinitionChange": "What applying or pruning one definition would do.",
   "DefinitionChange.kind": "`workdays`, `queue`, `notification` or `schedule`.",
   "DefinitionChange.action": "`create`, `update`, `delete` or `none`. The action `adopt` leaves the definition as it is, and only records it as applied, so that later changes by other calls are noticed.",
-  "DefinitionChange.revision": "Pass this as if_revision when carrying out the change. It counts separately from the revisions of schedules and queues, and is 0 for a definition that was never applied.",
+  "DefinitionChange.revision": "Pass this as if_revision when carrying out the change. It counts separately from the revisions of schedules and queues. Compare it only for equality.",
   "DefinitionChange.before": "The definition in the cluster, with defaults filled in and secrets masked. Set for `update` and `delete`, unless the response would get too large.",
   "DefinitionChange.after": "The new definition, in the same form. Set for `create` and `update`, unless the response would get too large.",
   "DefinitionChange.secretChanges": "True if a secret value changes. Secrets are compared only for a caller who may change the definition.",

@@ -156,6 +156,16 @@ describe('a plan', () => {
     expect(results).toEqual(['created', 'WRONG_ROLE', 'WRONG_ROLE', 'created']);
   });
 
+  it('gives the revision of a definition that was never applied only to those who may change it', async () => {
+    state.apply({ type: 'setWorkdays', name: 'de', days: { weekdays: [], except: ['2026-12-24'], also: [] } });
+    const [change] = await plan([DAYS]);
+    token = { role: 'reader', queues: [] };
+    expect((await plan([DAYS])).map(({ revision }) => Number(revision))).toEqual([0]);
+    token = { role: 'submitter', queues: [] };
+    const request = { definition: DAYS, ifRevision: change?.revision ?? 0, force: true };
+    expect(await callPatiently(pool.get(address), 'applyDefinition', request)).toMatchObject({ change: 'updated' });
+  });
+
   it('shows a token nothing outside its queues', async () => {
     await apply(schedule('s'));
     token = { role: 'operator', queues: ['own'] };

@@ -76,8 +76,10 @@ function changeOf(
   const after = isDeletion(command) ? undefined : command;
   // A caller who may only read must not learn whether a guessed secret is right, so that caller's secrets are ignored.
   const isGuess = denial !== undefined && before !== undefined && after !== undefined && lookAlike(before, after);
-  const { action, conflict, known } = view.definitions.judge(isGuess ? before : command, set);
-  const change = { ...id, revision: known?.revision ?? 0, warnings: checks.warningsOf(step, action) };
+  const { action, conflict, known, revision } = view.definitions.judge(isGuess ? before : command, set);
+  // The revision of a definition that was never applied depends on its secrets, so such a caller doesn't get it either.
+  const shownRevision = denial === undefined || known !== undefined ? revision : 0;
+  const change = { ...id, revision: shownRevision, warnings: checks.warningsOf(step, action) };
   if (action === 'none' || action === 'adopt') return { ...change, action: denial === undefined ? action : 'none' };
   const formerSet = known?.set ?? '';
   return {

@@ -83,6 +83,19 @@ export function isInPlace(state: JobsState, command: SetDefinition): boolean {
   }
 }
 
-function settingsOf(state: JobsState, queue: string) {
+/**
+ * Whether the command leaves the definition as it is, apart from a webhook's or a notification's key. Job files hold no
+ * such key, so replacing it doesn't make the definition differ from its file.
+ */
+export function changesAtMostKey(state: JobsState, command: SetDefinition): boolean {
+  if (command.type === 'setNotification') return isInPlace(state, { ...command, keepsKey: true });
+  if (command.type !== 'setSchedule') return isInPlace(state, command);
+  const key = state.schedules.get(command.scheduleId)?.rules.webhook?.key;
+  const { webhook } = command.spec;
+  if (key === undefined || webhook === undefined) return isInPlace(state, command);
+  return isInPlace(state, { ...command, spec: { ...command.spec, webhook: { ...webhook, key } } });
+}
+
+export function settingsOf(state: JobsState, queue: string) {
   return state.queues.find(queue)?.setup?.settings ?? NO_QUEUE_SETTINGS;
 }

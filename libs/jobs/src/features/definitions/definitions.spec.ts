@@ -1,6 +1,7 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, Driver } from '../../testing/machine.spec-support.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
+import type { WebhookSpec } from '../webhooks/webhook.js';
 import type { DeleteDefinition, SetDefinition } from './definition-commands.js';
 import { DEFINITION_KINDS } from './records.js';
 import type { ApplyTerms, DefinitionKind } from './records.js';
@@ -53,7 +54,7 @@ describe.each(DEFINITION_KINDS)('an applied definition of the kind %s', (kind) =
   const version = SETTERS[kind];
   const deletion = DELETERS[kind];
   const setOf = () => driver.machine.definitions.setOf({ kind, name: 'a' });
-  const revision = () => driver.machine.definitions.judge(version(1), 'red').known?.revision ?? 0;
+  const revision = () => driver.machine.definitions.judge(version(1), 'red').revision;
 
   it('needs feature level 10', () => {
     driver = new Driver();
@@ -88,6 +89,15 @@ describe.each(DEFINITION_KINDS)('an applied definition of the kind %s', (kind) =
     const outdated = { ifRevision: revision(), force: true };
     driver.command(version(2));
     expect([apply(version(3), outdated), apply(deletion, outdated)]).toEqual(['revisionMismatch', 'revisionMismatch']);
+  });
+
+  it('is not taken over if somebody has changed it since the plan, even with force', () => {
+    driver.command(version(2));
+    const outdated = revision();
+    driver.command(version(3));
+    expect(apply(version(1), { ifRevision: outdated, force: true })).toBe('revisionMismatch');
+    expect(apply(version(1), { ifRevision: 0, force: true })).toBe('revisionMismatch');
+    expect(apply(version(1), { ifRevision: revision(), force: true })).toBe('updated');
   });
 
   it('is adopted only if it matches what somebody created by hand', () => {
@@ -137,5 +147,36 @@ describe('pauses', () => {
     driver.submitOne({ queue: 'a' });
     expect(apply(DELETERS.queue)).toBe('deleted');
     expect(driver.machine.queue('a')).toMatchObject({ paused, settings: NO_QUEUE_SETTINGS, counts: { ready: 1 } });
+  });
+});
+
+describe('a replaced key', () => {
+  const schedule = (webhook: WebhookSpec): SetDefinition => {
+    return { type: 'setSchedule', scheduleId: 'a', spec: aScheduleSpec({ webhook }), paused: false };
+  };
+  const notification = (signingKey: string): SetDefinition => ({
+    type: 'setNotification',
+    name: 'a',
+    notification: { to: ['https://example.com/hook'], on: [], queue: '', schedule: '', labels: {}, signingKey },
+    keepsKey: false,
+  });
+
+  it('of a webhook is no edit', () => {
+    apply(schedule({ verify: 'token', key: 'the-first-key-of-the-hook' }));
+    driver.command(schedule({ verify: 'token', key: 'the-second-key-of-the-hook' }));
+    expect(driver.machine.schedule('a')?.spec.webhook?.key).toBe('the-second-key-of-the-hook');
+    expect(apply(DELETERS.schedule)).toBe('deleted');
+  });
+
+  it('of a notification is no edit', () => {
+    apply(notification('first'));
+    driver.command(notification('second'));
+    expect(apply(DELETERS.notification)).toBe('deleted');
+  });
+
+  it('does not hide another change that comes with it', () => {
+    apply(schedule({ verify: 'token', key: 'the-first-key-of-the-hook' }));
+    driver.command(schedule({ verify: 'github', key: 'the-second-key-of-the-hook' }));
+    expect(apply(DELETERS.schedule)).toBe('edited');
   });
 });

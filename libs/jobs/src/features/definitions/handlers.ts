@@ -2,7 +2,7 @@ import type { Command } from '../../state-machine/commands.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { CommandRefusal, StoredReply } from '../../state-machine/replies.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
-import { definitionIdOf, isDeletion, isInPlace } from './definition-commands.js';
+import { changesAtMostKey, definitionIdOf, isDeletion } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { judgeDefinition } from './judge.js';
 import type { Judgement } from './judge.js';
@@ -30,7 +30,7 @@ export function changeDefinition(
 ): StoredReply {
   if (command.apply !== undefined) return applyDefinition(state, command, command.apply, handle);
   const known = state.applied.get(definitionKey(definitionIdOf(command)));
-  if (known === undefined || (!isDeletion(command) && isInPlace(state, command))) return handle(command);
+  if (known === undefined || (!isDeletion(command) && changesAtMostKey(state, command))) return handle(command);
   const reply = handle(command);
   if (reply.type === 'refused') return reply;
   if (isDeletion(command)) state.applied.delete(known);
@@ -65,8 +65,7 @@ function applyDefinition(state: JobsState, command: DefinitionCommand, terms: Ap
   return done;
 }
 
-function refusalOf({ action, conflict, known }: Judgement, terms: ApplyTerms): CommandRefusal | undefined {
-  const revision = known?.revision ?? 0;
+function refusalOf({ action, conflict, revision }: Judgement, terms: ApplyTerms): CommandRefusal | undefined {
   if (terms.ifRevision !== undefined && terms.ifRevision !== revision) return { code: 'revisionMismatch', revision };
   if (conflict === undefined) return undefined;
   const isForeignDeletion = action === 'delete' && conflict.cause === 'otherSet';

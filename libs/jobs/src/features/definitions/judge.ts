@@ -1,4 +1,5 @@
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { contentRevision } from './content-revision.js';
 import { definitionIdOf, isDefined, isDeletion, isInPlace } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { definitionKey } from './records.js';
@@ -15,6 +16,8 @@ export interface Judgement {
   readonly conflict: DefinitionConflict | undefined;
   /** Undefined if the definition was never applied. */
   readonly known: AppliedRecord | undefined;
+  /** The revision that a command has to name, if it names one. It changes whenever the definition does. */
+  readonly revision: number;
 }
 
 /**
@@ -28,6 +31,7 @@ export function judgeDefinition(state: JobsState, command: DefinitionCommand, se
     action,
     conflict: cause && { cause, ...id, set: known?.set ?? '', ...(known?.edit && { edit: known.edit }) },
     known,
+    revision: cause === 'notApplied' ? contentRevision(state, id) : (known?.revision ?? 0),
   });
   if (!isDefined(state, id)) return judged(isDeletion(command) ? 'none' : 'create');
   const ifEdited = known?.edit === undefined ? undefined : 'edited';

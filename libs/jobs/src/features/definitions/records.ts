@@ -20,7 +20,7 @@ export function definitionKey({ kind, name }: DefinitionId): string {
 export const applyTerms = record({
   /** The set to apply the definition under, or to prune it from. Empty leaves an applied definition in its set. */
   set: text,
-  /** If set, the command is refused unless the definition's {@link AppliedRecord} has this revision, or 0 for none. */
+  /** If set, the command is refused unless the definition still has the revision that a plan returned. */
   ifRevision: optional(count),
   /** If true, the command overrides a conflict. */
   force: flag,

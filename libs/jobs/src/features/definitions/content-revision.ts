@@ -1,0 +1,43 @@
+import { unreachable } from '@synod/base';
+import { HashLanes } from '../../record-declarations/hash-lanes.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { jobSpec } from '../jobs/job.js';
+import { notificationSpec } from '../notifications/records.js';
+import { queueSettings } from '../queues/queue.js';
+import { scheduleRules } from '../schedules/schedule.js';
+import { workdaysSpec } from '../workdays/workdays.js';
+import { settingsOf } from './definition-commands.js';
+import type { DefinitionId } from './records.js';
+
+/**
+ * Stands in for the revision of a definition that was never applied, and so has no record. It is a hash of the stored
+ * definition, including its secrets, and is never 0.
+ */
+export function contentRevision(state: JobsState, id: DefinitionId): number {
+  const lanes = new HashLanes().begin(0);
+  mixDefinition(lanes, state, id);
+  return (lanes.finish().a >>> 0) + 1;
+}
+
+function mixDefinition(lanes: HashLanes, state: JobsState, { kind, name }: DefinitionId): void {
+  switch (kind) {
+    case 'workdays': {
+      const set = state.workdays.get(name);
+      return set && workdaysSpec.mix(lanes, set.days);
+    }
+    case 'queue':
+      return queueSettings.mix(lanes, settingsOf(state, name));
+    case 'notification': {
+      const notification = state.notifications.get(name);
+      return notification && notificationSpec.mix(lanes, notification.spec);
+    }
+    case 'schedule': {
+      const schedule = state.schedules.get(name);
+      if (schedule === undefined) return;
+      scheduleRules.mix(lanes, schedule.rules);
+      return jobSpec.mix(lanes, schedule.job);
+    }
+    default:
+      return unreachable(kind);
+  }
+}
