@@ -30,6 +30,7 @@ const ALWAYS_PRESENT = {
   JobSpec: ['queue'],
   ExecTask: ['command', 'args'],
   ExecLimits: [],
+  Mount: ['source', 'target'],
   RemoteFile: ['url', 'sha256'],
   WorkflowTask: ['steps'],
   Step: ['name', 'job'],

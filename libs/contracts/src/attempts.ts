@@ -16,6 +16,7 @@ import type {
 } from '@synod/wire';
 import { base64FromBytes } from './base64.js';
 import { attemptOutcomes } from './enums.js';
+import { isImageDigest } from './image-reference.js';
 import { fencingTokenFromString, fencingTokenToWire, integerFromWire, unsignedFromWire } from './integers.js';
 import { jobSpecToWire, readJobSpec } from './job-spec.js';
 import {
@@ -90,6 +91,8 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     startedAtMs: optionalTime(wire.startedAtMs, prefix, 'started_at_ms', violations),
     finishedAtMs: optionalTime(wire.finishedAtMs, prefix, 'finished_at_ms', violations),
     end: wire.end ? readEnd(wire.end, prefix, violations) : undefined,
+    // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
+    ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
   };
 }
 

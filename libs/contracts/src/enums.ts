@@ -32,6 +32,7 @@ const { succeeded, failed, timedOut, cancelled, lost } = ENUM_NAMES.AttemptState
 
 export const attemptOutcomes = enumCodec({ succeeded, failed, timedOut, cancelled, lost });
 export const attemptStates = enumCodec(ENUM_NAMES.AttemptState);
+export const containerNetworks = enumCodec(ENUM_NAMES.ContainerNetwork);
 export const executionModes = enumCodec(ENUM_NAMES.ExecutionMode);
 export const firingOutcomes = enumCodec(ENUM_NAMES.FiringOutcome);
 export const jobViews = enumCodec(ENUM_NAMES.JobView);
@@ -41,6 +42,7 @@ export const nodeKinds = enumCodec(ENUM_NAMES.NodeKind);
 export const overlapPolicies = enumCodec(ENUM_NAMES.OverlapPolicy);
 export const placementPolicies = enumCodec(ENUM_NAMES.PlacementPolicy);
 export const placementVerdicts = enumCodec(ENUM_NAMES.PlacementVerdict);
+export const pullPolicies = enumCodec(ENUM_NAMES.PullPolicy);
 export const waitReasons = enumCodec(ENUM_NAMES.WaitReason);
 export const workerChanges = enumCodec(ENUM_NAMES.WorkerChange);
 export const workerSchedulings = enumCodec(ENUM_NAMES.WorkerScheduling);

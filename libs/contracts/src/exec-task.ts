@@ -1,9 +1,11 @@
 import type { ExecTask } from '@synod/jobs';
 import { checkFilesAndCwd, readBundles } from './bundles.js';
+import { checkContainer, readImage, readMounts } from './containers.js';
+import { containerNetworks, pullPolicies } from './enums.js';
 import { readExecLimits } from './exec-limits.js';
 import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
 import type { Environment } from '@synod/wire';
-import { base64, inside, messageReader, orNone, text } from './reader.js';
+import { base64, enumValue, inside, messageReader, orNone, text } from './reader.js';
 import type { Rule } from './reader.js';
 import { readRemoteFiles } from './remote-files.js';
 import { USER_RULE } from './rules.js';
@@ -41,12 +43,16 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   script: orNone(readScript),
   files: readBundles,
   fetch: readRemoteFiles,
+  image: readImage,
+  pull: enumValue(pullPolicies, undefined),
+  mounts: readMounts,
+  network: enumValue(containerNetworks, undefined),
 });
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
   const task = readFields(wire, prefix, violations);
   const { command } = wire as { readonly command?: unknown };
-  if (task.script === undefined && (command ?? '') === '') {
+  if (task.script === undefined && task.image === undefined && (command ?? '') === '') {
     violations.add(prefix, 'command', 'is missing: give a value, or give a script');
   } else if (task.script !== undefined && task.command !== '') {
     violations.add(prefix, 'script', 'is given together with command: keep one, and name the interpreter after #!');
@@ -60,6 +66,7 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
   }
   checkEnvironment(task, prefix, violations);
   checkFilesAndCwd(task, prefix, violations);
+  checkContainer(task, prefix, violations);
   return task;
 }
 

@@ -1,12 +1,13 @@
 import { inheritedEnvironment } from '@synod/wire';
 import type { Environment, WireJobSpec, WireStep } from '@synod/wire';
 import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
+import { readImage } from './containers.js';
 import { readEnvironment } from './exec-task.js';
 import { WORKFLOW_MAX_BYTES } from './limits.js';
 import type { Violations } from './violations.js';
 
-// A workflow's queue, environment and files are copied into its steps at submission. Everything that handles a step,
-// such as the masking of secrets and the choice of a worker, therefore sees them as the step's own.
+// A workflow's queue, environment, files and image are copied into its steps at submission. Everything that handles a
+// step, such as the masking of secrets and the choice of a worker, therefore sees them as the step's own.
 
 /**
  * Returns a function that fills in what a step's job inherits from the workflow `wire`. Problems with the workflow's
@@ -22,12 +23,18 @@ export function stepInheritance(
   checkFilesAndCwd({ cwd: environment?.cwd ?? '', files }, '', violations);
   // An invalid list is reported once, and not again for every step.
   const passesFiles = !violations.any;
+  const image = readImage(wire.workflow?.image, violations, '', 'image');
   return (own) => {
-    const job = passesFiles ? withInheritedFiles(own, wire) : own;
+    const job = withImage(passesFiles ? withInheritedFiles(own, wire) : own, image);
     const inQueue = job.queue || !wire.queue ? job : { ...job, queue: wire.queue };
     if (!job.exec || environment === undefined) return inQueue;
     return { ...inQueue, exec: { ...job.exec, ...inheritedEnvironment(job.exec, environment) } };
   };
+}
+
+function withImage(job: WireJobSpec, image: string | undefined): WireJobSpec {
+  if (image === undefined || !job.exec || job.exec.image) return job;
+  return { ...job, exec: { ...job.exec, image } };
 }
 
 /** Returns undefined if the workflow has no environment, or an invalid one. */

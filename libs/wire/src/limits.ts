@@ -83,6 +83,10 @@ export const ENV_MAX = 1_000;
 export const USER_MAX_CHARACTERS = 256;
 /** The maximum number of files in a command's `fetch`. */
 export const FETCH_MAX = 32;
+/** The maximum number of a container's mounts. */
+export const MOUNTS_MAX = 32;
+/** The value of `image` with which a command runs without a container, even if its workflow has an image. */
+export const NO_IMAGE = 'none';
 
 /** The maximum number of bundles in one task's `files`, including those that it inherits. */
 export const BUNDLES_PER_TASK_MAX = 16;

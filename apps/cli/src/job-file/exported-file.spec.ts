@@ -176,7 +176,7 @@ describe('an exported file', () => {
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0, params: 0, paramValues: 0 };
     const all = {
       JobSpec: job,
-      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0 },
+      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0, image: 0, pull: 0, mounts: 0, network: 0 },
       ExecLimits: LIMITS,
       HttpTask: HTTP,
       RetryPolicy: RETRY,

@@ -116,11 +116,27 @@ export type JobState =
   | 'unknown';
 
 /**
+ * The network that a container is connected to.
+ * - `bridge`: The container engine's default network, from which the container can connect to other hosts.
+ * - `none`: No network, apart from the container's own loopback interface.
+ * - `host`: The network of the worker's host. The agent must allow it.
+ */
+export type ContainerNetwork = 'bridge' | 'none' | 'host';
+
+/**
  * What happens if the host can't enforce a control group (cgroup) limit.
  * - `require`: If the host can't enforce a limit, the attempt fails with exit status 126.
  * - `prefer`: If the host can't enforce a limit, the attempt runs without that limit, and the agent logs this.
  */
 export type LimitsPolicy = 'require' | 'prefer';
+
+/**
+ * When a worker agent pulls a command's image from its registry.
+ * - `missing`: Only if the worker's host doesn't have the image.
+ * - `always`: Before every attempt.
+ * - `never`: Never. The attempt fails if the worker's host doesn't have the image.
+ */
+export type PullPolicy = 'missing' | 'always' | 'never';
 
 /** One of an attempt's two output streams. */
 export type LogStreamName = 'stdout' | 'stderr';
@@ -319,7 +335,7 @@ export interface ExecLimits {
  * group.
  */
 export interface ExecTaskSpec {
-  /** The program to run. Empty if the task has a `script`. */
+  /** The program to run. Empty if the task has a `script`, or runs the entrypoint of its `image`. */
   readonly command: string;
   readonly args?: readonly string[];
   /**
@@ -365,6 +381,20 @@ export interface ExecTaskSpec {
    * 32, and not together with `cwd`. The job waits for an agent that supports this. Needs feature level 10.
    */
   readonly fetch?: readonly RemoteFile[];
+  /**
+   * The container image to run in, such as `python:3.13-slim`. `command` or `script` replaces the image's
+   * entrypoint. Without either, the entrypoint runs with `args`, or with the image's own arguments if `args` is
+   * empty. `cwd` is then a path in the container. The value `none` means no container, also for a step whose
+   * workflow has an image. The job waits for an agent that was started with `--containers`. Needs feature level
+   * 10.
+   */
+  readonly image?: string;
+  /** When the agent pulls `image`. Defaults to `missing`. */
+  readonly pull?: PullPolicy;
+  /** Files and directories of the worker's host that the container sees. At most 32. The agent must allow them. */
+  readonly mounts?: readonly Mount[];
+  /** The container's network. Defaults to `bridge`. */
+  readonly network?: ContainerNetwork;
 }
 
 /**
@@ -575,6 +605,16 @@ export interface LinesQuery {
    * It takes the place of `attempt` and the positions, which refer to the output of a single job.
    */
   readonly cursor?: string | undefined;
+}
+
+/** Makes a file or directory of the worker's host visible in a container. */
+export interface Mount {
+  /** An absolute path on the worker's host. */
+  readonly source: string;
+  /** An absolute path in the container. */
+  readonly target: string;
+  /** If true, the container can't change what is mounted. */
+  readonly readOnly?: boolean;
 }
 
 /**
@@ -879,6 +919,11 @@ export interface WorkflowTaskSpec {
    * unpacked after these. They are copied into the steps at submission. Needs feature level 10.
    */
   readonly files?: readonly Bundle[];
+  /**
+   * The container image of every step that runs a command and sets none. It is copied into the steps at
+   * submission. Needs feature level 10.
+   */
+  readonly image?: string;
 }
 
 /** A report on denied calls, and on whether the cluster is ready to require tokens. */
@@ -949,6 +994,8 @@ export interface Attempt {
    * successful attempt has the value `outputLost` here if the worker could not store all of its output.
    */
   readonly errorType: string;
+  /** The digest of the container image that the attempt ran in, such as `sha256:9b2a…`. Empty without a container. */
+  readonly imageDigest: string;
 }
 
 /** An entry in the audit log: who did what, and from where. */

@@ -229,6 +229,8 @@ const attemptReport = record({
   startedAtMs: orUndefined(integer),
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
+  /** The digest of the container image that the attempt runs in. Available since feature level 10. */
+  imageDigest: added(text),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single

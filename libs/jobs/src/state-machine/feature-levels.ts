@@ -115,6 +115,7 @@ function needsCorrectionsLevel({ task, onFailure, inputs }: JobSpec): boolean {
   if (task.kind === 'exec' && task.script !== undefined) return true;
   if (task.kind === 'exec' && task.files !== undefined) return true;
   if (task.kind === 'exec' && task.fetch !== undefined) return true;
+  if (task.kind === 'exec' && task.image !== undefined) return true;
   if (task.kind === 'wait') return true;
   if (task.kind === 'workflow' && task.steps.some(stepNeedsCorrectionsLevel)) return true;
   return onFailure !== undefined && needsCorrectionsLevel(onFailure);
@@ -139,6 +140,10 @@ function usesBundles(command: Command): boolean {
 
 function usesWebhook(command: Command): boolean {
   return command.type === 'deliverWebhook' || (command.type === 'setSchedule' && command.spec.webhook !== undefined);
+}
+
+function reportsImageDigest(command: Command): boolean {
+  return command.type === 'reportAttempts' && command.reports.some(({ imageDigest }) => imageDigest !== undefined);
 }
 
 function usesSignals(command: Command): boolean {
@@ -178,6 +183,7 @@ export function neededFeatureLevel(command: Command): number {
   if (command.type === 'assignJobs' && command.assignments.some(({ prefetch }) => prefetch)) {
     return WORKFLOW_CORRECTIONS_LEVEL;
   }
+  if (reportsImageDigest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesSignals(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesBundles(command)) return WORKFLOW_CORRECTIONS_LEVEL;

@@ -50,6 +50,7 @@ import type { ListTokensRequest as _synod_v1_ListTokensRequest, ListTokensReques
 import type { ListTokensResponse as _synod_v1_ListTokensResponse, ListTokensResponse__Output as _synod_v1_ListTokensResponse__Output } from './synod/v1/ListTokensResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
 import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
@@ -126,6 +127,7 @@ export interface ProtoGrpcType {
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
       CatchUpPolicy: EnumTypeDefinition
+      ContainerNetwork: EnumTypeDefinition
       CreateTokenRequest: MessageTypeDefinition<_synod_v1_CreateTokenRequest, _synod_v1_CreateTokenRequest__Output>
       CreateTokenResponse: MessageTypeDefinition<_synod_v1_CreateTokenResponse, _synod_v1_CreateTokenResponse__Output>
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
@@ -170,6 +172,7 @@ export interface ProtoGrpcType {
       ListTokensResponse: MessageTypeDefinition<_synod_v1_ListTokensResponse, _synod_v1_ListTokensResponse__Output>
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
       ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       OverlapPolicy: EnumTypeDefinition
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -184,6 +187,7 @@ export interface ProtoGrpcType {
       PlacementPolicy: EnumTypeDefinition
       PreviewScheduleRequest: MessageTypeDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleRequest__Output>
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
+      PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>

@@ -64,6 +64,7 @@ import type { ListWorkersResponse as _synod_v1_ListWorkersResponse, ListWorkersR
 import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
 import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan__Output } from './synod/v1/LogSpan.js';
 import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
@@ -164,6 +165,7 @@ export interface ProtoGrpcType {
       ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
       CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
       CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
+      ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
@@ -209,6 +211,7 @@ export interface ProtoGrpcType {
       LogSpan: MessageTypeDefinition<_synod_v1_LogSpan, _synod_v1_LogSpan__Output>
       LogStream: EnumTypeDefinition
       LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       ParameterValue: MessageTypeDefinition<_synod_v1_ParameterValue, _synod_v1_ParameterValue__Output>
@@ -220,6 +223,7 @@ export interface ProtoGrpcType {
       PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
       PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
+      PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>

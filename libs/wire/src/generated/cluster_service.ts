@@ -76,6 +76,7 @@ import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime
 import type { MakeBackupRequest as _synod_v1_MakeBackupRequest, MakeBackupRequest__Output as _synod_v1_MakeBackupRequest__Output } from './synod/v1/MakeBackupRequest.js';
 import type { MakeBackupResponse as _synod_v1_MakeBackupResponse, MakeBackupResponse__Output as _synod_v1_MakeBackupResponse__Output } from './synod/v1/MakeBackupResponse.js';
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from './synod/v1/Member.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
@@ -186,6 +187,7 @@ export interface ProtoGrpcType {
       CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
       CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
       ClusterService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ClusterServiceClient> & { service: _synod_v1_ClusterServiceDefinition }
+      ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       DiskState: EnumTypeDefinition
@@ -243,6 +245,7 @@ export interface ProtoGrpcType {
       MakeBackupResponse: MessageTypeDefinition<_synod_v1_MakeBackupResponse, _synod_v1_MakeBackupResponse__Output>
       Member: MessageTypeDefinition<_synod_v1_Member, _synod_v1_Member__Output>
       MemberRole: EnumTypeDefinition
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       ParameterValue: MessageTypeDefinition<_synod_v1_ParameterValue, _synod_v1_ParameterValue__Output>
@@ -254,6 +257,7 @@ export interface ProtoGrpcType {
       PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
       PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
+      PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>

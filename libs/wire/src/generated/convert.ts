@@ -63,6 +63,8 @@ import type {
   WireLogSpan,
   WireLogTime,
   WireMember,
+  WireMount,
+  WireMountInput,
   WireNodeInput,
   WireNotification,
   WireNotificationSpec,
@@ -160,6 +162,8 @@ const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.FiringOutcome);
 const WAIT_REASON = /* @__PURE__ */ wordsByName(ENUM_NAMES.WaitReason);
 const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PlacementPolicy);
 const EXECUTION_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ExecutionMode);
+const PULL_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PullPolicy);
+const CONTAINER_NETWORK = /* @__PURE__ */ wordsByName(ENUM_NAMES.ContainerNetwork);
 const LIMITS_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.LimitsPolicy);
 const BACKOFF = /* @__PURE__ */ wordsByName(ENUM_NAMES.Backoff);
 const PARAMETER_TYPE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ParameterType);
@@ -707,6 +711,10 @@ export interface ReadExecTask {
   readonly script?: string;
   readonly files?: readonly (ReadBundle)[];
   readonly fetch?: readonly (ReadRemoteFile)[];
+  readonly image?: string;
+  readonly pull?: Word<'PullPolicy'>;
+  readonly mounts?: readonly (ReadMount)[];
+  readonly network?: Word<'ContainerNetwork'>;
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -722,6 +730,12 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (wire.script) read.script = wire.script;
   if (wire.files.length > 0) read.files = wire.files.map(readBundle);
   if (wire.fetch.length > 0) read.fetch = wire.fetch.map(readRemoteFile);
+  if (wire.image) read.image = wire.image;
+  const pull = PULL_POLICY[wire.pull];
+  if (pull !== undefined) read.pull = pull;
+  if (wire.mounts.length > 0) read.mounts = wire.mounts.map(readMount);
+  const network = CONTAINER_NETWORK[wire.network];
+  if (network !== undefined) read.network = network;
   return read;
 }
 
@@ -786,6 +800,18 @@ export function readRemoteFile(wire: WireRemoteFile): ReadRemoteFile {
   return read;
 }
 
+export interface ReadMount {
+  readonly source: string;
+  readonly target: string;
+  readonly readOnly?: boolean;
+}
+
+export function readMount(wire: WireMount): ReadMount {
+  const read: Writable<ReadMount> = { source: wire.source, target: wire.target };
+  if (wire.readOnly) read.readOnly = wire.readOnly;
+  return read;
+}
+
 export interface ReadHandlerTask {
   readonly handler: string;
   readonly payload: Uint8Array;
@@ -843,6 +869,7 @@ export interface ReadWorkflowTask {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly secretEnv?: readonly (string)[];
   readonly files?: readonly (ReadBundle)[];
+  readonly image?: string;
 }
 
 export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
@@ -852,6 +879,7 @@ export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
   if (isFilled(wire.secrets)) read.secrets = wire.secrets;
   if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
   if (wire.files.length > 0) read.files = wire.files.map(readBundle);
+  if (wire.image) read.image = wire.image;
   return read;
 }
 
@@ -970,6 +998,7 @@ export interface ReadAttempt {
   readonly stdoutTail: Uint8Array;
   readonly stderrTail: Uint8Array;
   readonly errorType: string;
+  readonly imageDigest: string;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -989,6 +1018,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     stdoutTail: wire.stdoutTail,
     stderrTail: wire.stderrTail,
     errorType: wire.errorType,
+    imageDigest: wire.imageDigest,
   };
 }
 
@@ -2221,6 +2251,10 @@ export interface GivenExecTask {
   readonly script?: string | undefined;
   readonly files?: readonly (GivenBundle)[] | undefined;
   readonly fetch?: readonly (GivenRemoteFile)[] | undefined;
+  readonly image?: string | undefined;
+  readonly pull?: Word<'PullPolicy'> | undefined;
+  readonly mounts?: readonly (GivenMount)[] | undefined;
+  readonly network?: Word<'ContainerNetwork'> | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -2238,6 +2272,10 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     script: given.script,
     files: given.files?.map(writeBundle),
     fetch: given.fetch?.map(writeRemoteFile),
+    image: given.image,
+    pull: given.pull && ENUM_NAMES.PullPolicy[given.pull],
+    mounts: given.mounts?.map(writeMount),
+    network: given.network && ENUM_NAMES.ContainerNetwork[given.network],
   };
 }
 
@@ -2308,6 +2346,21 @@ export function writeRemoteFile(given: GivenRemoteFile): WireRemoteFileInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenMount {
+  readonly source?: string | undefined;
+  readonly target?: string | undefined;
+  readonly readOnly?: boolean | undefined;
+}
+
+export function writeMount(given: GivenMount): WireMountInput {
+  return {
+    source: given.source,
+    target: given.target,
+    readOnly: given.readOnly,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenHandlerTask {
   readonly handler?: string | undefined;
   readonly payload?: Uint8Array | string | undefined;
@@ -2372,6 +2425,7 @@ export interface GivenWorkflowTask {
   readonly secrets?: Readonly<Record<string, string>> | undefined;
   readonly secretEnv?: readonly (string)[] | undefined;
   readonly files?: readonly (GivenBundle)[] | undefined;
+  readonly image?: string | undefined;
 }
 
 export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInput {
@@ -2382,6 +2436,7 @@ export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInp
     secrets: given.secrets,
     secretEnv: given.secretEnv,
     files: given.files?.map(writeBundle),
+    image: given.image,
   };
 }
 
@@ -2923,6 +2978,7 @@ export interface GivenAttempt {
   readonly stdoutTail?: Uint8Array | string | undefined;
   readonly stderrTail?: Uint8Array | string | undefined;
   readonly errorType?: string | undefined;
+  readonly imageDigest?: string | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -2942,6 +2998,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     stdoutTail: bytes(given.stdoutTail),
     stderrTail: bytes(given.stderrTail),
     errorType: given.errorType,
+    imageDigest: given.imageDigest,
   };
 }
 
@@ -3036,6 +3093,7 @@ export interface GivenAttemptReport {
   readonly startedAtMs?: number | string | undefined;
   readonly finishedAtMs?: number | string | undefined;
   readonly end?: GivenAttemptEnd | null | undefined;
+  readonly imageDigest?: string | undefined;
 }
 
 export function writeAttemptReport(given: GivenAttemptReport): WireAttemptReportInput {
@@ -3046,6 +3104,7 @@ export function writeAttemptReport(given: GivenAttemptReport): WireAttemptReport
     startedAtMs: given.startedAtMs,
     finishedAtMs: given.finishedAtMs,
     end: given.end && writeAttemptEnd(given.end),
+    imageDigest: given.imageDigest,
   };
 }
 

@@ -45,6 +45,7 @@ import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedu
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
 import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Notification as _synod_v1_Notification, Notification__Output as _synod_v1_Notification__Output } from './synod/v1/Notification.js';
 import type { NotificationServiceClient as _synod_v1_NotificationServiceClient, NotificationServiceDefinition as _synod_v1_NotificationServiceDefinition } from './synod/v1/NotificationService.js';
 import type { NotificationSpec as _synod_v1_NotificationSpec, NotificationSpec__Output as _synod_v1_NotificationSpec__Output } from './synod/v1/NotificationSpec.js';
@@ -126,6 +127,7 @@ export interface ProtoGrpcType {
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
       CatchUpPolicy: EnumTypeDefinition
+      ContainerNetwork: EnumTypeDefinition
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       Definition: MessageTypeDefinition<_synod_v1_Definition, _synod_v1_Definition__Output>
       DefinitionChange: MessageTypeDefinition<_synod_v1_DefinitionChange, _synod_v1_DefinitionChange__Output>
@@ -168,6 +170,7 @@ export interface ProtoGrpcType {
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
       ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Notification: MessageTypeDefinition<_synod_v1_Notification, _synod_v1_Notification__Output>
       NotificationService: SubtypeConstructor<typeof grpc.Client, _synod_v1_NotificationServiceClient> & { service: _synod_v1_NotificationServiceDefinition }
       NotificationSpec: MessageTypeDefinition<_synod_v1_NotificationSpec, _synod_v1_NotificationSpec__Output>
@@ -189,6 +192,7 @@ export interface ProtoGrpcType {
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
       PruneDefinitionRequest: MessageTypeDefinition<_synod_v1_PruneDefinitionRequest, _synod_v1_PruneDefinitionRequest__Output>
       PruneDefinitionResponse: MessageTypeDefinition<_synod_v1_PruneDefinitionResponse, _synod_v1_PruneDefinitionResponse__Output>
+      PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>

@@ -1092,6 +1092,55 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "RemoteFile",
                   "id": 13
+                },
+                "image": {
+                  "type": "string",
+                  "id": 14
+                },
+                "pull": {
+                  "type": "PullPolicy",
+                  "id": 15
+                },
+                "mounts": {
+                  "rule": "repeated",
+                  "type": "Mount",
+                  "id": 16
+                },
+                "network": {
+                  "type": "ContainerNetwork",
+                  "id": 17
+                }
+              }
+            },
+            "PullPolicy": {
+              "values": {
+                "PULL_POLICY_UNSPECIFIED": 0,
+                "PULL_POLICY_MISSING": 1,
+                "PULL_POLICY_ALWAYS": 2,
+                "PULL_POLICY_NEVER": 3
+              }
+            },
+            "ContainerNetwork": {
+              "values": {
+                "CONTAINER_NETWORK_UNSPECIFIED": 0,
+                "CONTAINER_NETWORK_BRIDGE": 1,
+                "CONTAINER_NETWORK_NONE": 2,
+                "CONTAINER_NETWORK_HOST": 3
+              }
+            },
+            "Mount": {
+              "fields": {
+                "source": {
+                  "type": "string",
+                  "id": 1
+                },
+                "target": {
+                  "type": "string",
+                  "id": 2
+                },
+                "readOnly": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },
@@ -1434,6 +1483,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Bundle",
                   "id": 6
+                },
+                "image": {
+                  "type": "string",
+                  "id": 7
                 }
               }
             },
@@ -1827,6 +1880,10 @@ const schema: unknown = {
                 "errorType": {
                   "type": "string",
                   "id": 15
+                },
+                "imageDigest": {
+                  "type": "string",
+                  "id": 16
                 }
               }
             },
@@ -3637,6 +3694,10 @@ const schema: unknown = {
                 "end": {
                   "type": "AttemptEnd",
                   "id": 6
+                },
+                "imageDigest": {
+                  "type": "string",
+                  "id": 7
                 }
               }
             },

@@ -11,6 +11,7 @@ import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _syno
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
@@ -36,6 +37,7 @@ export interface ProtoGrpcType {
       AttemptState: EnumTypeDefinition
       Backoff: EnumTypeDefinition
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      ContainerNetwork: EnumTypeDefinition
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
       ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
@@ -46,12 +48,14 @@ export interface ProtoGrpcType {
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
       LimitsPolicy: EnumTypeDefinition
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
       PlacementPolicy: EnumTypeDefinition
+      PullPolicy: EnumTypeDefinition
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>

@@ -46,6 +46,7 @@ import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__
 import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
 import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan__Output } from './synod/v1/LogSpan.js';
 import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
@@ -118,6 +119,7 @@ export interface ProtoGrpcType {
       ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
       CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
       CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
+      ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
@@ -153,6 +155,7 @@ export interface ProtoGrpcType {
       LogSpan: MessageTypeDefinition<_synod_v1_LogSpan, _synod_v1_LogSpan__Output>
       LogStream: EnumTypeDefinition
       LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
@@ -162,6 +165,7 @@ export interface ProtoGrpcType {
       PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
       PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
+      PullPolicy: EnumTypeDefinition
       Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>

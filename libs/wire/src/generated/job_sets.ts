@@ -23,6 +23,7 @@ import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from 
 import type { JobCount as _synod_v1_JobCount, JobCount__Output as _synod_v1_JobCount__Output } from './synod/v1/JobCount.js';
 import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from './synod/v1/JobFilter.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
@@ -57,6 +58,7 @@ export interface ProtoGrpcType {
       CancelJobsResponse: MessageTypeDefinition<_synod_v1_CancelJobsResponse, _synod_v1_CancelJobsResponse__Output>
       ChangeJobsRequest: MessageTypeDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsRequest__Output>
       ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
+      ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
@@ -75,12 +77,14 @@ export interface ProtoGrpcType {
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
       LimitsPolicy: EnumTypeDefinition
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
       Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
       PlacementPolicy: EnumTypeDefinition
+      PullPolicy: EnumTypeDefinition
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RetryJobsRequest: MessageTypeDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsRequest__Output>
       RetryJobsResponse: MessageTypeDefinition<_synod_v1_RetryJobsResponse, _synod_v1_RetryJobsResponse__Output>

@@ -97,6 +97,7 @@ import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan
 import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
 import type { MemberSet as _synod_v1_MemberSet, MemberSet__Output as _synod_v1_MemberSet__Output } from './synod/v1/MemberSet.js';
 import type { Members as _synod_v1_Members, Members__Output as _synod_v1_Members__Output } from './synod/v1/Members.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Nacked as _synod_v1_Nacked, Nacked__Output as _synod_v1_Nacked__Output } from './synod/v1/Nacked.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
@@ -222,6 +223,7 @@ export interface ProtoGrpcType {
       CommandsProposed: MessageTypeDefinition<_synod_v1_CommandsProposed, _synod_v1_CommandsProposed__Output>
       Confirm: MessageTypeDefinition<_synod_v1_Confirm, _synod_v1_Confirm__Output>
       Confirmed: MessageTypeDefinition<_synod_v1_Confirmed, _synod_v1_Confirmed__Output>
+      ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
@@ -293,6 +295,7 @@ export interface ProtoGrpcType {
       LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
       MemberSet: MessageTypeDefinition<_synod_v1_MemberSet, _synod_v1_MemberSet__Output>
       Members: MessageTypeDefinition<_synod_v1_Members, _synod_v1_Members__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Nacked: MessageTypeDefinition<_synod_v1_Nacked, _synod_v1_Nacked__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -311,6 +314,7 @@ export interface ProtoGrpcType {
       PollReply: MessageTypeDefinition<_synod_v1_PollReply, _synod_v1_PollReply__Output>
       Prepare: MessageTypeDefinition<_synod_v1_Prepare, _synod_v1_Prepare__Output>
       Promised: MessageTypeDefinition<_synod_v1_Promised, _synod_v1_Promised__Output>
+      PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
       ReadIndex: MessageTypeDefinition<_synod_v1_ReadIndex, _synod_v1_ReadIndex__Output>

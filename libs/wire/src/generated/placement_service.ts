@@ -12,6 +12,7 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { KeyMove as _synod_v1_KeyMove, KeyMove__Output as _synod_v1_KeyMove__Output } from './synod/v1/KeyMove.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
@@ -44,6 +45,7 @@ export interface ProtoGrpcType {
       AttemptState: EnumTypeDefinition
       Backoff: EnumTypeDefinition
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      ContainerNetwork: EnumTypeDefinition
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
       ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
@@ -55,6 +57,7 @@ export interface ProtoGrpcType {
       JobState: EnumTypeDefinition
       KeyMove: MessageTypeDefinition<_synod_v1_KeyMove, _synod_v1_KeyMove__Output>
       LimitsPolicy: EnumTypeDefinition
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
@@ -64,6 +67,7 @@ export interface ProtoGrpcType {
       PlacementService: SubtypeConstructor<typeof grpc.Client, _synod_v1_PlacementServiceClient> & { service: _synod_v1_PlacementServiceDefinition }
       PlacementVerdict: EnumTypeDefinition
       PreferredWorker: MessageTypeDefinition<_synod_v1_PreferredWorker, _synod_v1_PreferredWorker__Output>
+      PullPolicy: EnumTypeDefinition
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       ShowPlacementRequest: MessageTypeDefinition<_synod_v1_ShowPlacementRequest, _synod_v1_ShowPlacementRequest__Output>

@@ -15,6 +15,7 @@ import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from 
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { ListQueuesRequest as _synod_v1_ListQueuesRequest, ListQueuesRequest__Output as _synod_v1_ListQueuesRequest__Output } from './synod/v1/ListQueuesRequest.js';
 import type { ListQueuesResponse as _synod_v1_ListQueuesResponse, ListQueuesResponse__Output as _synod_v1_ListQueuesResponse__Output } from './synod/v1/ListQueuesResponse.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PauseQueueRequest as _synod_v1_PauseQueueRequest, PauseQueueRequest__Output as _synod_v1_PauseQueueRequest__Output } from './synod/v1/PauseQueueRequest.js';
@@ -54,6 +55,7 @@ export interface ProtoGrpcType {
       AttemptState: EnumTypeDefinition
       Backoff: EnumTypeDefinition
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      ContainerNetwork: EnumTypeDefinition
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
       ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
@@ -68,6 +70,7 @@ export interface ProtoGrpcType {
       LimitsPolicy: EnumTypeDefinition
       ListQueuesRequest: MessageTypeDefinition<_synod_v1_ListQueuesRequest, _synod_v1_ListQueuesRequest__Output>
       ListQueuesResponse: MessageTypeDefinition<_synod_v1_ListQueuesResponse, _synod_v1_ListQueuesResponse__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
@@ -76,6 +79,7 @@ export interface ProtoGrpcType {
       PauseQueueResponse: MessageTypeDefinition<_synod_v1_PauseQueueResponse, _synod_v1_PauseQueueResponse__Output>
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
       PlacementPolicy: EnumTypeDefinition
+      PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>

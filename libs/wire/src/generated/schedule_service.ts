@@ -31,6 +31,7 @@ import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedu
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
 import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
@@ -81,6 +82,7 @@ export interface ProtoGrpcType {
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
       CatchUpPolicy: EnumTypeDefinition
+      ContainerNetwork: EnumTypeDefinition
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       DeleteScheduleRequest: MessageTypeDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleRequest__Output>
       DeleteScheduleResponse: MessageTypeDefinition<_synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleResponse__Output>
@@ -111,6 +113,7 @@ export interface ProtoGrpcType {
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
       ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       OverlapPolicy: EnumTypeDefinition
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -123,6 +126,7 @@ export interface ProtoGrpcType {
       PlacementPolicy: EnumTypeDefinition
       PreviewScheduleRequest: MessageTypeDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleRequest__Output>
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
+      PullPolicy: EnumTypeDefinition
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       ResumeScheduleRequest: MessageTypeDefinition<_synod_v1_ResumeScheduleRequest, _synod_v1_ResumeScheduleRequest__Output>
       ResumeScheduleResponse: MessageTypeDefinition<_synod_v1_ResumeScheduleResponse, _synod_v1_ResumeScheduleResponse__Output>

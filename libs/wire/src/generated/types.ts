@@ -43,6 +43,9 @@ export type { ResetQueueResponse as WireResetQueueResponseInput, ResetQueueRespo
 export type { RedriveQueueRequest as WireRedriveQueueRequestInput, RedriveQueueRequest__Output as WireRedriveQueueRequest } from './synod/v1/RedriveQueueRequest.js';
 export type { RedriveQueueResponse as WireRedriveQueueResponseInput, RedriveQueueResponse__Output as WireRedriveQueueResponse } from './synod/v1/RedriveQueueResponse.js';
 export type { ExecTask as WireExecTaskInput, ExecTask__Output as WireExecTask } from './synod/v1/ExecTask.js';
+export type { PullPolicy as WirePullPolicyInput, PullPolicy__Output as WirePullPolicy } from './synod/v1/PullPolicy.js';
+export type { ContainerNetwork as WireContainerNetworkInput, ContainerNetwork__Output as WireContainerNetwork } from './synod/v1/ContainerNetwork.js';
+export type { Mount as WireMountInput, Mount__Output as WireMount } from './synod/v1/Mount.js';
 export type { Bundle as WireBundleInput, Bundle__Output as WireBundle } from './synod/v1/Bundle.js';
 export type { RemoteFile as WireRemoteFileInput, RemoteFile__Output as WireRemoteFile } from './synod/v1/RemoteFile.js';
 export type { ExecLimits as WireExecLimitsInput, ExecLimits__Output as WireExecLimits } from './synod/v1/ExecLimits.js';

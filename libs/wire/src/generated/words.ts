@@ -28,6 +28,16 @@ export const ENUM_NAMES = {
     token: 'AUDIT_SUBJECT_TOKEN',
     cluster: 'AUDIT_SUBJECT_CLUSTER',
   },
+  PullPolicy: {
+    missing: 'PULL_POLICY_MISSING',
+    always: 'PULL_POLICY_ALWAYS',
+    never: 'PULL_POLICY_NEVER',
+  },
+  ContainerNetwork: {
+    bridge: 'CONTAINER_NETWORK_BRIDGE',
+    none: 'CONTAINER_NETWORK_NONE',
+    host: 'CONTAINER_NETWORK_HOST',
+  },
   LimitsPolicy: {
     require: 'LIMITS_POLICY_REQUIRE',
     prefer: 'LIMITS_POLICY_PREFER',

@@ -91,6 +91,24 @@ const remoteFile = record({
 /** A file that the agent downloads before it starts a command. */
 export type RemoteFile = ValueOf<typeof remoteFile>;
 
+const pullPolicy = word('missing', 'always', 'never');
+/** When the agent pulls a command's image. */
+export type PullPolicy = ValueOf<typeof pullPolicy>;
+
+const containerNetwork = word('bridge', 'none', 'host');
+/** The network of a container. `bridge` is the container engine's default network. */
+export type ContainerNetwork = ValueOf<typeof containerNetwork>;
+
+const mount = record({
+  /** A normalized absolute path on the worker's host, without `:`, `,`, `"` or control characters. */
+  source: text,
+  /** A path of the same form in the container. It is not `/`, and differs from the targets of the other mounts. */
+  target: text,
+  readOnly: optional(only(true)),
+});
+/** A file or directory of the worker's host that a container sees. */
+export type Mount = ValueOf<typeof mount>;
+
 const execTask = record({
   kind: only('exec'),
   command: text,
@@ -125,6 +143,17 @@ const execTask = record({
   files: added(list(bundleRef)),
   /** The files to download into the working directory. If present, not empty. Available since feature level 10. */
   fetch: added(list(remoteFile)),
+  /**
+   * The container image to run in. `command` or `script` replaces the image's entrypoint, and the task may have
+   * neither. Available since feature level 10, like the next three fields, which are present only with an image.
+   */
+  image: added(text),
+  /** Defaults to `missing`. */
+  pull: added(pullPolicy),
+  /** If present, the list is not empty. */
+  mounts: added(list(mount)),
+  /** Defaults to `bridge`. */
+  network: added(containerNetwork),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
@@ -416,6 +445,8 @@ const attemptRecord = record({
   choice: added(workerChoice),
   /** True if the worker was full when it got the attempt. Available since feature level 10. */
   prefetched: added(only(true)),
+  /** The digest of the container image that the attempt ran in. Available since feature level 10. */
+  imageDigest: added(text),
 });
 export type AttemptRecord = ValueOf<typeof attemptRecord>;
 

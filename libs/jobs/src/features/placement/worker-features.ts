@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts' | 'params' | 'webhooks' | 'prefetch' | 'files' | 'fetch';
+export type WorkerFeature = 'scripts' | 'params' | 'webhooks' | 'prefetch' | 'files' | 'fetch' | 'containers';
 
 const FEATURE_PREFIX = '!supports.';
 
@@ -23,6 +23,7 @@ export function neededFeatures(task: Task): readonly WorkerFeature[] {
   if (task.script !== undefined) features.push('scripts');
   if (task.files !== undefined) features.push('files');
   if (task.fetch !== undefined) features.push('fetch');
+  if (task.image !== undefined) features.push('containers');
   return features;
 }
 

@@ -59,9 +59,10 @@ function applyToActive(
   attempt: AttemptEntry,
   report: AttemptReport,
 ): ReportOutcome {
-  const { startedAtMs, finishedAtMs, end } = report;
+  const { startedAtMs, finishedAtMs, end, imageDigest } = report;
   // A report that has no `end` announces the start of the attempt, even if it has no start time.
   const starts = job.state === 'assigned' && (end === undefined || startedAtMs !== undefined);
+  if (imageDigest !== undefined && (starts || end !== undefined)) attempt.imageDigest = imageDigest;
   if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
   if (end === undefined) return starts ? 'applied' : 'duplicate';
   if (end.outcome === 'lost') {

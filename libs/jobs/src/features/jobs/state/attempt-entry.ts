@@ -15,6 +15,7 @@ export class AttemptEntry {
   choice: WorkerChoice | undefined = undefined;
   /** True if the worker was full when it got the attempt. */
   prefetched = false;
+  imageDigest: string | undefined = undefined;
 
   constructor(
     readonly attempt: number,
@@ -35,6 +36,7 @@ export class AttemptEntry {
     entry.gpus = record.gpus;
     entry.choice = record.choice;
     entry.prefetched = record.prefetched === true;
+    entry.imageDigest = record.imageDigest;
     return entry;
   }
 
@@ -64,6 +66,7 @@ export class AttemptEntry {
     if (this.gpus !== undefined) record.gpus = this.gpus;
     if (this.choice !== undefined) record.choice = this.choice;
     if (this.prefetched) record.prefetched = true;
+    if (this.imageDigest !== undefined) record.imageDigest = this.imageDigest;
     return record;
   }
 

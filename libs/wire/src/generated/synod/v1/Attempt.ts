@@ -19,6 +19,7 @@ export interface Attempt {
   'stdoutTail'?: (Buffer | Uint8Array | string) | undefined;
   'stderrTail'?: (Buffer | Uint8Array | string) | undefined;
   'errorType'?: (string) | undefined;
+  'imageDigest'?: (string) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
@@ -40,6 +41,7 @@ export interface Attempt__Output {
   'stdoutTail': (Buffer);
   'stderrTail': (Buffer);
   'errorType': (string);
+  'imageDigest': (string);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";

@@ -10,6 +10,7 @@ export interface AttemptReport {
   'startedAtMs'?: (number | string | Long) | undefined;
   'finishedAtMs'?: (number | string | Long) | undefined;
   'end'?: (_synod_v1_AttemptEnd | null) | undefined;
+  'imageDigest'?: (string) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
 }
@@ -21,6 +22,7 @@ export interface AttemptReport__Output {
   'startedAtMs'?: (string);
   'finishedAtMs'?: (string);
   'end': (_synod_v1_AttemptEnd__Output | null);
+  'imageDigest': (string);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
 }

@@ -10,6 +10,7 @@ export interface WorkflowTask {
   'secrets'?: ({[key: string]: string}) | undefined;
   'secretEnv'?: readonly (string)[] | undefined;
   'files'?: readonly (_synod_v1_Bundle)[] | undefined;
+  'image'?: (string) | undefined;
 }
 
 export interface WorkflowTask__Output {
@@ -19,4 +20,5 @@ export interface WorkflowTask__Output {
   'secrets': ({[key: string]: string});
   'secretEnv': (string)[];
   'files': (_synod_v1_Bundle__Output)[];
+  'image': (string);
 }
