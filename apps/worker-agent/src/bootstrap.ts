@@ -17,6 +17,12 @@ import {
 } from '@synod/rpc';
 import { lockDirectory, openSpool } from '@synod/storage';
 import { services, type WireWorkerLoadInput } from '@synod/wire';
+import { ContainerHost, type ContainerHostModules } from './containers/container-host.js';
+import { removeOrphanedContainer } from './containers/container-removal.js';
+import { containerRules } from './containers/container-rules.js';
+import { ContainerEngine } from './containers/engine.js';
+import { warnOfEngineAccess } from './containers/engine-access.js';
+import { inheritedEnvironment } from './execution/launch.js';
 import { AgentProcess } from './lifecycle/agent-process.js';
 import { AttemptFiles } from './storage/attempt-files.js';
 import { Discovery, openNodeStore } from './session/discovery.js';
@@ -38,7 +44,7 @@ import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
-import { dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
+import { attemptDirectory, dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
 import type { ReportTarget } from './guard/guard-protocol.js';
 import { hostClock, messageOf } from './platform/platform.js';
 
@@ -62,7 +68,7 @@ export async function bootstrap(
   followCertificate(security, log);
   const directory = dataDirectory(options.data);
   const host = hostResources(options, env);
-  const rules = await workerRules(options, security, log);
+  const rules = { ...(await workerRules(options, security, log)), containers: containerRules(options, env) };
   const problem = restrictDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
   createDataDirectory(directory);
@@ -83,6 +89,7 @@ export async function bootstrap(
       spool,
       rules,
       host,
+      env: inheritedEnvironment(env),
       close: async () => {
         await spool.close();
         lock.release();
@@ -106,6 +113,8 @@ interface AgentInputs {
   readonly spool: AttemptSpool;
   readonly rules: WorkerRules;
   readonly host: HostResources;
+  /** The environment of the container engine's client. */
+  readonly env: NodeJS.ProcessEnv;
   readonly close: () => Promise<void>;
 }
 
@@ -114,7 +123,7 @@ const timers = systemTimers;
 
 /** Creates the components and connects them, without starting any. */
 function assemble(inputs: AgentInputs): AgentProcess {
-  const { options, security, log, directory, incarnation, guardEntry, spool, close } = inputs;
+  const { options, security, log, directory, incarnation, guardEntry, spool, env, close } = inputs;
   const worker = { workerId: options.id, incarnation };
   const { labels, capacity } = offerOf(options);
   const facts = { labels, capacity, version: VERSION, host: hostname() };
@@ -142,6 +151,11 @@ function assemble(inputs: AgentInputs): AgentProcess {
       onPrepared: (bytes) => pruner.filesCopied(bytes),
     },
   );
+  const containers = containerHost(inputs, {
+    isActive: (key) => agent.isActive(key),
+    // The next session's Hello tells the cluster whether this worker takes containers.
+    onChange: () => session.renew(),
+  });
   const agent: WorkerAgent = new WorkerAgent(
     { workerId: options.id, capacity: options.capacity, rules: inputs.rules },
     {
@@ -154,7 +168,9 @@ function assemble(inputs: AgentInputs): AgentProcess {
       guard: guardPort(() => guard),
       health,
       reportUnhealthy: (problem) => session.reportUnhealthy(problem),
+      containers,
       endOrphans: (orphans) => endOrphans(orphans, { directory, log }),
+      removeContainer: (key) => removeOrphanedContainer(attemptDirectory(directory, key).root, { env, timers, log }),
       onDoubt: () => session.renew(),
       onReports: () => session.flush(),
       onEnded: () => pruner.attemptEnded(),
@@ -186,7 +202,8 @@ function assemble(inputs: AgentInputs): AgentProcess {
       runsHttp: () => guard.supports('http'),
       host: inputs.host,
       runsParts: () => guard.supports('results'),
-      features: () => featuresOf(guard),
+      features: () => featuresOf(guard, containers),
+      stateLabels: () => containers?.stateLabels(labels) ?? {},
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
     },
@@ -206,18 +223,33 @@ function assemble(inputs: AgentInputs): AgentProcess {
       stopTimeoutMs: options.stopTimeout,
       worker: { ...worker, labels, capacity, version: VERSION },
     },
-    { agent, guard, session, heartbeats, logs, pruner, health, discovery, timers, log, close },
+    { agent, guard, session, heartbeats, logs, pruner, health, containers, discovery, timers, log, close },
   );
   return app;
 }
 
+/** Returns undefined for an agent without `--containers`. */
+function containerHost(
+  { options, incarnation, rules, env, log }: AgentInputs,
+  { isActive, onChange }: Pick<ContainerHostModules, 'isActive' | 'onChange'>,
+): ContainerHost | undefined {
+  if (rules.containers === undefined) return undefined;
+  const engine = new ContainerEngine(rules.containers.program, { env, timers });
+  return new ContainerHost(
+    { workerId: options.id, incarnation, rules: rules.containers },
+    { engine, timers, log, isActive, onChange, onFirstAnswer: () => void warnOfEngineAccess(engine, rules, log) },
+  );
+}
+
 /** The features that the agent announces. Its guard may be of an older release, which lacks some. */
-function featuresOf(guard: GuardLink): WorkerFeature[] {
+function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): WorkerFeature[] {
   const features: WorkerFeature[] = ['params', 'prefetch'];
   // A script is saved beside the result file, which the guard provides.
   if (guard.supports('results')) features.push('scripts');
   if (guard.supports('webhooks')) features.push('webhooks');
   if (guard.supports('files')) features.push('files', 'fetch');
+  const runsContainers = containers !== undefined && containers.problem === undefined;
+  if (runsContainers && guard.supports('containers')) features.push('containers');
   return features;
 }
 

@@ -120,6 +120,33 @@ const DEFINITIONS = {
     valueName: 'dir',
     group: 'Secrets and users',
   }),
+  containers: option.choice({
+    summary: 'Container engine that runs jobs with an image; without it, this agent gets no such jobs',
+    choices: ['podman', 'docker'],
+    group: 'Containers',
+  }),
+  allowImages: option.list({
+    summary:
+      'Only these images are run, such as python:3.13-slim,registry.example.com/team/*; other jobs fail. By default any image, or none with --allow-commands',
+    group: 'Containers',
+  }),
+  allowMounts: option.list({
+    summary:
+      'Paths of this host that containers may mount, with everything below them; add :ro to allow only reading. By default none',
+    group: 'Containers',
+  }),
+  allowHostNetwork: option.boolean({
+    summary: 'Let containers use the network of this host, including its loopback interface',
+    default: false,
+    group: 'Containers',
+  }),
+  pullTimeout: option.durationMs({
+    summary: 'How long pulling an image may take; this time does not count toward the job’s own timeout',
+    minMs: 1_000,
+    maxMs: 86_400_000,
+    default: 600_000,
+    group: 'Containers',
+  }),
   outputBytes: option.size({
     summary:
       'Output kept per stream of an attempt; beyond it the oldest output is dropped. Timestamps take up to an eighth more',

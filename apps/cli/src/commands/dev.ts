@@ -13,6 +13,7 @@ const basePort = option.integer({ summary: '', min: 1_024, max: 65_000, unit: 'p
 const capacity = option.integer({ summary: '', min: 1, max: CAPACITY_MAX, unit: 'attempts' });
 const nodeStore = option.choice({ summary: '', choices: ['embedded', 'consul', 'zookeeper'] });
 const access = option.choice({ summary: '', choices: ['open', 'tokens'] });
+const engine = option.choice({ summary: '', choices: ['podman', 'docker'] });
 const consul = option.url({ summary: '' });
 
 interface DevFlags {
@@ -33,6 +34,10 @@ interface DevFlags {
   readonly outputBytes?: string;
   readonly secrets?: string;
   readonly jobUser?: string;
+  readonly containers?: string;
+  readonly allowImages?: string;
+  readonly allowMounts?: string;
+  readonly allowHostNetwork?: boolean;
   readonly capacity?: number;
   readonly restart?: boolean;
 }
@@ -86,6 +91,10 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--output-bytes <size>', 'how much of each output stream the agents keep, such as 1GiB')
     .option('--secrets <dir>', 'directory of secrets that jobs can use, one file per secret')
     .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
+    .option('--containers <engine>', 'run jobs with an image, using podman or docker', checked('--containers', engine))
+    .option('--allow-images <patterns>', 'images that jobs may use, separated by commas (default: any)')
+    .option('--allow-mounts <paths>', 'absolute paths that containers may mount, separated by commas (default: none)')
+    .option('--allow-host-network', 'let containers use the network of this machine')
     .option(
       '--access <choice>',
       'access mode of a new cluster: open (default) or tokens; with tokens, cluster.json holds an adminToken',
@@ -127,7 +136,12 @@ async function runDev(
     flags.jobUser ??
     session.io.env['SYNOD_JOB_USER'] ??
     (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
-  const agentArgs = toFlags({ secrets: flags.secrets && resolve(flags.secrets), jobUser, outputBytes });
+  const { containers, allowImages, allowMounts } = flags;
+  const agentArgs = [
+    ...toFlags({ secrets: flags.secrets && resolve(flags.secrets), jobUser, outputBytes }),
+    ...toFlags({ containers, allowImages, allowMounts }),
+    ...(flags.allowHostNetwork === true ? ['--allow-host-network'] : []),
+  ];
   const cluster = new DevCluster(
     {
       ...flags,

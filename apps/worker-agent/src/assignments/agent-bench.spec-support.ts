@@ -1,6 +1,7 @@
 import type { Logger } from '@synod/base';
 import type { AttemptRef, JobSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
+import type { ContainerHost } from '../containers/container-host.js';
 import type { AgentMessage, AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
 import type { PreparationFailure } from '../preparation/directory-preparer.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
@@ -71,7 +72,7 @@ export class Bench {
   canBeHindered = true;
   readonly agent: WorkerAgent;
 
-  constructor(capacity = 10, recovered: readonly [string, SpoolRecord][] = []) {
+  constructor(capacity = 10, recovered: readonly [string, SpoolRecord][] = [], containers?: ContainerHost) {
     for (const [key, record] of recovered) this.spooled.set(key, record);
     const spool = {
       recover: () => new Map(this.spooled),
@@ -92,6 +93,7 @@ export class Bench {
           prepare: ({ jobId }, _task, signal) => new Promise((finish) => this.preparing.set(jobId, { signal, finish })),
         },
         health: this,
+        containers,
         reportUnhealthy: () => this.canBeHindered,
         endOrphans: async (orphans) => void this.orphans.push(...orphans.map((it) => it.key)),
         onDoubt: () => void (this.doubts += 1),

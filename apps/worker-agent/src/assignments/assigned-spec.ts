@@ -8,6 +8,8 @@ export interface AssignedSpec extends JobSpec {
   readonly results?: Readonly<Record<string, string>>;
   /** For a run that a webhook started: the request's body, in base64. */
   readonly webhookBody?: string;
+  /** The names of the GPUs that are reserved for the attempt, if it has any. */
+  readonly gpus?: readonly string[];
 }
 
 /** The host's properties that decide how an attempt gets its resources. */
@@ -41,7 +43,8 @@ export function assignedSpec(
   if (task.kind === 'http' && hasInputs) return { ...spec, task: requestOf(task, part, params) };
   const webhook = inputs?.webhook;
   if (task.kind !== 'exec' || (!hasInputs && !webhook && resources === undefined)) return spec;
-  const devices = gpus.map((index) => host.gpuNames[index] ?? index).join();
+  const gpuNames = gpus.map((index) => host.gpuNames[index] ?? String(index));
+  const devices = gpuNames.join();
   const env = {
     ...task.env,
     ...(part && variablesOf(part)),
@@ -51,7 +54,8 @@ export function assignedSpec(
   };
   return {
     ...spec,
-    task: { ...task, env, ...(host.canLimit ? limitsOf(task, resources) : {}) },
+    task: { ...task, env, ...(host.canLimit || task.image !== undefined ? limitsOf(task, resources) : {}) },
+    ...(devices === '' ? {} : { gpus: gpuNames }),
     ...(part?.step ? { results: part.results } : {}),
     ...(webhook && { webhookBody: webhook.body.toString('base64') }),
   };

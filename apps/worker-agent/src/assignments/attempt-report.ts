@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { AttemptEnd, AttemptRef, AttemptReport } from '@synod/jobs';
 import { OUTPUT_LOST } from '@synod/wire/limits';
-import type { AttemptEnding } from '../guard/guard-protocol.js';
+import type { AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
 import { readTail } from '../output/segments.js';
 
 /** How many trailing bytes of each output stream go into an attempt's end report. */
@@ -21,8 +21,8 @@ export function tailsIn(root: string): Tails {
   return { stdoutTail: tail('stdout'), stderrTail: tail('stderr') };
 }
 
-export function startReport(ref: AttemptRef, startedAtMs: number): AttemptReport {
-  return { ...ref, startedAtMs, finishedAtMs: undefined, end: undefined };
+export function startReport(ref: AttemptRef, { startedAtMs, imageDigest }: AttemptProcess): AttemptReport {
+  return withDigest({ ...ref, startedAtMs, finishedAtMs: undefined, end: undefined }, imageDigest);
 }
 
 export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
@@ -40,5 +40,10 @@ export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails):
     stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,
     stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };
-  return { ...ref, startedAtMs: ending.startedAtMs ?? undefined, finishedAtMs: ending.finishedAtMs, end };
+  const report = { ...ref, startedAtMs: ending.startedAtMs ?? undefined, finishedAtMs: ending.finishedAtMs, end };
+  return withDigest(report, ending.imageDigest);
+}
+
+function withDigest(report: AttemptReport, imageDigest: string | undefined): AttemptReport {
+  return imageDigest === undefined ? report : { ...report, imageDigest };
 }

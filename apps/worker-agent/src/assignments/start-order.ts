@@ -3,6 +3,7 @@ import { assert } from '@synod/base';
 import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
 import type { AttemptRef, ExecTask, FencingToken, HttpTask } from '@synod/jobs';
 import { namesSecrets, secretValues } from '@synod/jobs';
+import { containerRefusal, type ContainerRules } from '../containers/container-rules.js';
 import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protocol.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { HeldAttempt } from './held-attempt.js';
@@ -36,16 +37,23 @@ export interface WorkerRules {
    * StartOrder.workDirectory}.
    */
   readonly workDirectory?: string | undefined;
+  /** Absent if the agent runs no containers. */
+  readonly containers?: ContainerRules | undefined;
 }
 
 export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };
 
 /** Returns why this host refuses to run the job, or undefined if it accepts the job. */
-export function refusalOf({ task }: AssignedSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
+export function refusalOf({ task }: AssignedSpec, rules: WorkerRules): string | undefined {
+  const { secrets, jobUser, allowUsers, containers } = rules;
   if (task.kind === 'workflow') return 'a workflow is run by its steps';
   if (task.kind === 'wait') return 'a wait step needs no worker';
   if (task.kind === 'handler') return 'this worker calls no handlers';
   if (namesSecrets(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
+  if (task.kind === 'exec' && task.image !== undefined && containers !== undefined) {
+    const refusal = containerRefusal(task.image, task.network, containers);
+    if (refusal !== undefined) return refusal;
+  }
   if (task.kind === 'http' || allowUsers === undefined || ['', jobUser, ...allowUsers].includes(task.user))
     return undefined;
   return `this host runs no jobs as '${task.user}'; its --allow-users are: ${allowUsers.join(', ')}`;

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timers } from '@synod/base';
+import { assert, type Clock, type Logger, type Timers } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
 import { namesSecrets } from '@synod/jobs';
@@ -9,8 +9,10 @@ import type {
   AttemptProcess,
   AttemptSnapshot,
   GuardFeature,
+  StartOrder,
   StopOrder,
 } from '../guard/guard-protocol.js';
+import type { ContainerHost } from '../containers/container-host.js';
 import { endReport, startReport } from './attempt-report.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
@@ -20,7 +22,7 @@ import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
 import { needsPreparation, Preparations, type PreparationsModules } from './preparations.js';
 import { ReportBatcher } from './report-batcher.js';
-import { scriptCommand } from '../scripts/script-command.js';
+import { scriptCommand, type ScriptRefusal } from '../scripts/script-command.js';
 import type { AttemptSpool } from '../storage/spool-records.js';
 import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
@@ -64,7 +66,11 @@ export interface WorkerAgentModules {
    * sent.
    */
   reportUnhealthy?(reason: string | undefined): boolean;
+  /** The container engine. Absent if the agent runs no containers. */
+  readonly containers?: Pick<ContainerHost, 'problem' | 'failed' | 'welcomed' | 'orderFor'> | undefined;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
+  /** Resolves when the container that a dead guard left behind is gone. Returns undefined if the attempt has none. */
+  removeContainer?(key: string): Promise<void> | undefined;
   /**
    * Called when the agent can't be sure that its unstarted attempts are still assigned to it. The callback must open a
    * new session, because the coordinator's Welcome message lists the attempts that are no longer valid.
@@ -201,6 +207,7 @@ export class WorkerAgent {
       this.#highestToken = { generation: 0, counter: 0 };
     }
     this.#clusterId = clusterId;
+    this.modules.containers?.welcomed(clusterId);
     this.#lease.welcomed();
     this.#inDoubt = false;
     for (const ref of outdated) {
@@ -330,13 +337,14 @@ export class WorkerAgent {
     if (held === undefined || held.phase === 'ended') return;
     held.phase = 'running';
     held.process = process;
-    if (!held.outdated) this.#report(held, startReport(held.ref, process.startedAtMs));
+    if (!held.outdated) this.#report(held, startReport(held.ref, process));
     this.#sendReports();
   }
 
   guardEnded(key: string, ending: AttemptEnding): void {
     const held = this.#held.get(key);
-    if (ending.errorType !== undefined) this.modules.health?.failed(ending.message);
+    if (ending.engineProblem !== undefined) this.modules.containers?.failed(ending.engineProblem);
+    else if (ending.errorType !== undefined) this.modules.health?.failed(ending.message);
     if (held !== undefined) this.#ended(held, ending);
     else this.modules.guard.send({ type: 'forget', keys: [key] });
   }
@@ -409,6 +417,7 @@ export class WorkerAgent {
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
     if (task.kind === 'http') return !guard.supports('http');
+    if (task.kind === 'exec' && task.image !== undefined && !guard.supports('containers')) return true;
     if (needsPreparation(task) && !guard.supports('files')) return true;
     if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
@@ -464,13 +473,14 @@ export class WorkerAgent {
   /** Sends an attempt to the guard. If it has files, they are prepared first, and the attempt keeps waiting. */
   #order(held: HeldAttempt, spec: AssignedSpec): void {
     const { task } = spec;
+    const engineProblem = this.#engineProblem(spec);
+    if (engineProblem !== undefined) return this.#endWithoutGuard(held, 'lost', engineProblem, 'notStarted');
     if (!held.prepared && needsPreparation(task)) {
       // The attempt now takes its share of the capacity, so it is not given back however long its files take.
       held.prefetched = false;
       return this.#preparations.start(held, task, spec.startToCloseTimeoutMs);
     }
-    const given = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
-    const order = task.kind === 'exec' && task.script !== undefined ? scriptCommand(given, task.script) : given;
+    const order = this.#orderFor(held, spec);
     if ('exitCode' in order) {
       const times = { startedAtMs: null, finishedAtMs: this.modules.clock.wallMs() };
       return this.#ended(held, { ...endingWithoutGuard('failed', order.message, times), exitCode: order.exitCode });
@@ -483,6 +493,22 @@ export class WorkerAgent {
     this.#held.changed();
   }
 
+  /** Returns why the job's container can't run here right now. Returns undefined for a job without an image. */
+  #engineProblem({ task }: AssignedSpec): string | undefined {
+    if (task.kind !== 'exec' || task.image === undefined) return undefined;
+    const { containers } = this.modules;
+    return containers === undefined ? 'this agent has no --containers' : containers.problem;
+  }
+
+  #orderFor(held: HeldAttempt, spec: AssignedSpec): StartOrder | ScriptRefusal {
+    const { task, gpus = [] } = spec;
+    const order = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
+    if (task.kind !== 'exec') return order;
+    if (task.image === undefined) return task.script === undefined ? order : scriptCommand(order, task.script);
+    assert(this.modules.containers !== undefined, 'a job with an image is given back where there is no engine');
+    return { ...order, container: this.modules.containers.orderFor(order, task, gpus) };
+  }
+
   #stop(held: HeldAttempt, stop: StopOrder): void {
     if (held.stop === undefined || stop.immediate) held.stop = stop;
     this.modules.guard.send({ type: 'stop', key: held.key, stop });
@@ -492,13 +518,20 @@ export class WorkerAgent {
     this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'the guard died: killing its attempts');
     await this.modules.endOrphans(orphans.map(({ key }) => ({ key, process: this.modules.files.process(key) })));
     for (const held of orphans) {
-      const written = this.modules.files.ending(held.key);
-      const startedAtMs = this.modules.files.process(held.key)?.startedAtMs ?? null;
-      const times = { startedAtMs, finishedAtMs: this.modules.clock.wallMs() };
-      const ending = written ?? endingWithoutGuard('lost', 'its guard died', times);
-      if (written === undefined) this.modules.files.keepEnding(held.key, ending);
-      this.#ended(held, ending);
+      // An attempt with a container waits for the engine. The other attempts must not wait with it.
+      const removal = this.modules.removeContainer?.(held.key);
+      if (removal === undefined) this.#endOrphan(held);
+      else void removal.then(() => this.#endOrphan(held));
     }
+  }
+
+  #endOrphan(held: HeldAttempt): void {
+    const written = this.modules.files.ending(held.key);
+    const startedAtMs = this.modules.files.process(held.key)?.startedAtMs ?? null;
+    const times = { startedAtMs, finishedAtMs: this.modules.clock.wallMs() };
+    const ending = written ?? endingWithoutGuard('lost', 'its guard died', times);
+    if (written === undefined) this.modules.files.keepEnding(held.key, ending);
+    this.#ended(held, ending);
   }
 
   #endWithoutGuard(

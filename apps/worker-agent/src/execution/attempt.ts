@@ -21,7 +21,7 @@ export interface AttemptModules {
 /**
  * The time that a service manager such as systemd may need to signal all processes of a service that it is stopping.
  */
-const UNIT_STOP_MS = 2_000;
+export const UNIT_STOP_MS = 2_000;
 
 /** The signals that service managers stop a service with, and the matching shell exit statuses (128 + signal). */
 const STOP_SIGNALS: ReadonlySet<unknown> = new Set(['SIGTERM', 'SIGINT', 'SIGHUP', 143, 130, 129]);
@@ -46,7 +46,7 @@ function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
  * attempt is reported as failed, so that later workflow steps don't run without the result. When the worker's host
  * caused the read error, the attempt is reported as lost instead.
  */
-function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
+export function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
   return ending.outcome === 'succeeded'
     ? { ...ending, outcome: left.byHost ? 'lost' : 'failed', exitCode: null, message: left.problem }
@@ -57,7 +57,7 @@ function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
  * Adds a note about lost output to the attempt's final report. The outcome stays the same, because lost output is no
  * reason to run a command again.
  */
-function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
+export function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
   if (losses.length === 0) return ending;
   const notes = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
   return {

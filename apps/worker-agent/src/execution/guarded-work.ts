@@ -6,6 +6,8 @@ export interface GuardedWork {
   readonly order: StartOrder;
   readonly files: AttemptDirectory;
   readonly ended: boolean;
+  /** How long before the end of its lease the attempt must be killed, if killing it is slow. */
+  readonly leaseLeadMs?: number;
   /** Resolves when the attempt has ended. */
   readonly untilEnded: Promise<void>;
   snapshot(): AttemptSnapshot;

@@ -86,7 +86,7 @@ export function sessionOf(leader: number, isYoung: boolean): ProcessFacts[] {
 }
 
 /** The pids issued after `first`. The kernel counts upward and wraps around at its maximum. */
-function pidsSince(first: number): number[] {
+export function pidsSince(first: number): number[] {
   const newest = Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
   const count = newest - first;
   // Usually only a few pids were issued since `first`. Checking each of them is then faster than listing /proc. Most

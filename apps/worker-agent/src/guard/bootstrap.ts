@@ -51,6 +51,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
   const limits = { streamBytes: given.streamBytes, segmentBytes };
   const cgroups =
     given.cgroup === undefined ? undefined : Cgroups.open(given.cgroup, directory.root, { timers: hostTimers, log });
+  const env = inheritedEnvironment(process.env);
   const guard = new Guard(
     { directory, orphanGraceMs: given.orphanGraceMs },
     {
@@ -58,7 +59,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       timers: hostTimers,
       log,
       host: localHost({
-        env: inheritedEnvironment(process.env),
+        env,
         fifos,
         cgroups,
         openFiles: givenFileLimit(),
@@ -69,6 +70,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       }),
       leases,
       requests: httpRequester({ timers: hostTimers, directory }),
+      containers: { env, limits, clock: hostClock, timers: hostTimers, log },
       exit,
       // Load gRPC only on demand. This process contacts a coordinator itself only after its worker agent has died.
       report: async (report, signal) => {

@@ -1,4 +1,5 @@
 import type { ExecLimits } from '@synod/jobs';
+import type { ContainerOrder } from '../containers/container-order.js';
 
 /**
  * The version of the protocol between the agent and its guard, the helper process that runs the jobs. They exchange
@@ -17,7 +18,7 @@ export const MAX_LINE_BYTES = 16 * 1024 * 1024;
  * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
  * its capabilities in its `welcome` message.
  */
-export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks', 'files'] as const;
+export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks', 'files', 'containers'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach. */
@@ -123,6 +124,11 @@ export interface StartOrder {
    * supports this field.
    */
   readonly request?: RequestOrder;
+  /**
+   * The container to run the command in. Only a guard that lists `containers` in its `welcome` message supports this
+   * field.
+   */
+  readonly container?: ContainerOrder;
 }
 
 /** How and why an attempt is to be ended. */
@@ -152,6 +158,10 @@ export interface AttemptEnding {
   readonly result?: string;
   /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */
   readonly errorType?: HostFault;
+  /** Set if that problem is the container engine's. Jobs without an image are then not affected. */
+  readonly engineProblem?: string;
+  /** The digest of the container's image. */
+  readonly imageDigest?: string;
   /** The last bytes of stdout or stderr, in base64. Set only for a stream that could not be fully written to disk. */
   readonly tails?: { readonly stdout?: string; readonly stderr?: string };
 }
@@ -169,13 +179,18 @@ export interface AttemptProcess {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly leaseMs: number;
-  /** The process id, which is also the id of its process group. 0 for an HTTP job, which has no process. */
+  /**
+   * The process id, which is also the id of its process group. 0 for an HTTP job, which has no process, and for a
+   * container whose processes can't be signalled from this host.
+   */
   readonly pid: number;
   /** Distinguishes the process from a later process with the same pid. See `ProcessIdentity`. */
   readonly identity: string;
   readonly startedAtMs: number;
   /** The directory of the process's cgroup, if it has one. */
   readonly cgroup?: string;
+  /** The digest of the container's image. */
+  readonly imageDigest?: string;
 }
 
 /**

@@ -1,4 +1,5 @@
-import type { CancelTimer } from '@synod/base';
+import { assert, type CancelTimer } from '@synod/base';
+import { ContainerAttempt, type ContainerModules } from '../containers/container-attempt.js';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import {
   GUARD_FEATURES,
@@ -52,6 +53,8 @@ export interface GuardOptions {
 export interface GuardModules extends AttemptModules {
   /** Sends the HTTP requests of jobs with an `http` task. If this is absent, attempts of such jobs fail. */
   readonly requests?: Requester;
+  /** What attempts with an image need. Only tests that run none leave it out. */
+  readonly containers?: ContainerModules;
   /**
    * A separate watchdog that kills an attempt when its lease (its permission to keep running) expires. The watchdog
    * works even while this guard process is frozen or dead.
@@ -185,6 +188,17 @@ export class Guard {
 
   #start(order: StartOrder, heardAtMs: number): void {
     if (this.#attempts.has(order.key)) return;
+    const attempt = this.#attemptFor(order);
+    if (heardAtMs > this.#heardAtMs) this.#heard(heardAtMs);
+    this.#attempts.set(order.key, attempt);
+    // This guard process may have been frozen, so the new attempt's lease may have expired before the request to start
+    // it was read. Check the leases now, so that such an attempt never starts.
+    this.#endLapsed(this.modules.clock.monotonicMs());
+    for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
+    void attempt.run();
+  }
+
+  #attemptFor(order: StartOrder): GuardedWork {
     const files = attemptDirectory(this.options.directory, order.key);
     const listener = {
       started: (process: AttemptProcess) => this.#started(process),
@@ -193,18 +207,13 @@ export class Guard {
       killed: () => this.#endLapsed(this.modules.clock.monotonicMs()),
       ended: (key: string, ending: AttemptEnding) => this.#ended(key, ending),
     };
-    const { request } = order;
-    const attempt =
-      request === undefined
-        ? new GuardedAttempt(order, files, this.modules, listener)
-        : new GuardedRequest({ ...order, request }, files, this.modules, listener);
-    if (heardAtMs > this.#heardAtMs) this.#heard(heardAtMs);
-    this.#attempts.set(order.key, attempt);
-    // This guard process may have been frozen, so the new attempt's lease may have expired before the request to start
-    // it was read. Check the leases now, so that such an attempt never starts.
-    this.#endLapsed(this.modules.clock.monotonicMs());
-    for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
-    void attempt.run();
+    const { request, container } = order;
+    if (request !== undefined) return new GuardedRequest({ ...order, request }, files, this.modules, listener);
+    if (container === undefined) return new GuardedAttempt(order, files, this.modules, listener);
+    const { containers } = this.modules;
+    assert(containers !== undefined, 'a guard that is given containers can run them');
+    const { killed: checkLease, started, ended } = listener;
+    return new ContainerAttempt({ ...order, container }, files, containers, { checkLease, started, ended });
   }
 
   #started(process: AttemptProcess): void {
@@ -245,7 +254,11 @@ export class Guard {
     const { leaseMs, request } = attempt.order;
     if (request !== undefined || leaseMs === 0) return [];
     const { root } = attempt.files;
-    return [{ untilMs: this.#heardAtMs + leaseMs, process: attempt.snapshot().process, root }];
+    return [{ untilMs: this.#killAtMs(attempt), process: attempt.snapshot().process, root }];
+  }
+
+  #killAtMs({ order, leaseLeadMs = 0 }: GuardedWork): number {
+    return this.#heardAtMs + order.leaseMs - leaseLeadMs;
   }
 
   /** Kills the attempts whose lease has expired. Then sets one timer, to check again when the next lease expires. */
@@ -254,7 +267,7 @@ export class Guard {
     let nextMs = Number.POSITIVE_INFINITY;
     for (const attempt of this.#attempts.values()) {
       if (attempt.ended || attempt.order.leaseMs === 0) continue;
-      const untilMs = this.#heardAtMs + attempt.order.leaseMs;
+      const untilMs = this.#killAtMs(attempt);
       if (untilMs <= nowMs) attempt.stop(LAPSED);
       else nextMs = Math.min(nextMs, untilMs);
     }

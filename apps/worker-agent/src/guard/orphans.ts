@@ -1,4 +1,6 @@
 import type { Logger } from '@synod/base';
+import { ContainerRecord } from '../containers/container-record.js';
+import { killContainers } from '../containers/container-removal.js';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import type { AttemptProcess } from './guard-protocol.js';
 import { killCgroup } from '../resources/cgroups.js';
@@ -29,8 +31,9 @@ export interface OrphanModules {
 }
 
 /**
- * Kills the job processes that a dead guard process left behind, including daemons, and resolves when they are gone.
- * Pids get reused, so a saved pid is trusted only if that process's start time matches the saved one too.
+ * Kills the job processes that a dead guard process left behind, including daemons and the processes of
+ * containers, and resolves when they are gone. Pids get reused, so a saved pid is trusted only if that process's start
+ * time matches the saved one too.
  */
 export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModules): Promise<void> {
   for (let poll = 0; poll < MAX_POLLS; poll++) {
@@ -47,6 +50,8 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
 /** Sends SIGKILL to the job processes that a dead supervising process left behind. Returns false if none were left. */
 function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean {
   for (const { process: command } of orphans) if (command?.cgroup !== undefined) killCgroup(command.cgroup);
+  const containers = orphans.flatMap(({ key }) => ContainerRecord.read(attemptDirectory(directory, key).root) ?? []);
+  const hadContainers = killContainers(containers);
   const snapshot = new ProcessSnapshot();
   const left = orphans.flatMap(({ key, process: command }) => {
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
@@ -57,5 +62,5 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean
   // the agent's children have inherited that variable.
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
-  return groups.size > 0;
+  return hadContainers || groups.size > 0;
 }

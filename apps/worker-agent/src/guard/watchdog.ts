@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
+import { LEASE_TARGET, RECORD_FILE } from '../containers/container-record.js';
 import type { AttemptProcess } from './guard-protocol.js';
 import { messageOf } from '../platform/platform.js';
 import { familyMark } from '../execution/process-family.js';
@@ -49,6 +50,10 @@ const TIDY_DELAY_MS = 100;
  * - the command's process group, unless the pid has been reused;
  * - every process that has the attempt's marker variable in its environment.
  *
+ * For a container, the command's process is the container's first process. The script also removes the container's
+ * lease directory (see `ContainerRecord`), and asks the engine to remove the container without waiting for an answer.
+ * If no process was recorded, it kills those that have the lease directory mounted.
+ *
  * An attempt that has an `ended.json` is spared, because its daemons may keep running. The file of deadlines still
  * lists such an attempt if the guard died or froze before it removed the line.
  *
@@ -59,11 +64,20 @@ const SCRIPT = `
 end() { # pid, start, control group, mark
   [ ! -e "\${4#*=}ended.json" ] || return
   [ "$3" = - ] || echo 1 > "$3/cgroup.kill"
-  mark=$4
+  pid=$1 mark=$4
   if read -r stat < "/proc/$1/stat"; then
-    pid=$1 start=$2
+    start=$2
     set -- \${stat##*) }
     [ "$1" != Z ] && [ "\${20}" = "$start" ] && kill -s KILL -- "-$pid" && found=1
+  fi
+  if read -r name _ engine < "\${mark#*=}${RECORD_FILE}"; then
+    rmdir "\${mark#*=}$name" && { "$engine" rm --force --volumes -- "$name" & }
+    [ "$pid" = 0 ] || return
+    for file in $(grep -lE "/$name(//deleted)? ${LEASE_TARGET} " /proc/[0-9]*/mountinfo); do
+      pid=\${file#/proc/}
+      kill -s KILL "\${pid%/mountinfo}" && found=1
+    done
+    return
   fi
   for file in $(grep -lzxF -- "$mark" /proc/[0-9]*/environ); do
     pid=\${file#/proc/}

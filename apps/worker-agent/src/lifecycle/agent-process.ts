@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import type { Logger, Timers } from '@synod/base';
 import type { Heartbeats, LogPusher, WorkerSession } from '@synod/rpc';
+import type { ContainerHost } from '../containers/container-host.js';
 import type { Discovery, RegisteredWorker } from '../session/discovery.js';
 import { AgentError } from '../errors.js';
 import type { GuardLink } from '../guard/guard-link.js';
@@ -29,6 +30,7 @@ export interface AgentProcessModules {
   readonly logs: Pick<LogPusher, 'stop'>;
   readonly pruner: Pick<Pruner, 'start' | 'stop'>;
   readonly health: Pick<HostHealth, 'start' | 'stop'>;
+  readonly containers?: Pick<ContainerHost, 'start' | 'stop'> | undefined;
   readonly discovery: Pick<Discovery, 'start' | 'stop'>;
   readonly timers: Timers;
   readonly log: Logger;
@@ -58,6 +60,12 @@ const ORDERED_TIMEOUT_MS = 1_500;
 /** How long shutdown waits for processes to exit after SIGKILL. */
 const KILL_TIMEOUT_MS = 5_000;
 
+/**
+ * How long the first session waits for the container engine's first answer, so that the worker offers containers from
+ * the start. An agent that has taken over attempts doesn't wait, because their leases are running out.
+ */
+const ENGINE_TIMEOUT_MS = 3_000;
+
 const STDERR = 2;
 
 /** Starts and stops the agent's components in the right order. */
@@ -72,7 +80,7 @@ export class AgentProcess {
 
   /** Starts the agent. Resolves when its first session with a coordinator is open, or when `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
-    const { agent, guard, session, pruner, health, discovery } = this.modules;
+    const { agent, guard, session, pruner, health, containers, discovery } = this.modules;
     const usable = new Promise<void>((resolve) => {
       this.#usable = resolve;
       signal.addEventListener('abort', () => resolve(), { once: true });
@@ -82,6 +90,8 @@ export class AgentProcess {
     agent.recover();
     await guard.start();
     health.start();
+    const checked = containers?.start();
+    if (checked !== undefined && agent.running === 0) await this.#within(ENGINE_TIMEOUT_MS, checked);
     pruner.start();
     discovery.start(this.options.worker);
     session.start();
@@ -123,8 +133,9 @@ export class AgentProcess {
   }
 
   async #shutDown(how: () => Promise<void>): Promise<void> {
-    const { agent, heartbeats, logs, pruner, health, discovery, close } = this.modules;
+    const { agent, heartbeats, logs, pruner, health, containers, discovery, close } = this.modules;
     health.stop();
+    containers?.stop();
     await how();
     agent.close();
     heartbeats.stop();

@@ -53,11 +53,13 @@ export class DirectoryPreparer {
     const key = attemptKey(ref.jobId, ref.attempt);
     const files = attemptDirectory(this.options.directory, key);
     try {
-      const owner = await otherUser(task.user || this.options.rules.jobUser);
+      // A container mounts the directory wherever it is, and the guard hands it over to the container's user.
+      const isPlain = task.image === undefined;
+      const owner = isPlain ? await otherUser(task.user || this.options.rules.jobUser) : undefined;
       const work = await this.#createDirectory(files, owner);
       const bytes = await this.#fill(work, ref, task, signal);
       // Otherwise an allowed program that calls another by name could be led to one of these files.
-      if (this.options.rules.allowCommands !== undefined) await forbidExecution(work);
+      if (isPlain && this.options.rules.allowCommands !== undefined) await forbidExecution(work);
       if (owner !== undefined) await changeOwner(work, owner);
       this.modules.onPrepared(bytes);
       return undefined;

@@ -34,6 +34,8 @@ export interface SessionOwnerModules {
   readonly runsParts?: () => boolean;
   /** Returns the optional features that this agent supports. Called at the start of each session with a coordinator. */
   readonly features?: () => readonly WorkerFeature[];
+  /** Returns labels that describe the host's present state. Called at the start of each session with a coordinator. */
+  readonly stateLabels?: () => Readonly<Record<string, string>>;
   /** The host's resources. If absent, the worker offers none. */
   readonly host?: HostResources;
   /** Called when a session is open and heartbeats have started. */
@@ -65,7 +67,8 @@ export class AgentSessionOwner implements SessionOwner {
       features: [...(this.modules.features?.() ?? [])],
       resources: this.modules.host?.resources,
     };
-    return { ...facts, ...abilities, labels: { ...labels }, held: this.modules.agent.held().map(attemptRefToWire) };
+    const held = this.modules.agent.held().map(attemptRefToWire);
+    return { ...facts, ...abilities, labels: { ...labels, ...this.modules.stateLabels?.() }, held };
   }
 
   welcomed(welcome: WireWelcome, address: string): void {

@@ -1,0 +1,224 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, mkdirSync, rmSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import { UNIT_STOP_MS, withLosses, withResult } from '../execution/attempt.js';
+import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js';
+import type { ResultFiles } from '../execution/result-files.js';
+import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StopOrder } from '../guard/guard-protocol.js';
+import { keepOutput, type OutputFile, type OutputLimits } from '../output/output-file.js';
+import { messageOf } from '../platform/platform.js';
+import { masked } from '../secrets/masker.js';
+import { readSecrets } from '../secrets/secrets.js';
+import { writeAttemptRecord, type AttemptDirectory } from '../storage/data-directory.js';
+import { createContainer, obtainImage, openUnlinked } from './container-creation.js';
+import { lost, outcomeOfError, outcomeOfExit, type Outcome } from './container-outcome.js';
+import { checkContainerOrder, planContainer, type ContainerStartOrder } from './container-plan.js';
+import { ContainerRecord } from './container-record.js';
+import { ContainerEngine } from './engine.js';
+import { digestOf } from './image-names.js';
+import { RunningContainer, type InitProcess } from './running-container.js';
+
+/**
+ * A container that only its engine can kill is killed this much earlier than its lease demands. At most a third of the
+ * lease is given up, so that a short lease still outlasts the time between two heartbeats.
+ */
+const ENGINE_KILL_BUDGET_MS = 3_000;
+
+export interface ContainerModules {
+  /** The environment of the engine's client. */
+  readonly env: NodeJS.ProcessEnv;
+  readonly limits: OutputLimits;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Logger;
+}
+
+export interface ContainerListener extends Omit<AttemptListener, 'killed'> {
+  /** Stops the attempt, from within this call, if its lease has lapsed. */
+  checkLease(): void;
+}
+
+/**
+ * Runs one attempt of a job that has an image: pulls the image, creates the container, checks the lease and starts the
+ * container. Once the start has been requested, the attempt ends only when the engine says that the container is gone,
+ * because a start can succeed although its call failed.
+ */
+export class ContainerAttempt implements GuardedWork {
+  readonly #engine: ContainerEngine;
+  readonly #streams = { stdout: new PassThrough(), stderr: new PassThrough() };
+  readonly #pull = new AbortController();
+  #outputs: readonly OutputFile[] = [];
+  #hidden: readonly Buffer[] = [];
+  #imageDigest: string | undefined;
+  #record: ContainerRecord | undefined;
+  #results: ResultFiles | undefined;
+  #container: RunningContainer | undefined;
+  /** When the container started, as Unix time. For a container that was too short to be seen, when it was asked to. */
+  #startedAtMs: number | null = null;
+  #process: AttemptProcess | null = null;
+  #stop: StopOrder | undefined;
+  #outcome: Outcome | undefined;
+  #ending: AttemptEnding | null = null;
+  #timeout: CancelTimer | undefined;
+  #unitStopsUntilMs = Number.NEGATIVE_INFINITY;
+  #resolveEnded: () => void = () => undefined;
+
+  readonly untilEnded = new Promise<void>((resolve) => (this.#resolveEnded = resolve));
+
+  constructor(
+    readonly order: ContainerStartOrder,
+    readonly files: AttemptDirectory,
+    readonly modules: ContainerModules,
+    readonly listener: ContainerListener,
+  ) {
+    this.#engine = new ContainerEngine(order.container.engine, modules);
+  }
+
+  get ended(): boolean {
+    return this.#ending !== null;
+  }
+
+  get leaseLeadMs(): number {
+    return this.#process?.pid === 0 ? Math.min(ENGINE_KILL_BUDGET_MS, Math.floor(this.order.leaseMs / 3)) : 0;
+  }
+
+  snapshot(): AttemptSnapshot {
+    const { key, jobId, attempt, fencingToken, leaseMs } = this.order;
+    return { key, jobId, attempt, fencingToken, leaseMs, process: this.#process, ending: this.#ending };
+  }
+
+  async run(): Promise<void> {
+    const reached = await this.#execute().catch((error: unknown) =>
+      outcomeOfError(error, this.#container !== undefined),
+    );
+    const outcome = this.#stop === undefined ? reached : this.#stoppedOutcome(this.#stop, reached);
+    this.#outcome = outcome;
+    this.#timeout?.();
+    await this.#removeContainer(outcome);
+    const ending = await this.#collect(outcome);
+    this.#ending = ending;
+    try {
+      writeAttemptRecord(this.files.endedFile, ending);
+    } catch (error) {
+      this.modules.log.error({ key: this.order.key, error: messageOf(error) }, 'an ending could not be written');
+    }
+    this.listener.ended(this.order.key, ending);
+    this.#resolveEnded();
+  }
+
+  stop(order: StopOrder): void {
+    if (this.#outcome !== undefined) return;
+    this.#stop ??= order;
+    this.#pull.abort();
+    if (order.immediate) this.#container?.kill();
+    else this.#container?.terminate(this.order.killGraceMs);
+  }
+
+  /** The engine's client gets the service manager's signal too, and passes it on to the container. */
+  unitStops(signal: NodeJS.Signals): void {
+    const untilMs = signal === 'SIGHUP' ? this.modules.clock.monotonicMs() + UNIT_STOP_MS : Number.POSITIVE_INFINITY;
+    this.#unitStopsUntilMs = Math.max(this.#unitStopsUntilMs, untilMs);
+  }
+
+  async #execute(): Promise<Outcome> {
+    const { order, files, modules } = this;
+    mkdirSync(files.root, { recursive: true, mode: 0o700 });
+    // A cluster that was restored from a backup may run an attempt number again.
+    rmSync(files.endedFile, { force: true });
+    const { values: secrets, hidden } = await readSecrets(order);
+    this.#hidden = hidden;
+    const user = await checkContainerOrder(order, modules.log);
+    this.#outputs = keepOutput(this.#streams, files.root, modules.limits, modules, hidden);
+    const image = await obtainImage(this.#engine, order.container, this.#streams.stderr, this.#pull.signal);
+    this.#imageDigest = digestOf(order.container.image, image);
+    this.#pull.signal.throwIfAborted();
+    const record = ContainerRecord.create(files.root, containerName(order.key), order.container.engine);
+    this.#record = record;
+    const plan = await planContainer(order, { files, record, image, user, secrets });
+    await createContainer(this.#engine, plan, files.root);
+    this.listener.checkLease();
+    this.#pull.signal.throwIfAborted();
+    this.#results = plan.results;
+    const exit = await this.#start(record).untilExited();
+    // The watchdog may have killed the container while this process was frozen.
+    this.listener.checkLease();
+    if (exit.state?.phase === 'created' && this.#process === null) this.#startedAtMs = null;
+    const outcome = outcomeOfExit(exit, plan.program);
+    const wasStoppedByHost = outcome.outcome === 'failed' && modules.clock.monotonicMs() < this.#unitStopsUntilMs;
+    return wasStoppedByHost ? lost('its host stopped it') : outcome;
+  }
+
+  #start(record: ContainerRecord): RunningContainer {
+    const input = this.order.stdin;
+    const stdin = input === '' ? undefined : openUnlinked(this.files.root, Buffer.from(input, 'base64'));
+    try {
+      const modules = { ...this.modules, engine: this.#engine };
+      this.#container = new RunningContainer(record, { ...this.#streams, stdin }, modules, (it) => this.#announce(it));
+      this.#startedAtMs = this.modules.clock.wallMs();
+      return this.#container;
+    } finally {
+      if (stdin !== undefined) closeSync(stdin);
+    }
+  }
+
+  #announce(init: InitProcess | undefined): void {
+    const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
+    const startedAtMs = this.modules.clock.wallMs();
+    const { pid = 0, identity = '-' } = init ?? {};
+    this.#startedAtMs = startedAtMs;
+    this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid, identity, startedAtMs, ...this.#digest() };
+    writeAttemptRecord(this.files.startedFile, this.#process);
+    if (init === undefined) this.modules.log.info({ key }, 'only the engine can kill this container');
+    if (timeoutMs > 0) {
+      const stop = { outcome: 'timedOut', message: `it ran longer than ${timeoutMs} ms`, immediate: false } as const;
+      this.#timeout = this.modules.timers.after(timeoutMs, () => this.stop(stop));
+    }
+    this.listener.started(this.#process);
+  }
+
+  #stoppedOutcome({ outcome, message }: StopOrder, reached: Outcome): Outcome {
+    return { outcome, message, exitCode: this.#container === undefined ? null : reached.exitCode };
+  }
+
+  async #removeContainer({ engineProblem }: Outcome): Promise<void> {
+    if (this.#container !== undefined) return this.#container.untilGone();
+    if (this.#record === undefined) return;
+    // Nobody asked for this container to start, and nobody can any more. If the engine can't remove it now, the
+    // agent's sweep does that later.
+    try {
+      this.#record.revoke();
+      if (engineProblem === undefined) await this.#engine.remove(this.#record.name);
+      this.#record.delete();
+    } catch (error) {
+      this.modules.log.warn({ container: this.#record.name, error: messageOf(error) }, 'a container was not removed');
+    }
+  }
+
+  /** Completes the attempt's output, and reads its result. */
+  async #collect(outcome: Outcome): Promise<AttemptEnding> {
+    for (const stream of Object.values(this.#streams)) stream.end();
+    for (const output of this.#outputs) output.finish();
+    await Promise.all(this.#outputs.map((output) => output.closed));
+    const ending: AttemptEnding = {
+      ...outcome,
+      // The engine's errors may quote a variable.
+      message: masked(Buffer.from(outcome.message), this.#hidden).toString(),
+      signal: '',
+      startedAtMs: this.#startedAtMs,
+      finishedAtMs: this.modules.clock.wallMs(),
+      ...this.#digest(),
+    };
+    const losses = this.#outputs.flatMap(({ loss }) => loss ?? []);
+    return withLosses(withResult(ending, this.#results?.take(this.#hidden) ?? { result: '' }), losses);
+  }
+
+  #digest(): { readonly imageDigest?: string } {
+    return this.#imageDigest === undefined ? {} : { imageDigest: this.#imageDigest };
+  }
+}
+
+/** The random part keeps apart the containers of two clusters that share an engine and use the same job id. */
+function containerName(key: string): string {
+  return `synod-${key.replaceAll(/[^A-Za-z0-9]/g, '-')}-${randomBytes(4).toString('hex')}`;
+}

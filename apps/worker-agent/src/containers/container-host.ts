@@ -1,0 +1,182 @@
+import { assert, type CancelTimer, type Logger, type Timers } from '@synod/base';
+import type { ExecTask } from '@synod/jobs';
+import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX } from '@synod/wire/limits';
+import type { StartOrder } from '../guard/guard-protocol.js';
+import { messageOf } from '../platform/platform.js';
+import { attemptKey } from '../storage/data-directory.js';
+import type { ContainerOrder, EngineFacts } from './container-order.js';
+import type { ContainerRules } from './container-rules.js';
+import type { ContainerEngine, ListedContainer } from './engine.js';
+
+/** How often an engine that answers is checked, and swept for containers that no attempt owns. */
+export const CHECK_INTERVAL_MS = 5_000;
+/** How often an engine that doesn't answer is tried again. */
+export const RETRY_INTERVAL_MS = 1_000;
+
+/** The worker label whose value says why the engine is unavailable. */
+const PROBLEM_LABEL = 'synod.containers.problem';
+
+/** The labels of a container. */
+const LABELS = {
+  cluster: 'synod.cluster',
+  worker: 'synod.worker',
+  incarnation: 'synod.incarnation',
+  job: 'synod.job',
+  attempt: 'synod.attempt',
+} as const;
+
+export interface ContainerHostOptions {
+  readonly workerId: string;
+  readonly incarnation: number;
+  readonly rules: ContainerRules;
+}
+
+export interface ContainerHostModules {
+  readonly engine: Pick<ContainerEngine, 'facts' | 'list' | 'remove'>;
+  readonly timers: Timers;
+  readonly log: Logger;
+  /** Whether the attempt has been assigned to this agent and has not ended. */
+  readonly isActive: (key: string) => boolean;
+  /** Called when the engine stops or starts answering, including its first answer. */
+  readonly onChange: () => void;
+  readonly onFirstAnswer: () => void;
+}
+
+/**
+ * The agent's view of its container engine. It tracks whether the engine answers, builds the guard's orders, and removes
+ * this worker's containers that belong to no attempt any more.
+ */
+export class ContainerHost {
+  #facts: EngineFacts | undefined;
+  #problem: string | undefined;
+  #clusterId: string | undefined;
+  #nextCheck: CancelTimer | undefined;
+  #hasAnswered = false;
+  #isChecking = false;
+  #isStopped = false;
+
+  constructor(
+    readonly options: ContainerHostOptions,
+    readonly modules: ContainerHostModules,
+  ) {}
+
+  /** Why this host can't run containers right now, or undefined if it can. */
+  get problem(): string | undefined {
+    if (this.#facts !== undefined) return undefined;
+    const { kind } = this.options.rules.program;
+    return this.#problem === undefined ? `${kind} has not answered yet` : `${kind} is unavailable: ${this.#problem}`;
+  }
+
+  /** Returns the label that tells operators why the worker takes no containers, if it fits beside `others`. */
+  stateLabels(others: Readonly<Record<string, string>>): Record<string, string> {
+    const { problem } = this;
+    if (problem === undefined || Object.keys(others).length >= LABELS_MAX) return {};
+    return { [PROBLEM_LABEL]: problem.replaceAll(/[^ -~]+/g, ' ').slice(0, LABEL_VALUE_MAX_CHARACTERS) };
+  }
+
+  /** Resolves when the engine has been checked once, whatever the result. */
+  start(): Promise<void> {
+    return this.#check();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#nextCheck?.();
+  }
+
+  /** Called when a session opens. The sweep needs the cluster's id, so that it spares other clusters' containers. */
+  welcomed(clusterId: string): void {
+    if (clusterId === this.#clusterId) return;
+    this.#clusterId = clusterId;
+    void this.#check();
+  }
+
+  /** Marks the engine as unavailable until it has answered a check. */
+  failed(problem: string): void {
+    const isNew = this.#facts !== undefined || this.#problem === undefined;
+    this.#facts = undefined;
+    if (!isNew) return;
+    this.#problem = problem;
+    this.modules.log.error({ problem }, 'the container engine does not answer: no jobs with an image are taken');
+    this.#notify();
+  }
+
+  /** Returns what the guard needs to run the task in a container. Call it only while there is no `problem`. */
+  orderFor({ jobId, attempt }: StartOrder, task: ExecTask, gpus: readonly string[]): ContainerOrder {
+    const { rules, workerId, incarnation } = this.options;
+    const { image, pull = 'missing', network = 'bridge', mounts = [], script } = task;
+    assert(image !== undefined, 'only a task with an image gets a container');
+    assert(this.#facts !== undefined, 'containers are ordered only while the engine answers');
+    assert(this.#clusterId !== undefined, 'attempts are assigned only in a session');
+    return {
+      engine: { ...rules.program, ...this.#facts },
+      image,
+      pull,
+      pullTimeoutMs: rules.pullTimeoutMs,
+      ...(network === 'bridge' ? {} : { network }),
+      mounts: mounts.map(({ source, target, readOnly = false }) => ({ source, target, readOnly })),
+      allowMounts: rules.allowMounts,
+      gpus,
+      ...(script === undefined ? {} : { script }),
+      labels: {
+        [LABELS.cluster]: this.#clusterId,
+        [LABELS.worker]: workerId,
+        [LABELS.incarnation]: String(incarnation),
+        [LABELS.job]: jobId,
+        [LABELS.attempt]: String(attempt),
+      },
+    };
+  }
+
+  async #check(): Promise<void> {
+    if (this.#isChecking || this.#isStopped) return;
+    this.#isChecking = true;
+    this.#nextCheck?.();
+    try {
+      const newFacts = this.#facts === undefined ? await this.modules.engine.facts() : undefined;
+      const strays = await this.#strays();
+      if (newFacts !== undefined) this.#answered(newFacts);
+      for (const { name } of strays) await this.#remove(name);
+    } catch (error) {
+      this.failed(messageOf(error));
+    }
+    this.#isChecking = false;
+    if (this.#isStopped) return;
+    const delayMs = this.#facts === undefined ? RETRY_INTERVAL_MS : CHECK_INTERVAL_MS;
+    this.#nextCheck = this.modules.timers.after(delayMs, () => void this.#check());
+  }
+
+  #answered(facts: EngineFacts): void {
+    this.#facts = facts;
+    this.#problem = undefined;
+    this.modules.log.info({ ...this.options.rules.program, ...facts }, 'the container engine answers');
+    if (!this.#hasAnswered) this.modules.onFirstAnswer();
+    this.#hasAnswered = true;
+    this.#notify();
+  }
+
+  #notify(): void {
+    if (!this.#isStopped) this.modules.onChange();
+  }
+
+  async #strays(): Promise<ListedContainer[]> {
+    if (this.#clusterId === undefined) return [];
+    const own = { [LABELS.cluster]: this.#clusterId, [LABELS.worker]: this.options.workerId };
+    const listed = await this.modules.engine.list(own, [LABELS.incarnation, LABELS.job, LABELS.attempt]);
+    return listed.filter(({ labels }) => {
+      // A newer agent with this worker's id may have taken over, and this one may not know that yet.
+      if (Number(labels[LABELS.incarnation]) > this.options.incarnation) return false;
+      return !this.modules.isActive(attemptKey(labels[LABELS.job] ?? '', Number(labels[LABELS.attempt])));
+    });
+  }
+
+  /** One container that can't be removed is no reason to refuse all jobs. */
+  async #remove(container: string): Promise<void> {
+    try {
+      await this.modules.engine.remove(container);
+      this.modules.log.info({ container }, 'removed a container that belongs to no attempt');
+    } catch (error) {
+      this.modules.log.warn({ container, error: messageOf(error) }, 'a container without an attempt was not removed');
+    }
+  }
+}

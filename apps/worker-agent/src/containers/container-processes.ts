@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import { livingProcesses, type ProcessFacts } from '../platform/process-table.js';
+import { LEASE_TARGET } from './container-record.js';
+
+/** Matches the line of a mount table that mounts a lease directory. The kernel marks a removed directory. */
+const LEASE_MOUNT = new RegExp(`/([^/ ]+)(?://deleted)? ${LEASE_TARGET} `);
+
+/**
+ * Returns the live processes among `pids` that run in one of the named containers. The engine is not asked: a process
+ * id from an engine in a virtual machine or in another namespace would name an unrelated process here.
+ */
+export function containerProcesses(names: readonly string[], pids: readonly number[]): ProcessFacts[] {
+  return livingProcesses(pids.filter((pid) => names.includes(containerOf(pid) ?? '')));
+}
+
+function containerOf(pid: number): string | undefined {
+  try {
+    return LEASE_MOUNT.exec(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'))?.[1];
+  } catch {
+    // The process is gone, or is hidden from this user.
+    return undefined;
+  }
+}
+
+/** Returns the first process of a container. When it dies, the kernel kills all the others. */
+export function initOf(processes: readonly ProcessFacts[]): ProcessFacts | undefined {
+  return processes.find(({ parent }) => !processes.some(({ pid }) => pid === parent));
+}
+
+export function descendantsOf(ancestor: number): number[] {
+  const living = livingProcesses();
+  const family = new Set([ancestor]);
+  for (const parent of family) for (const it of living) if (it.parent === parent) family.add(it.pid);
+  return [...family].slice(1);
+}
+
+/** Returns false if the process is gone, or belongs to a user whom this process may not signal. */
+export function signalProcess(pid: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(pid, signal);
+  } catch {
+    return false;
+  }
+}
