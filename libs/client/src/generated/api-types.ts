@@ -47,6 +47,14 @@ export type Backoff = 'fixed' | 'linear' | 'exponential';
 export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 
 /**
+ * The network that a container is connected to.
+ * - `bridge`: The container engine's default network, from which the container can connect to other hosts.
+ * - `none`: No network, apart from the container's own loopback interface.
+ * - `host`: The network of the worker's host. The agent must allow it.
+ */
+export type ContainerNetwork = 'bridge' | 'none' | 'host';
+
+/**
  * The health of a coordinator's disk.
  * - `low`: Free disk space is below the configured minimum. A coordinator in this state doesn't act as the
  * leader, and accepts no new work.
@@ -116,27 +124,11 @@ export type JobState =
   | 'unknown';
 
 /**
- * The network that a container is connected to.
- * - `bridge`: The container engine's default network, from which the container can connect to other hosts.
- * - `none`: No network, apart from the container's own loopback interface.
- * - `host`: The network of the worker's host. The agent must allow it.
- */
-export type ContainerNetwork = 'bridge' | 'none' | 'host';
-
-/**
  * What happens if the host can't enforce a control group (cgroup) limit.
  * - `require`: If the host can't enforce a limit, the attempt fails with exit status 126.
  * - `prefer`: If the host can't enforce a limit, the attempt runs without that limit, and the agent logs this.
  */
 export type LimitsPolicy = 'require' | 'prefer';
-
-/**
- * When a worker agent pulls a command's image from its registry.
- * - `missing`: Only if the worker's host doesn't have the image.
- * - `always`: Before every attempt.
- * - `never`: Never. The attempt fails if the worker's host doesn't have the image.
- */
-export type PullPolicy = 'missing' | 'always' | 'never';
 
 /** One of an attempt's two output streams. */
 export type LogStreamName = 'stdout' | 'stderr';
@@ -216,6 +208,14 @@ export type PlacementPolicy =
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfit' | 'unknown';
+
+/**
+ * When a worker agent pulls a command's image from its registry.
+ * - `missing`: Only if the worker's host doesn't have the image.
+ * - `always`: Before every attempt.
+ * - `never`: Never. The attempt fails if the worker's host doesn't have the image.
+ */
+export type PullPolicy = 'missing' | 'always' | 'never';
 
 /**
  * What became of a signal.
