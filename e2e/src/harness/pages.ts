@@ -27,6 +27,7 @@ export const FOLLOWED = {
   ],
   'apply.spec.ts': ['docs/using/apply.md'],
   'workflow-files.spec.ts': ['docs/using/workflows.md'],
+  'container-jobs.spec.ts': ['docs/using/containers.md'],
   'pipeline.spec.ts': ['docs/using/pipeline.md'],
   'troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'deployment.spec.ts': ['docs/operating/deployment.md'],

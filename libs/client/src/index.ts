@@ -2,6 +2,7 @@ export type { CallOptions, UnavailableNotice } from './calls.js';
 export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
 export type { RetryOptions, SubmitOptions, SubmitResult, SynodClientOptions } from './client.js';
+export { container } from './container.js';
 export { script } from './script.js';
 export type {
   AccessMode,

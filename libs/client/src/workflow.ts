@@ -81,8 +81,9 @@ export class Workflow<Results = object> {
 
   /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
   job(options?: WorkflowOptions): JobSpec {
-    const { env, cwd, secrets, secretEnv, files, ...jobOptions } = { ...this.options, ...options };
-    const given = Object.entries({ env, cwd, secrets, secretEnv, files }).filter(([, value]) => value !== undefined);
+    const { env, cwd, secrets, secretEnv, files, image, ...jobOptions } = { ...this.options, ...options };
+    const inherited = { env, cwd, secrets, secretEnv, files, image };
+    const given = Object.entries(inherited).filter(([, value]) => value !== undefined);
     return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: this.steps } };
   }
 

@@ -6,13 +6,20 @@ import { messageReader } from './reader.js';
 import { pathOf, shown } from './violations.js';
 import type { Violations } from './violations.js';
 
+/** Replaces an invalid image, so that the problem is reported once, and not again for each step that inherits it. */
+const STAND_IN_IMAGE = 'invalid';
+
 /** The validation rule for `image`. It returns undefined for a command that runs without a container. */
 export function readImage(value: unknown, violations: Violations, prefix: string, field: string): string | undefined {
   if (value === undefined || value === null || value === '' || value === NO_IMAGE) return undefined;
   const problem = typeof value === 'string' ? imageReferenceProblem(value) : 'is not text';
-  if (problem !== undefined) violations.add(prefix, field, `is ${shown(value)}, which ${problem}`);
-  return value as string;
+  if (problem === undefined) return value as string;
+  violations.add(prefix, field, `is ${shown(value)}, which ${problem}`);
+  return STAND_IN_IMAGE;
 }
+
+/** The agent mounts an attempt's directories below this path of the container. */
+const RESERVED_TARGET = '/synod';
 
 const readMount = messageReader<Mount>('Mount', { source: readMountPath, target: readMountPath });
 
@@ -23,7 +30,7 @@ export function readMounts(
   prefix: string,
   field: string,
 ): readonly Mount[] | undefined {
-  const wires = violations.messages(prefix, field, value, MOUNTS_MAX) as readonly object[];
+  const wires = violations.messages(prefix, field, value, MOUNTS_MAX);
   if (wires.length === 0) return undefined;
   const mounts: Mount[] = [];
   for (const [index, wire] of wires.entries()) {
@@ -31,6 +38,8 @@ export function readMounts(
     const mount = readMount(wire, at, violations);
     if (mount.target === '/') {
       violations.add(at, 'target', 'is /, which would hide the image: give a directory such as /data');
+    } else if (`${mount.target}/`.startsWith(`${RESERVED_TARGET}/`)) {
+      violations.add(at, 'target', `is in ${RESERVED_TARGET}, where the attempt's own files are: give another path`);
     } else if (mount.target !== '' && mounts.some(({ target }) => target === mount.target)) {
       violations.add(at, 'target', `is ${shown(mount.target)}, like an earlier one: give each mount its own target`);
     }

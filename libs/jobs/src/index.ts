@@ -196,7 +196,13 @@ export {
 } from './features/jobs/secrets.js';
 export { isAuditPage } from './features/access/audit-table.js';
 export { MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
-export { featureLabels, featureOfLabel, neededFeatures } from './features/placement/worker-features.js';
+export {
+  ENGINE_PROBLEM_LABEL,
+  featureLabels,
+  featureOfLabel,
+  neededFeatures,
+  supportsFeature,
+} from './features/placement/worker-features.js';
 export type { WorkerFeature } from './features/placement/worker-features.js';
 export { workerFits } from './features/placement/worker-fit.js';
 export type { WorkerNeeds } from './features/placement/worker-fit.js';

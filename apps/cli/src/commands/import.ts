@@ -15,6 +15,7 @@ import { ownTimeZone } from '../flags/time-text.js';
 import { readText, sourceText } from '../io/text-file.js';
 import { timingText } from '../output/schedule-text.js';
 import { localTime } from '../output/times.js';
+import { engineRunIn, engineRunText } from '../job-options/engine-run.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
@@ -219,6 +220,10 @@ function notesOf(
   const notes: string[] = [];
   if (schedules.length > 0 && host !== undefined)
     notes.push(`these jobs run on workers with the label host=${host} only: synod-worker-agent --labels host=…`);
+  for (const { line, command } of crontab.entries) {
+    const call = engineRunIn({ command });
+    if (call !== undefined) notes.push(`line ${line} ${engineRunText(call, 'image: in a job file')}`);
+  }
   const zoned = crontab.entries.find(({ settings }) => (settings['CRON_TZ'] ?? '') !== '');
   if (zoned !== undefined) {
     const zone = zoned.settings['CRON_TZ'] ?? '';

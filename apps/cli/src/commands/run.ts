@@ -9,7 +9,8 @@ import { writeOut } from '../io/io.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
-import { execSpec } from '../job-options/exec-options.js';
+import { engineRunNotices } from '../job-options/engine-run.js';
+import { execSpec, takesArguments } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
@@ -50,15 +51,19 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'stop the command after 30 seconds'],
     ['synod run --script backup.sh -- shop', 'send a local script to a worker and run it with one argument'],
     ['synod run --with extract.py --with lib/ -- python3 extract.py', 'send local files with the command'],
+    ['synod run --image python:3.13-slim -- python3 --version', 'run a command in a container'],
     ['synod run --http https://example.org/health', 'send a request from a worker and print the response'],
     ['tar c . | synod run --stdin -- tar t', 'pass standard input to the command'],
   ]);
   command.action(async (words: string[], flags: JobFlags & HttpFlags & { readonly stdin?: boolean }) => {
-    if (flags.script === undefined) refuseDataFile(words);
-    refuseFolderAsCommand(session, words);
+    if (!takesArguments(flags)) {
+      refuseDataFile(words);
+      refuseFolderAsCommand(session, words);
+    }
     const request = await httpSpec(session, words, flags);
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;
     const spec = request ?? (await execSpec(words, flags, stdin));
+    for (const notice of engineRunNotices(spec)) session.note(notice);
     await uploadBundles(session.client, [spec]);
     session.exitStatus = await new JobRun(session).run(spec, keyOptions(flags));
   });

@@ -2,6 +2,7 @@ import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from
 import type { UsageCommand } from '@synod/config';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
+import { engineRunNotices } from '../job-options/engine-run.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';
@@ -42,6 +43,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       const timing = timingOf(flags) ?? { onRequest: true as const };
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
+      for (const notice of engineRunNotices(job)) session.note(notice);
       const webhook = await webhookFields(session.io, flags);
       for (const line of doubtfulBounds(timing, flags)) session.note(line);
       const before = await findSchedule(session, id);
@@ -78,7 +80,9 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   if (request !== undefined) return request;
   const { handler, payload } = flags;
   if (handler === undefined) return execSpec(words, flags, undefined);
-  if ((flags.script ?? flags.with) !== undefined) refuseExecFlags(flags, '--handler');
+  const { script, image, keepEntrypoint, pull, mount, network } = flags;
+  if ((script ?? flags.with ?? image ?? keepEntrypoint ?? pull ?? mount ?? network) !== undefined)
+    refuseExecFlags(flags, '--handler');
   return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
 }
 

@@ -269,3 +269,14 @@ describe('a schedule of a workflow or array', () => {
     expect(io.stdout.text).toMatch(/^array: +100 tasks, 10 at once$/m);
   });
 });
+
+it('an edit keeps the settings of a container that it does not name', async () => {
+  await run('create', 'x', '--every', '1h', '--image', 'a:1', '--mount', '/a:/b', '--pull', 'never');
+  expect(await run('edit', 'x', '--image', 'a:2')).toBe(0);
+  const mounts = [{ source: '/a', target: '/b' }];
+  expect(specOf()?.job?.exec).toMatchObject({ command: '', image: 'a:2', mounts });
+  expect(await run('edit', 'x', '--unset', 'mount', '--', 'ls')).toBe(0);
+  expect(specOf()?.job?.exec).toMatchObject({ command: 'ls', image: 'a:2', pull: 'PULL_POLICY_NEVER', mounts: [] });
+  expect(await run('edit', 'x', '--keep-entrypoint', '--', '-v')).toBe(0);
+  expect(specOf()?.job?.exec).toMatchObject({ command: '', args: ['-v'], image: 'a:2' });
+});

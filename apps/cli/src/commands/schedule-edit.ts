@@ -3,6 +3,7 @@ import { nearestName, suggestionText, UsageError, type UsageCommand } from '@syn
 import { uploadBundles } from '../files/upload.js';
 import { withExamples, words as listed } from '../flags/flags.js';
 import { isKnown } from '../job-file/exported-tasks.js';
+import { engineRunNotices } from '../job-options/engine-run.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import { withMovedSteps } from '../schedule-options/moved-steps.js';
 import { withoutFlags } from '../schedule-options/removed-settings.js';
@@ -50,6 +51,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             file: before.file,
           });
           for (const line of doubtfulBounds(spec.timing, given)) session.note(line);
+          for (const notice of engineRunNotices(spec.job)) session.note(notice);
           const isOnRequest = 'onRequest' in spec.timing;
           if (isOnRequest !== 'onRequest' in before.spec.timing && given.overlap === undefined && spec.overlap) {
             const when = isOnRequest ? 'only on request' : 'at its own times';

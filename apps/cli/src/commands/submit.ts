@@ -6,7 +6,8 @@ import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
 import { FILE_NAME } from '../job-file/job-file.js';
-import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
+import { engineRunNotices } from '../job-options/engine-run.js';
+import { execSpec, refuseExecFlags, takesArguments } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
 import { parameterFlag, refuseUnknownValues, type ParameterFlags } from '../job-options/parameter-flag.js';
@@ -82,9 +83,10 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
 export function filesOf(
   session: CliSession,
   words: readonly string[],
-  { file, handler, script }: SubmitFlags,
+  flags: SubmitFlags,
 ): readonly string[] | undefined {
-  if (file === undefined && script !== undefined) return undefined;
+  const { file, handler } = flags;
+  if (file === undefined && takesArguments(flags)) return undefined;
   const [first = ''] = words;
   if (file === undefined && handler === undefined && !FILE_NAME.test(first)) {
     refuseDataFile(words);
@@ -125,6 +127,7 @@ function conflict(option: string, what: string): UsageError {
 }
 
 async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags): Promise<void> {
+  for (const notice of engineRunNotices(spec)) session.note(notice);
   await uploadBundles(session.client, [spec]);
   const { jobId } = await session.client.submit(spec, keyOptions(flags));
   await session.show({ jobId }, () => `${jobId}\n`);

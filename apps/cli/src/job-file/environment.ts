@@ -1,17 +1,19 @@
 import type { JobSpec, WorkflowTaskSpec } from '@synod/client';
 import { inheritedEnvironment } from '@synod/wire';
+import { imageField } from './containers.js';
 import { malformed, scalar, textMap } from './fields.js';
 import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 import { parseFiles } from './files.js';
 
 /** The keys that can stand beside `jobs`, or beside the command of a single job, to describe the environment. */
-export const ENVIRONMENT_KEYS: readonly string[] = ['env', 'cwd', 'secrets', 'secretEnv', 'files'];
+export const ENVIRONMENT_KEYS: readonly string[] = ['env', 'cwd', 'secrets', 'secretEnv', 'files', 'image'];
 
 type Environment = Omit<WorkflowTaskSpec, 'steps'>;
 
 /** Parses the keys of {@link ENVIRONMENT_KEYS}. The result has only the keys that are present. */
-export function parseEnvironment({ env, cwd, secrets, secretEnv, files }: Fields, place: FilePlace): Environment {
+export function parseEnvironment(fields: Fields, place: FilePlace): Environment {
+  const { env, cwd, secrets, secretEnv, files } = fields;
   if (secretEnv !== undefined && !Array.isArray(secretEnv))
     throw malformed(place.at('secretEnv'), 'needs a list of names');
   return {
@@ -20,6 +22,7 @@ export function parseEnvironment({ env, cwd, secrets, secretEnv, files }: Fields
     ...(secrets === undefined ? {} : { secrets: textMap(secrets, place.at('secrets')) }),
     ...(secretEnv === undefined ? {} : { secretEnv: secretEnv.map((name) => scalar(name, place.at('secretEnv'))) }),
     ...(files === undefined ? {} : { files: parseFiles(files, place.at('files')) }),
+    ...imageField(fields, place),
   };
 }
 
@@ -32,9 +35,11 @@ export function inEnvironment(job: JobSpec, outer: Environment): JobSpec {
 }
 
 /** The task's own files come last, so that they replace inherited ones of the same name. */
-function inheriting<Task extends Environment>(task: Task, outer: Environment): Task {
+function inheriting<Task extends Environment>(task: Task, { image, ...outer }: Environment): Task {
+  const inImage = image === undefined ? task : { image, ...task };
+  if (Object.keys(outer).length === 0) return inImage;
   const files = outer.files === undefined ? {} : { files: [...outer.files, ...(task.files ?? [])] };
-  return { ...task, ...inheritedEnvironment(task, outer), ...files };
+  return { ...inImage, ...inheritedEnvironment(task, outer), ...files };
 }
 
 /** Applies the environment keys that a job has beside its task. Throws if the task runs no command. */

@@ -166,6 +166,16 @@ const RULES = {
   endAtMs: 1_900_000_000_000,
 };
 
+const CONTAINER = {
+  image: 'ghcr.io/acme/etl:1.10',
+  pull: 'always',
+  mounts: [
+    { source: '/srv/in', target: '/in', readOnly: true },
+    { source: '/srv/out', target: '/out' },
+  ],
+  network: 'none',
+} as const;
+
 describe('an exported file', () => {
   it('these examples cover every field, so a new field must be added to them', () => {
     const fieldsOf = (message: string) =>
@@ -176,7 +186,7 @@ describe('an exported file', () => {
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0, params: 0, paramValues: 0 };
     const all = {
       JobSpec: job,
-      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0, image: 0, pull: 0, mounts: 0, network: 0 },
+      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0, ...CONTAINER },
       ExecLimits: LIMITS,
       HttpTask: HTTP,
       RetryPolicy: RETRY,
@@ -203,6 +213,9 @@ describe('an exported file', () => {
     ['a shell with more', { exec: { command: 'sh', args: ['-c', 'echo $1', 'sh', '027'] } }],
     ['files', { exec: { command: 'a', args: ['b'], files: [{ sha256: 'ab'.repeat(32), paths: ['a', 'lib/'] }] } }],
     ['files to fetch', { exec: { command: 'a', args: ['b'], fetch: [REMOTE_FILE] } }],
+    ['a command in a container', { exec: { command: 'a', args: ['b'], ...CONTAINER } }],
+    ['a script in a container', { exec: { ...EXEC, command: '', script: 'a', ...CONTAINER } }],
+    ['the entrypoint of an image', { ...OPTIONS, exec: { ...EXEC, command: '', ...CONTAINER } }],
     ['a script with all that it may have', { ...OPTIONS, exec: { ...EXEC, command: '', script: 'a\n  b\n' } }],
   ])('says %s', (_what, job) => {
     expect(readBack(job)).toEqual(job);

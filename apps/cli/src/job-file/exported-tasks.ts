@@ -1,6 +1,7 @@
 import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange, WaitTaskSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { isUtf8 } from 'node:buffer';
+import { mountText } from '../job-options/container-options.js';
 import { shellTask } from '../job-options/shell-text.js';
 import type { Fields } from './fields.js';
 
@@ -11,22 +12,30 @@ import type { Fields } from './fields.js';
  * doesn't know. Such a task is decoded as an `exec` task with an empty command.
  */
 export function isKnown({ exec, onFailure }: JobSpec): boolean {
-  const isKnownTask = exec?.command !== '' || exec.script !== undefined;
+  const isKnownTask = exec?.command !== '' || (exec.script ?? exec.image) !== undefined;
   return isKnownTask && (onFailure === undefined || isKnown(onFailure));
 }
 
 /** Returns the job-file keys that define the job's task. */
 export function taskFields({ exec, http, handler, wait }: JobSpec): Fields {
   if (wait !== undefined) return { wait: waitForm(wait) };
-  if (exec?.script !== undefined)
-    return { script: exec.script, ...filled({ args: exec.args }), ...processFields(exec) };
-  if (exec !== undefined) return { exec: execForm(exec) };
+  if (exec !== undefined) return { ...containerFields(exec), ...commandFields(exec) };
   if (http !== undefined) return { http: httpForm(http) };
   return {
     handler: handler?.handler,
     ...contentOf('payload', handler?.payload),
     ...filled({ secretPayload: handler?.secretPayload }),
   };
+}
+
+function containerFields({ image, pull, mounts, network }: ExecTaskSpec): Fields {
+  return filled({ image, pull, mounts: mounts?.map(mountText), network });
+}
+
+function commandFields(exec: ExecTaskSpec): Fields {
+  const { command, script, image, args } = exec;
+  if (command !== '' || (script ?? image) === undefined) return { exec: execForm(exec) };
+  return { ...filled({ script, args }), ...processFields(exec) };
 }
 
 /** Serializes an exec task as a shell line, a list of words, or a mapping. */

@@ -1,3 +1,4 @@
+import { CONTAINER_KEYS } from './containers.js';
 import { malformed, type Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
@@ -9,10 +10,14 @@ const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
   [/^if$/, 'when: extract.rows > 0'],
   [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
   [/^(run|command|commands|cmd)$/, 'exec: for one command, or script: for several lines'],
+  [/^container$/, 'image: python:3.13-slim'],
+  [/^entrypoint$/, "exec:, which replaces the image's entrypoint"],
+  [/^(volumes|volumeMounts)$/, 'mounts: [/srv/data:/data:ro]'],
+  [/^(imagePullPolicy|pull_policy)$/, 'pull: missing, always or never'],
 ];
 
 /** Keys of a single job that are often written one level too high, as if they were defaults. */
-const KEYS_OF_JOBS: readonly string[] = ['retries', 'retry', 'fetch'];
+const KEYS_OF_JOBS: readonly string[] = ['retries', 'retry', 'fetch', ...CONTAINER_KEYS];
 
 /** Checks a mapping that contains jobs, such as a schedule or the top level of a file, for keys that belong in a job. */
 export function refuseKeysOfJobs(fields: Fields, place: FilePlace): void {

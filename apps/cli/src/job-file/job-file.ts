@@ -1,6 +1,7 @@
 import type { JobOptions, JobSpec } from '@synod/client';
 import { readYaml } from '@synod/config';
 import { SUBMIT_MAX_JOBS } from '@synod/wire';
+import { CONTAINER_KEYS, withOwnContainer } from './containers.js';
 import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
 import { withOwnFetch } from './fetch.js';
 import {
@@ -30,9 +31,17 @@ import { parseRetries } from './retries.js';
 import { parseSchedules } from './schedules.js';
 import type { ScheduleOfFile } from './schedules.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
-import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './steps.js';
+import {
+  DEMAND_READERS,
+  isWorkflow,
+  listedJobs,
+  parseWorkflow,
+  refuseMisplaced,
+  STEP_KEYS,
+  TASK_KEYS,
+} from './steps.js';
 import type { ListedJob } from './steps.js';
-import { parseExec, parseHttp, parseScript, parseWait, PROCESS_KEYS } from './tasks.js';
+import { parseEntrypoint, parseExec, parseHttp, parseScript, parseWait, PROCESS_KEYS } from './tasks.js';
 import { parseWorkdays } from './workdays.js';
 import type { WorkdaysOfFile } from './workdays.js';
 
@@ -48,6 +57,7 @@ const JOB_KEYS: readonly string[] = [
   'secretPayload',
   'retries',
   'fetch',
+  ...CONTAINER_KEYS,
   ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
   'jobs',
   ...ENVIRONMENT_KEYS,
@@ -222,9 +232,13 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
     refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
     return { ...parseOptions(job, place), ...parseTask(job, place) };
   }
+  if ('image' in job && !TASK_KEYS.some((key) => key in job)) {
+    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    return { ...parseOptions(job, place), exec: parseEntrypoint(job, place) };
+  }
   refuseUnknown(job, JOB_KEYS, place);
   const spec = withOwnFetch({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
-  return inOwnEnvironment(spec, job, place);
+  return inOwnEnvironment(withOwnContainer(spec, job, place), job, place);
 }
 
 /**

@@ -40,8 +40,13 @@ export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[
  * mapping.
  */
 function isByName(jobs: Fields): boolean {
-  const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);
   return hasTask(jobs) ? Object.values(jobs).every(hasTask) : Object.values(jobs).some(isFields);
+}
+
+function hasTask(job: unknown): boolean {
+  if (!isFields(job)) return false;
+  // An image is a task by itself. With `command` beside it, the mapping is not a job but the value of `exec`.
+  return TASK_KEYS.some((key) => key in job) || (typeof job['image'] === 'string' && !('command' in job));
 }
 
 /**

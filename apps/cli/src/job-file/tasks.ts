@@ -2,7 +2,9 @@ import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, WaitTaskSpec } from '@syno
 import { Literal } from '@synod/config';
 import { parseStatuses } from '../job-options/http-options.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../job-options/limit-options.js';
+import { engineRunIn, engineRunText } from '../job-options/engine-run.js';
 import { ignoresFailedLines, shellTask } from '../job-options/shell-text.js';
+import { CONTAINER_KEYS, containerSettings, imageField } from './containers.js';
 import { parseFetch } from './fetch.js';
 import {
   bytesOf,
@@ -26,7 +28,7 @@ import { parseFiles } from './files.js';
 import { bytesOrJson } from './json-text.js';
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
-/** The settings of a process. They are written inside the mapping of `exec`, or beside `script`. */
+/** The settings of a process. They are written inside the mapping of `exec`, beside `script`, or beside a lone `image`. */
 export const PROCESS_KEYS: readonly string[] = [
   'args',
   'env',
@@ -35,6 +37,8 @@ export const PROCESS_KEYS: readonly string[] = [
   'user',
   'files',
   'fetch',
+  'image',
+  ...CONTAINER_KEYS,
   ...LIMIT_KEYS,
   'secrets',
   'secretEnv',
@@ -58,6 +62,7 @@ const HTTP_KEYS: readonly string[] = [
 export function parseExec(exec: unknown, place: FilePlace): ExecTaskSpec {
   const task = execTask(exec, place);
   if (ignoresFailedLines(task)) place.at('exec', '').notice(IGNORED_FAILURES);
+  noticeEngineRun(task, place.at('exec', ''));
   return task;
 }
 
@@ -66,6 +71,22 @@ const IGNORED_FAILURES =
 
 /** Parses a job's `script`, and the settings of its process beside it. @throws CliError `fileMalformed` */
 export function parseScript(job: Fields, place: FilePlace): ExecTaskSpec {
+  const task = scriptTask(job, place);
+  noticeEngineRun(task, place.at('script', ''));
+  return task;
+}
+
+/** Parses a job that has an `image` but no command, and so runs the image's own. @throws CliError `fileMalformed` */
+export function parseEntrypoint(job: Fields, place: FilePlace): ExecTaskSpec {
+  return { command: '', ...processFields(job, place) };
+}
+
+function noticeEngineRun(task: ExecTaskSpec, place: FilePlace): void {
+  const call = engineRunIn(task);
+  if (call !== undefined) place.notice(engineRunText(call, 'image:'));
+}
+
+function scriptTask(job: Fields, place: FilePlace): ExecTaskSpec {
   return { command: '', script: scriptText(job['script'], place.at('script')), ...processFields(job, place) };
 }
 
@@ -98,8 +119,9 @@ function textsOf(list: readonly unknown[], place: FilePlace): string[] {
 
 function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
   refuseUnknown(exec, EXEC_KEYS, at);
+  if ('image' in exec && !('command' in exec || 'script' in exec)) return parseEntrypoint(exec, at);
   needsOne(exec, ['command', 'script'], at);
-  if (exec['script'] !== undefined) return parseScript(exec, at);
+  if (exec['script'] !== undefined) return scriptTask(exec, at);
   return { command: scalar(exec['command'], at.at('command')), ...processFields(exec, at) };
 }
 
@@ -115,6 +137,8 @@ function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command
     ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
     ...(files === undefined ? {} : { files: parseFiles(files, at.at('files')) }),
     ...(fetch === undefined ? {} : { fetch: parseFetch(fetch, at.at('fetch')) }),
+    ...imageField(exec, at),
+    ...containerSettings(exec, at),
     ...(Object.keys(limits).length === 0 ? {} : { limits }),
     ...secretFields(exec, at, 'secretEnv', 'secretStdin'),
   };

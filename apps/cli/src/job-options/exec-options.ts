@@ -2,6 +2,7 @@ import type { ExecTaskSpec, JobSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { Packer } from '../files/packer.js';
 import { shellWord } from '../text/shell-word.js';
+import { containerFields, refuseWithoutImage } from './container-options.js';
 import { jobOptions, type JobFlags } from './job-options.js';
 import { limitsOf } from './limit-options.js';
 import { refuseSecretPayload, secretFiles } from './secret-options.js';
@@ -12,13 +13,15 @@ import { refuseSecretPayload, secretFiles } from './secret-options.js';
  */
 const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
 
-/** Builds the spec of a job that runs `words` as a command, or as the arguments of `--script`. */
+/** Builds the spec of a job that runs `words` as a command, or as the arguments of a script or an entrypoint. */
 export async function execSpec(
   words: readonly string[],
   flags: JobFlags,
   stdin: Uint8Array | undefined,
 ): Promise<JobSpec> {
-  if ((words[0] ?? '') === '' && flags.script === undefined)
+  refuseWithoutImage(flags);
+  const mayLackCommand = flags.script !== undefined || (flags.image !== undefined && words.length === 0);
+  if ((words[0] ?? '') === '' && !mayLackCommand && !flags.keepEntrypoint)
     throw new UsageError(
       { code: 'missingValue' },
       "the command is missing; put it behind --, as in: synod run -- sh -c 'echo hello'",
@@ -48,7 +51,8 @@ export async function execFields(
     throw new UsageError({ code: 'invalidCombination', option: '--with' }, message);
   }
   return {
-    ...(flags.script === undefined ? commandFields(words) : { command: '', script: flags.script, args: words }),
+    ...programFields(words, flags),
+    ...containerFields(flags),
     ...(flags.env === undefined ? {} : { env: flags.env }),
     ...(flags.secretEnv === undefined
       ? {}
@@ -62,6 +66,20 @@ export async function execFields(
   };
 }
 
+function programFields(words: readonly string[], { script, keepEntrypoint }: JobFlags): Partial<ExecTaskSpec> {
+  if (script !== undefined && keepEntrypoint) {
+    const message = '--keep-entrypoint and --script exclude each other: a script replaces the entrypoint';
+    throw new UsageError({ code: 'invalidCombination', option: '--keep-entrypoint' }, message);
+  }
+  if (script !== undefined) return { command: '', script, args: words };
+  return keepEntrypoint ? { command: '', args: words } : commandFields(words);
+}
+
+/** Whether the words after `--` are the arguments of a script or an entrypoint, so that the first is no command. */
+export function takesArguments({ script, keepEntrypoint }: JobFlags): boolean {
+  return script !== undefined || keepEntrypoint === true;
+}
+
 function commandFields([command = '', ...args]: readonly string[]): Partial<ExecTaskSpec> {
   if (args.length === 0 && SHELL_LINE.test(command)) {
     const advice = `for a line of the shell put this behind --: sh -c ${shellWord(command)}`;
@@ -73,6 +91,11 @@ function commandFields([command = '', ...args]: readonly string[]): Partial<Exec
 const EXEC_FLAGS = {
   script: '--script',
   with: '--with',
+  image: '--image',
+  keepEntrypoint: '--keep-entrypoint',
+  pull: '--pull',
+  mount: '--mount',
+  network: '--network',
   env: '--env',
   cwd: '--cwd',
   user: '--user',

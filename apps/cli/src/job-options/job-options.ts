@@ -20,6 +20,7 @@ import { anyDelay, timeFlag } from '../flags/time-flags.js';
 import { plainName } from '../text/field-names.js';
 import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
+import { addContainerFlags, type ContainerFlags } from './container-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
 import type { SecretFlags } from './secret-options.js';
 import { shellTask } from './shell-text.js';
@@ -35,7 +36,7 @@ export interface PlacementOptionFlags {
  * The flags that `run` and `submit` share, as parsed by commander. Flags that {@link jobOptions} simply copies to the
  * job field of the same name aren't listed here.
  */
-export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
+export interface JobFlags extends ContainerFlags, DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
   readonly env?: Record<string, string>;
   /** The text of the file that `--script` names. */
   readonly script?: string;
@@ -130,6 +131,7 @@ export function addJobFlags(command: Command): Command {
     checked('--idempotency-key-lifetime', keyLifetime),
   );
   addDemandFlags(command);
+  addContainerFlags(command);
   return addLimitFlags(command);
 }
 

@@ -3,7 +3,7 @@ import { WHOLE_KEYS, WORKFLOW_KEYS } from '../job-file/job-file.js';
 import { JOB, JOB_PROPERTIES, JOBS, PARAMS, SCHEMA_KEY, STEP } from './jobs.js';
 import { mapping, pick } from './messages.js';
 import { SECTIONS } from './sections.js';
-import { BUNDLE, REMOTE_FILE } from './tasks.js';
+import { BUNDLE, MOUNT, REMOTE_FILE } from './tasks.js';
 import { described, DURATION, hasAnyOf, ref, TEXT } from './values.js';
 import type { Properties, Schema } from './values.js';
 
@@ -47,5 +47,13 @@ export const JOB_FILE_SCHEMA: Schema = {
     patternProperties: { [`^(${Object.keys(SECTION_PROPERTIES).join('|')})$`]: {} },
   },
   else: { if: { type: 'object' }, then: ENTRY },
-  definitions: { step: STEP, job: JOB, jobs: JOBS, params: PARAMS, bundle: BUNDLE, remoteFile: REMOTE_FILE },
+  definitions: {
+    step: STEP,
+    job: JOB,
+    jobs: JOBS,
+    params: PARAMS,
+    bundle: BUNDLE,
+    remoteFile: REMOTE_FILE,
+    mount: MOUNT,
+  },
 };

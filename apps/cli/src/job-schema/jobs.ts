@@ -1,21 +1,11 @@
 import { RETRY_ATTEMPTS_MAX } from '@synod/wire';
+import { CONTAINER_KEYS } from '../job-file/containers.js';
 import { ENVIRONMENT_KEYS } from '../job-file/environment.js';
 import { ORDER_KEYS, TASK_KEYS } from '../job-file/steps.js';
 import { PROCESS_KEYS } from '../job-file/tasks.js';
 import { messageSchema, pick, propertiesOf } from './messages.js';
-import { EXEC_PROPERTIES, TASK_PROPERTIES } from './tasks.js';
-import {
-  AMOUNT,
-  described,
-  hasAnyOf,
-  hasOneOf,
-  listOf,
-  mapOf,
-  oneOrListOf,
-  ref,
-  TEXT,
-  WHOLE_NUMBER,
-} from './values.js';
+import { EXEC_PROPERTIES, hasOneOfOrImage, TASK_PROPERTIES } from './tasks.js';
+import { AMOUNT, described, hasAnyOf, listOf, mapOf, oneOrListOf, ref, TEXT, WHOLE_NUMBER } from './values.js';
 import type { Properties, Schema } from './values.js';
 
 /** A job has this key if it is the whole file. */
@@ -76,14 +66,25 @@ const OWN_PROPERTIES: Properties = {
 
 export const JOB_PROPERTIES: Properties = propertiesOf('JobSpec', OWN_PROPERTIES, ['workflow']);
 
-/** The settings of a process that can stand beside `script`, but belong inside the mapping of `exec`. */
-const SCRIPT_ONLY_KEYS = PROCESS_KEYS.filter((key) => key !== 'fetch' && !ENVIRONMENT_KEYS.includes(key));
+/** The settings of a process that belong inside the mapping of `exec`, and can't stand beside it. */
+const INNER_KEYS = PROCESS_KEYS.filter((key) => !['fetch', ...CONTAINER_KEYS, ...ENVIRONMENT_KEYS].includes(key));
+
+const SCRIPT_OR_ENTRYPOINT: Schema = { if: hasAnyOf(TASK_KEYS), then: { required: ['script'] } };
+
+/** Matches a job, but not the mapping of `exec`, which may have an `image` too. */
+const HAS_TASK: Schema = {
+  type: 'object',
+  anyOf: [
+    hasAnyOf(TASK_KEYS),
+    { required: ['image'], properties: { image: { type: 'string' } }, not: { required: ['command'] } },
+  ],
+};
 
 /** A job under `jobs`, which may be a step of a workflow. */
 export const STEP: Schema = {
   ...messageSchema('JobSpec', { ...OWN_PROPERTIES, $schema: SCHEMA_KEY }, ['workflow']),
-  ...hasOneOf(TASK_KEYS),
-  dependencies: Object.fromEntries(SCRIPT_ONLY_KEYS.map((key) => [key, ['script']])),
+  ...hasOneOfOrImage(TASK_KEYS),
+  dependencies: Object.fromEntries(INNER_KEYS.map((key) => [key, SCRIPT_OR_ENTRYPOINT])),
 };
 
 /** A job that can't be a step, such as the job of a schedule. */
@@ -94,7 +95,7 @@ export const JOB: Schema = {
 
 /** The value of `jobs`: a list, a mapping by name, or a single job. A step may be named like a task, such as `http`. */
 export const JOBS: Schema = {
-  if: { ...hasAnyOf(TASK_KEYS), not: mapOf(hasAnyOf(TASK_KEYS)) },
+  if: { ...HAS_TASK, not: mapOf(HAS_TASK) },
   then: ref('step'),
   else: { ...listOf(ref('step')), ...mapOf(ref('step')), type: ['object', 'array'] },
 };

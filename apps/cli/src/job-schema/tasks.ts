@@ -36,6 +36,15 @@ export const EXEC_PROPERTIES: Properties = {
       "Large files that the agent downloads, verifies and puts into the attempt's working directory.",
       oneOrListOf(ref('remoteFile')),
     ),
+    image: described(
+      'The container image to run in, such as `python:3.13-slim`. Without `exec` and `script`, its entrypoint runs. ' +
+        'Steps inherit the image beside `jobs`, unless they have their own or `none`.',
+      TEXT,
+    ),
+    mounts: described(
+      "Paths of the worker's host that the container sees, such as `/srv/data:/data:ro`. The agent must allow them.",
+      oneOrListOf(ref('mount')),
+    ),
   }),
   ...LIMITS,
   limitsPolicy,
@@ -51,7 +60,19 @@ export const BUNDLE: Schema = {
 
 export const REMOTE_FILE: Schema = { ...messageSchema('RemoteFile'), required: ['url', 'sha256'] };
 
-const EXEC: Schema = { ...mapping(EXEC_PROPERTIES), ...hasOneOf(['command', 'script']) };
+export const MOUNT: Schema = {
+  ...messageSchema('Mount'),
+  type: ['string', 'object'],
+  pattern: '^/[^:]*:/[^:]*(:r[ow])?$',
+  required: ['source', 'target'],
+};
+
+/** Requires exactly one of the keys that say what runs. None is needed beside `image`, which has its own command. */
+export function hasOneOfOrImage(keys: readonly string[]): Schema {
+  return { if: { required: ['image'], not: hasAnyOf(keys) }, else: hasOneOf(keys) };
+}
+
+const EXEC: Schema = { ...mapping(EXEC_PROPERTIES), ...hasOneOfOrImage(['command', 'script']) };
 
 const HTTP: Schema = {
   ...mapping(

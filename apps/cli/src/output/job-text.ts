@@ -4,6 +4,7 @@ import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
+import { containerLines } from './container-text.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
@@ -19,8 +20,9 @@ export function taskText(spec: JobSpec): string {
   if (spec.wait !== undefined) return `wait${promptText(spec.wait)}`;
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
   if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
-  const { command, script, args = [] } = spec.exec;
+  const { command, script, image, args = [] } = spec.exec;
   if (script !== undefined) return `script ${[script.trim(), ...args].map(shellWord).join(' ')}`;
+  if (command === '' && image !== undefined) return `image ${[image, ...args].map(shellWord).join(' ')}`;
   return importedCommand(spec) ?? [command, ...args].map(shellWord).join(' ');
 }
 
@@ -61,6 +63,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
         stalledText(job),
     ],
     ['task', taskText(spec)],
+    ...containerLines(spec),
     ...filesLines(spec),
     ...fetchLines(spec),
     ...inputLines(job),
@@ -147,7 +150,8 @@ function attemptText(attempt: Attempt, paint: Paint): string {
   const exit = attempt.signal !== '' ? `, ended by ${attempt.signal}` : exitText(attempt.exitCode);
   const times = `${localTime(attempt.startedAtMs ?? attempt.assignedAtMs)}, ${duration(attempt.startedAtMs, attempt.finishedAtMs)}`;
   const message = attempt.message === '' ? '' : `\n  ${attempt.message}`;
-  return `attempt ${attempt.attempt}: ${paintState(paint, attempt.state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${message}\n`;
+  const image = attempt.imageDigest === '' ? '' : `\n  image ${attempt.imageDigest}`;
+  return `attempt ${attempt.attempt}: ${paintState(paint, attempt.state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${message}\n`;
 }
 
 function exitText(exitCode: number | undefined): string {

@@ -1,6 +1,7 @@
 import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
 import { counted } from '../text/counted.js';
+import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
 import { sourceLines, taskText } from './job-text.js';
 import { fetchLines } from './fetch-text.js';
@@ -37,6 +38,7 @@ export function scheduleText(schedule: Schedule): string {
     ...webhookLines(schedule),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
+    ...containerLines(spec.job),
     ...filesLines(spec.job),
     ...fetchLines(spec.job),
     ...declarationLines(spec.params),

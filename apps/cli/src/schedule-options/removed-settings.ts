@@ -48,6 +48,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   policy: ['--limits-policy'],
   expectedStatuses: ['--expect-status'],
   files: ['--with'],
+  mounts: ['--mount'],
   keyGraceMs: ['--webhook-key-grace'],
   retry: ['--retries'],
   notRetriedExitCodes: ['--final-exit'],

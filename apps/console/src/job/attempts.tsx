@@ -8,6 +8,9 @@ import { here } from '../shell/router.js';
 import { endOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 
+/** Enough for `sha256:` and twelve digits. */
+const SHOWN_DIGEST_CHARACTERS = 19;
+
 /**
  * Draws each attempt as a bar on a timeline from the job's submission to its end. The gaps show when the job was
  * waiting.
@@ -45,6 +48,11 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
               {timeOf(it.assignedAtMs)} on <a href={withQuery('/workers', { find: it.workerId })}>{it.workerId}</a>,{' '}
               <Took fromMs={it.startedAtMs ?? it.assignedAtMs} toMs={it.finishedAtMs} />
             </p>
+            {it.imageDigest && (
+              <p class="muted" title={it.imageDigest}>
+                Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>
+              </p>
+            )}
             {it.state !== 'succeeded' && <p>{endOf(it)}</p>}
           </li>
         ))}

@@ -7,7 +7,7 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
-import { filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
+import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { decoded, pairs, size } from '../text/format.js';
 import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
@@ -127,6 +127,7 @@ function Origin({ job }: { job: Job }) {
           Caller: job.principal,
           Signal: job.signal && signalOf(job.signal),
           File: job.file,
+          ...containerFacts(spec),
           'Files sent': filesOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),

@@ -16,7 +16,7 @@ export function formOf(spec: ScheduleSpec | undefined) {
     dst: cron?.dst ?? 'cron',
     every: durationField(interval?.everyMs) || '1h',
     offset: durationField(interval?.offsetMs),
-    kind: job === undefined ? 'exec' : ((['exec', 'http', 'handler'] as const).find((kind) => job[kind]) ?? ''),
+    kind: job === undefined ? 'exec' : editableKind(job),
     task: job?.http?.url ?? taskOf(job),
     queue: job?.queue ?? '',
     timeout: durationField(job?.startToCloseTimeoutMs),
@@ -25,6 +25,12 @@ export function formOf(spec: ScheduleSpec | undefined) {
     catchUp: spec?.catchUp ?? 'latest',
     window: durationField(spec?.catchUpWindowMs),
   };
+}
+
+/** Empty for a task that the editor leaves as it is: a workflow, or the entrypoint of an image. */
+function editableKind(job: NonNullable<ScheduleSpec['job']>): string {
+  if (job.exec?.image && !job.exec.command && !job.exec.script) return '';
+  return (['exec', 'http', 'handler'] as const).find((kind) => job[kind]) ?? '';
 }
 
 /** The chosen overlap policy. Until one is chosen, it is the default for the form's kind of timing. */

@@ -5,7 +5,7 @@ import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
 import { durationField } from '../text/durations.js';
-import { filesOf, taskOf } from '../text/jobs.js';
+import { containerFacts, filesOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { number } from '../text/format.js';
 import { ScheduleActions } from './schedule-actions.js';
@@ -106,6 +106,7 @@ function Definition({ spec, ...it }: Schedule) {
           Parameters: spec?.params
             .map((it) => (it.default === undefined ? it.name : `${it.name}=${it.default}`))
             .join(', '),
+          ...containerFacts(spec?.job),
           'Files sent': filesOf(spec?.job),
           Webhook: spec?.webhook && (
             <>

@@ -9,8 +9,9 @@ export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.wait) return spec.wait.prompt ? `wait: ${spec.wait.prompt}` : 'wait';
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
   if (!spec?.exec) return spec?.handler?.handler ?? '';
-  const { command, script, args } = spec.exec;
+  const { command, script, args, image } = spec.exec;
   if (script) return script;
+  if (!command && image) return `image ${[image, ...args].map(quoted).join(' ')}`;
   return shellLineOf(spec) ?? [command, ...args].map(quoted).join(' ');
 }
 
@@ -22,6 +23,20 @@ export function filesOf(spec: JobSpec | undefined): string {
     return paths.length === 0 ? id : `${paths.map(quoted).join(' ')} (${id})`;
   });
   return [...new Set(texts)].join(', ');
+}
+
+/** The facts about a command's container, or the distinct images of a workflow's steps. Unset facts are empty. */
+export function containerFacts(spec: JobSpec | undefined): Readonly<Record<string, string | undefined>> {
+  const exec = spec?.exec;
+  const images = spec?.workflow?.steps.flatMap(({ job }) => job?.exec?.image || []) ?? [];
+  return {
+    Image: exec?.image ?? [...new Set(images)].join(', '),
+    Pull: exec?.pull,
+    Mounts: exec?.mounts
+      .map(({ source, target, readOnly }) => `${source}:${target}${readOnly ? ':ro' : ''}`)
+      .join(', '),
+    Network: exec?.network,
+  };
 }
 
 /** Returns LINE if the job's command is `sh -c LINE`, or the same with another shell. */

@@ -3,7 +3,7 @@ import { filterBody, filterOf } from '../jobs/job-filter.js';
 import { readable, splitAt } from '../output/line-text.js';
 import { clockChanges } from '../schedules/clock-changes.js';
 import { exactly, parseDuration } from './durations.js';
-import { filesOf, taskOf } from './jobs.js';
+import { containerFacts, filesOf, taskOf } from './jobs.js';
 
 describe('texts of the console', () => {
   it.each([0, 1, 1_500, 90_000, 86_400_000])('a duration of %d ms reads back as it was written', (ms) => {
@@ -17,6 +17,15 @@ describe('texts of the console', () => {
   it('a command is quoted as a shell needs it', () => {
     const spec = { exec: { command: 'echo', args: ['a b', "it's", '', '$HOME'] } };
     expect(taskOf(spec as unknown as JobSpec)).toBe(String.raw`echo 'a b' 'it'\''s' '' '$HOME'`);
+  });
+
+  it('a container is described by its image and settings', () => {
+    const exec = { command: '', args: ['-v'], image: 'a:1', mounts: [{ source: '/a', target: '/b', readOnly: true }] };
+    const spec = { exec } as unknown as JobSpec;
+    expect(taskOf(spec)).toBe('image a:1 -v');
+    expect(containerFacts(spec)).toEqual({ Image: 'a:1', Mounts: '/a:/b:ro' });
+    const steps = [{ job: spec }, { job: spec }, { job: { exec: { image: '' } } }];
+    expect(containerFacts({ workflow: { steps } } as unknown as JobSpec)).toEqual({ Image: 'a:1' });
   });
 
   it('output loses the escapes of terminals, and a search is no pattern', () => {

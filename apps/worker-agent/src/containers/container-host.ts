@@ -1,4 +1,5 @@
 import { assert, type CancelTimer, type Logger, type Timers } from '@synod/base';
+import { ENGINE_PROBLEM_LABEL } from '@synod/jobs';
 import type { ExecTask } from '@synod/jobs';
 import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX } from '@synod/wire/limits';
 import type { StartOrder } from '../guard/guard-protocol.js';
@@ -12,9 +13,6 @@ import type { ContainerEngine, ListedContainer } from './engine.js';
 export const CHECK_INTERVAL_MS = 5_000;
 /** How often an engine that doesn't answer is tried again. */
 export const RETRY_INTERVAL_MS = 1_000;
-
-/** The worker label whose value says why the engine is unavailable. */
-const PROBLEM_LABEL = 'synod.containers.problem';
 
 /** The labels of a container. */
 const LABELS = {
@@ -71,7 +69,7 @@ export class ContainerHost {
   stateLabels(others: Readonly<Record<string, string>>): Record<string, string> {
     const { problem } = this;
     if (problem === undefined || Object.keys(others).length >= LABELS_MAX) return {};
-    return { [PROBLEM_LABEL]: problem.replaceAll(/[^ -~]+/g, ' ').slice(0, LABEL_VALUE_MAX_CHARACTERS) };
+    return { [ENGINE_PROBLEM_LABEL]: problem.replaceAll(/[^ -~]+/g, ' ').slice(0, LABEL_VALUE_MAX_CHARACTERS) };
   }
 
   /** Resolves when the engine has been checked once, whatever the result. */

@@ -343,7 +343,10 @@ export interface ExecTaskSpec {
    * override the `SYNOD_*` variables that the agent sets for each attempt.
    */
   readonly env?: Readonly<Record<string, string>>;
-  /** The working directory. By default, each attempt gets its own directory. */
+  /**
+   * The working directory. By default, each attempt gets its own directory. In a container without `files` and
+   * `fetch`, the default is the image's working directory, if it has one.
+   */
   readonly cwd?: string;
   readonly stdin?: Uint8Array;
   /** The user to run as, with that user's groups. Defaults to the agent's `--job-user`. */

@@ -1,5 +1,5 @@
 import type { JobSpec, RetryPolicy, ScheduleSpec } from '@synod/jobs';
-import { featureLabels } from '@synod/jobs';
+import { ENGINE_PROBLEM_LABEL, featureLabels } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
@@ -338,6 +338,26 @@ describe('explanation of a job that does not run', () => {
     scene.open('w2', { labels });
     scene.settle();
     expect(scene.machine.job(jobId)?.attempts.map((it) => it.workerId)).toEqual(['w2']);
+  });
+
+  it('says that no agent has --containers, then why an engine is unavailable, until the job can start', () => {
+    const scene = new Scene();
+    const task = { kind: 'exec', command: '', args: [], env: {}, cwd: '', stdin: '', user: '', image: 'a' } as const;
+    const labels = featureLabels(['containers', 'scripts']);
+    const jobId = scene.submitOne({ task, workerLabels: labels });
+    scene.settle();
+    expect(scene.explain(jobId)?.hindrances).toMatchObject([
+      {
+        message: 'the job has an image, and no online agent was started with --containers',
+        remedy: 'start a worker agent with --containers podman (or docker)',
+      },
+    ]);
+    scene.open('w2', { labels: { [ENGINE_PROBLEM_LABEL]: 'no answer' } });
+    scene.settle();
+    expect(scene.explain(jobId)?.summary).toContain('the container engine of w2 is unavailable: no answer');
+    scene.open('w3', { labels });
+    scene.settle();
+    expect(scene.explain(jobId)?.summary).toBe('it starts when w3 has its image and has created its container');
   });
 
   it.each([['webhooks'], ['params', 'webhooks']])(

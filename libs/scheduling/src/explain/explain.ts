@@ -134,6 +134,9 @@ function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: read
       return 'nothing holds it: it is assigned with the next plan';
     case 'assigned': {
       const worker = attempts.at(-1)?.workerId ?? 'its worker';
+      if (spec.task.kind === 'exec' && spec.task.image !== undefined) {
+        return `it starts when ${worker} has its image and has created its container`;
+      }
       const hasFiles = spec.task.kind === 'exec' && (spec.task.files ?? spec.task.fetch) !== undefined;
       return hasFiles ? `it starts when ${worker} has prepared its files` : `it is on its way to ${worker}`;
     }

@@ -1,11 +1,13 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
 import {
+  ENGINE_PROBLEM_LABEL,
   featureLabels,
   featureOfLabel,
   offeredResources,
   CHILD_JOBS_LABEL,
   SECRETS_LABEL,
+  supportsFeature,
   visibleLabels,
   workerFits,
 } from '@synod/jobs';
@@ -23,6 +25,9 @@ export function missingNeeds(
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
   const features = Object.keys(workerLabels).flatMap((label) => featureOfLabel(label) ?? []);
+  if (features.includes('containers') && !able.some(({ labels }) => supportsFeature(labels, 'containers'))) {
+    return missingEngine(able, flagsOf(labelsFor(spec)));
+  }
   if (!able.some((worker) => workerFits(worker, { task, workerLabels: featureLabels(features) }))) {
     return {
       message: `the online workers are too old to support ${features.join(' and ')}`,
@@ -68,11 +73,30 @@ export function flagsOf(labels: Readonly<Record<string, string>>): string {
   const resources = resourcesText(offeredResources(labels));
   const pairs = Object.entries(others).map(([label, value]) => `${label}=${value}`);
   const flags = [
+    ...(supportsFeature(labels, 'containers') ? ['--containers podman (or docker)'] : []),
     ...(secrets === undefined ? [] : ['--secrets DIR']),
     ...(pairs.length === 0 ? [] : [`--labels ${pairs.join(',')}`]),
     ...(resources === '' ? [] : [`--resources ${resources}`]),
   ];
   return flags.length === 0 ? '' : ` with ${flags.join(' ')}`;
+}
+
+function missingEngine(
+  agents: readonly WorkerRecord[],
+  flags: string,
+): { readonly message: string; readonly remedy: string } {
+  const broken = agents.find(({ labels }) => Object.hasOwn(labels, ENGINE_PROBLEM_LABEL));
+  if (broken === undefined) {
+    return {
+      message: 'the job has an image, and no online agent was started with --containers',
+      remedy: `start a worker agent${flags}`,
+    };
+  }
+  const { workerId, labels } = broken;
+  return {
+    message: `the job has an image, and the container engine of ${workerId} is unavailable: ${labels[ENGINE_PROBLEM_LABEL]}`,
+    remedy: `repair that engine, or start another worker agent${flags}`,
+  };
 }
 
 function missingTask(task: Task, flags: string): { readonly message: string; readonly remedy: string } {

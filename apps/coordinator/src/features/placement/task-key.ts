@@ -6,8 +6,10 @@ import type { JobSpec } from '@synod/jobs';
  */
 export function taskKeyOf({ queue, task }: JobSpec): string {
   switch (task.kind) {
-    case 'exec':
-      return `${queue} exec ${task.script === undefined ? task.command : 'script'}`;
+    case 'exec': {
+      const key = `${queue} exec ${task.script === undefined ? task.command : 'script'}`;
+      return task.image === undefined ? key : `${key} in ${task.image}`;
+    }
     case 'handler':
       return `${queue} handler ${task.handler}`;
     default:

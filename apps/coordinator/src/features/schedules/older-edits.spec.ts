@@ -7,6 +7,7 @@ import { HttpBench } from '../../testing/http.spec-support.js';
 
 const SCRIPT = { exec: { script: 'true' } };
 const FETCH = { exec: { command: 'true', fetch: [{ url: 'https://files.example/a', sha256: 'ab'.repeat(32) }] } };
+const CONTAINER = { exec: { command: 'true', image: 'a', mounts: [{ source: '/a', target: '/a' }] } };
 const COMMAND = { exec: { command: 'true' } };
 const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'CLIENT_TOO_OLD' };
 
@@ -34,6 +35,8 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
   it.each([
     ['job', SCRIPT, COMMAND],
     ['fetch', FETCH, COMMAND],
+    ['image', CONTAINER, COMMAND],
+    ['inherited-image', { workflow: { ...workflowOf(COMMAND).workflow, image: 'a' } }, workflowOf(COMMAND)],
     ['step', workflowOf(SCRIPT), workflowOf(COMMAND)],
     ['on-failure', { ...COMMAND, onFailure: SCRIPT }, { ...COMMAND, onFailure: COMMAND }],
   ])('an older client can’t drop one, and a current client can: %s', async (id, withField, without) => {

@@ -28,8 +28,10 @@ export function textSearchCost(task: Task): number {
 
 function textsOf(task: Exclude<Task, { kind: 'workflow' }>): readonly string[] {
   switch (task.kind) {
-    case 'exec':
-      return [[task.script ?? task.command, ...task.args].join(' ')];
+    case 'exec': {
+      const line = [task.script ?? task.command, ...task.args].join(' ');
+      return task.image === undefined ? [line] : [line, task.image];
+    }
     case 'wait':
       return [task.prompt];
     case 'http':

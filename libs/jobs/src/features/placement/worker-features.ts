@@ -14,6 +14,9 @@ type Labels = Readonly<Record<string, string>>;
  */
 export type WorkerFeature = 'scripts' | 'params' | 'webhooks' | 'prefetch' | 'files' | 'fetch' | 'containers';
 
+/** An agent whose container engine is unavailable withdraws the feature `containers`, and says why in this label. */
+export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
+
 const FEATURE_PREFIX = '!supports.';
 
 /** Returns the features that a worker must support to run this task. */

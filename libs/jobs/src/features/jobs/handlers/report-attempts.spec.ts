@@ -39,6 +39,35 @@ describe('reportAttempts', () => {
     expect(driver.machine.worker('w1')?.activeAttempts).toBe(0);
   });
 
+  describe('with the digest of an image', () => {
+    const imageDigest = `sha256:${'ab'.repeat(32)}`;
+
+    it('keeps the digest of the start, also when the attempt is lost', () => {
+      const { driver, jobId, ref } = running();
+      driver.raiseLevel();
+      driver.report('w1', ref, { imageDigest });
+      driver.finish('w1', ref, anEnd('lost'));
+      expect(driver.job(jobId).attempts).toMatchObject([{ state: 'lost', imageDigest }]);
+    });
+
+    it('takes the digest from the end, but not from a duplicate', () => {
+      const { driver, jobId, ref } = running();
+      driver.raiseLevel();
+      driver.start('w1', ref);
+      expect(driver.report('w1', ref, { imageDigest })).toEqual(reported('duplicate'));
+      expect(driver.job(jobId).attempts[0]).not.toHaveProperty('imageDigest');
+      driver.report('w1', ref, { imageDigest, end: anEnd('failed') });
+      expect(driver.job(jobId).attempts).toMatchObject([{ state: 'failed', imageDigest }]);
+    });
+
+    it('changes nothing at level 9', () => {
+      const { driver, jobId, ref } = running();
+      driver.raiseLevel(9);
+      driver.report('w1', ref, { imageDigest });
+      expect(driver.job(jobId).state).toBe('assigned');
+    });
+  });
+
   it('takes start and end in one report', () => {
     const { driver, ref } = running();
     const events = driver.eventsOf(() => driver.finish('w1', ref));

@@ -1,0 +1,77 @@
+import type { ContainerNetwork, ExecTaskSpec, Mount, PullPolicy } from '@synod/client';
+import { UsageError } from '@synod/config';
+import { ENUM_NAMES } from '@synod/wire';
+import { Option, type Command } from 'commander';
+import { flagParser, InvalidValue } from '../flags/flags.js';
+
+/** The flags for a command that runs in a container, as parsed by commander. */
+export interface ContainerFlags {
+  readonly image?: string;
+  readonly keepEntrypoint?: boolean;
+  readonly pull?: PullPolicy;
+  readonly mount?: readonly Mount[];
+  readonly network?: ContainerNetwork;
+}
+
+export function addContainerFlags(command: Command): Command {
+  const options = [
+    new Option(
+      '--image <name>',
+      'run the command in a container of this image; without a command, the image runs its own',
+    ).argParser(flagParser('--image', parseImage)),
+    new Option('--keep-entrypoint', "pass the words after -- to the image's entrypoint, as docker run does"),
+    new Option('--pull <policy>', 'when the image is pulled (default missing)').choices(
+      Object.keys(ENUM_NAMES.PullPolicy),
+    ),
+    new Option('--mount <source:target[:ro]>', "mount this path of the worker's host; may be repeated").argParser(
+      (text, mounts: readonly Mount[] = []) => [...mounts, flagParser('--mount', parseMount)(text)],
+    ),
+    new Option('--network <network>', 'network of the container (default bridge)').choices(
+      Object.keys(ENUM_NAMES.ContainerNetwork),
+    ),
+  ];
+  for (const option of options) command.addOption(option.helpGroup('Container:'));
+  return command;
+}
+
+/** Converts the flags to the fields of an exec task. */
+export function containerFields({ image, pull, mount, network }: ContainerFlags): Partial<ExecTaskSpec> {
+  return {
+    ...(image === undefined ? {} : { image }),
+    ...(pull === undefined ? {} : { pull }),
+    ...(mount === undefined ? {} : { mounts: mount }),
+    ...(network === undefined ? {} : { network }),
+  };
+}
+
+/** Throws if a new job has a flag that needs `--image`, but not that flag. */
+export function refuseWithoutImage({ image, keepEntrypoint, pull, mount, network }: ContainerFlags): void {
+  const flags = { '--keep-entrypoint': keepEntrypoint, '--pull': pull, '--mount': mount, '--network': network };
+  const [option] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
+  if (image === undefined && option !== undefined) {
+    throw new UsageError({ code: 'invalidCombination', option }, `${option} is for containers: give --image, too`);
+  }
+}
+
+/**
+ * Refuses an empty name, such as an unset shell variable, with which the command would run without a container.
+ * @throws InvalidValue
+ */
+export function parseImage(text: string): string {
+  if (text === '') throw new InvalidValue('the name of an image, such as python:3.13-slim');
+  return text;
+}
+
+/** Parses `SOURCE:TARGET`, with an optional `:ro` or `:rw`. @throws InvalidValue */
+export function parseMount(text: string): Mount {
+  const [, source, target, mode] = /^(\/[^:]*):(\/[^:]*)(?::(ro|rw))?$/.exec(text) ?? [];
+  if (source === undefined || target === undefined) {
+    throw new InvalidValue('SOURCE:TARGET or SOURCE:TARGET:ro with absolute paths, such as /srv/data:/data:ro');
+  }
+  return mode === 'ro' ? { source, target, readOnly: true } : { source, target };
+}
+
+/** The inverse of {@link parseMount}. */
+export function mountText({ source, target, readOnly }: Mount): string {
+  return `${source}:${target}${readOnly ? ':ro' : ''}`;
+}

@@ -1,0 +1,16 @@
+import type { JobSpec } from '@synod/client';
+import { mountText } from '../job-options/container-options.js';
+import { printable } from '../text/printable.js';
+
+/** Returns the lines that describe a command's container, or the distinct images of a workflow's steps. */
+export function containerLines({ exec, workflow }: JobSpec): [string, string][] {
+  const images = workflow?.steps.flatMap(({ job }) => job.exec?.image ?? []) ?? [];
+  const lines: (readonly [string, string | undefined])[] = [
+    ...[...new Set(images)].map((image) => ['image', image] as const),
+    ['image', exec?.image],
+    ['pull', exec?.pull],
+    ...(exec?.mounts ?? []).map((mount) => ['mount', printable(mountText(mount))] as const),
+    ['network', exec?.network],
+  ];
+  return lines.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
+}
