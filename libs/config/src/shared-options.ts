@@ -31,7 +31,7 @@ export const PEER_OPTIONS = {
   clusterKeyFile: option.string({
     summary:
       'File with a secret shared by all processes of the cluster, for a single host or a network without TLS. ' +
-      'Callers without it cannot pose as coordinators or workers. Must be readable only by its owner',
+      'Callers without it cannot pose as coordinators or workers. Must be readable only by its owner and group',
     valueName: 'file',
     group: 'Security',
   }),

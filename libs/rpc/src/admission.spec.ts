@@ -125,8 +125,15 @@ describe('a cluster key', () => {
     expect(await outcome(await serve(PLAIN), keyFile('one', one))).toBe('taken');
   });
 
+  it.each(['400', '440', '640'])('may have mode %s', async (mode) => {
+    const security = keyFile(mode, one, Number.parseInt(mode, 8));
+    expect(await outcome(await serve(security), security)).toBe('taken');
+  });
+
   it.each([
-    ['open to others', one, 0o640],
+    ['readable by everyone', one, 0o644],
+    ['writable by everyone', one, 0o602],
+    ['writable by its group', one, 0o660],
     ['short', 'secret', 0o600],
     ['empty', '\n', 0o600],
   ])('is refused when it is %s', (name, text, mode) => {

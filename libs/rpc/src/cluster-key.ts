@@ -2,6 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { Interceptor, Metadata } from '@grpc/grpc-js';
 import { withHeader } from './bearer.js';
+import { keyFileModeProblem } from './key-file-mode.js';
 import { RpcSetupError } from './rpc-error.js';
 import type { RpcSecurity } from './security.js';
 
@@ -24,8 +25,8 @@ export interface ClusterKey {
 const known = new Map<string, ClusterKey>();
 
 /**
- * Loads the cluster key from a file that only its owner may read. If the file has several keys, the first is sent and
- * all are accepted, which allows rotating the key in a running cluster. Throws `clusterKeyUnusable`.
+ * Loads the cluster key from a file that only its owner and group may read. If the file has several keys, the first is
+ * sent and all are accepted, which allows rotating the key in a running cluster. Throws `clusterKeyUnusable`.
  */
 function clusterKeyOf(path: string): ClusterKey {
   let key = known.get(path);
@@ -43,7 +44,8 @@ function linesOf(path: string): readonly string[] {
     new RpcSetupError({ code: 'clusterKeyUnusable', path }, `The file "${path}" of --cluster-key-file ${why}`);
   let lines: string[];
   try {
-    if ((statSync(path).mode & 0o077) !== 0) throw refuse('can be read by others of this host: chmod 600 it.');
+    const problem = keyFileModeProblem(statSync(path).mode);
+    if (problem !== undefined) throw refuse(`${problem}.`);
     lines = readFileSync(path, 'latin1').split(/\s+/);
   } catch (cause) {
     if (cause instanceof RpcSetupError) throw cause;

@@ -53,4 +53,5 @@ export { WorkerSession } from './worker/session.js';
 export type { SessionOwner } from './worker/session.js';
 export { bootstrapFile, tokenIn } from './bearer.js';
 export { clusterKeyIn } from './cluster-key.js';
+export { keyFileModeProblem } from './key-file-mode.js';
 export { onHandshakeRefused } from './handshakes.js';

@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { UsageError } from '@synod/config';
-import { certificatesIn } from '@synod/rpc';
+import { certificatesIn, keyFileModeProblem } from '@synod/rpc';
 import type { SigningPlan } from './signing-options.js';
 
 /** The certificate authority (CA) that this coordinator signs with. All fields but `fingerprint` are PEM. */
@@ -16,7 +16,8 @@ export interface Authority {
 /** Reads the CA's files on every call, so that they can be replaced while the coordinator runs. Throws UsageError. */
 export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<Authority> {
   try {
-    if (((await stat(keyFile)).mode & 0o077) !== 0) throw new Error('other users can access it; run chmod 600 on it');
+    const problem = keyFileModeProblem((await stat(keyFile)).mode);
+    if (problem !== undefined) throw new Error(`it ${problem}`);
     const key = createPrivateKey(await readFile(keyFile));
     if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('it is not a P-256 key');
     const all = certificatesIn(await readFile(caFile));

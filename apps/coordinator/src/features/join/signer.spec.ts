@@ -125,8 +125,13 @@ describe('a coordinator with the key of the authority', () => {
     expect(answer).toMatchObject({ ca: readFileSync(file('ca.pem'), 'utf8') });
   });
 
+  it.each(['400', '440', '640'])('signs with a key of mode %s', async (mode) => {
+    chmodSync(file('ca.key'), mode);
+    expect(await order(await invite())).toMatchObject({ status: 200 });
+  });
+
   it('issues no join token if the key is readable by others or belongs to no authority', async () => {
-    chmodSync(file('ca.key'), 0o640);
+    chmodSync(file('ca.key'), 0o644);
     await expect(invite()).rejects.toMatchObject({ reason: 'AUTHORITY_UNUSABLE' });
     chmodSync(file('ca.key'), 0o600);
     writeFileSync(file('ca.key'), keys.privateKey.export({ type: 'pkcs8', format: 'pem' }));

@@ -9,7 +9,7 @@ export const SIGNING_OPTIONS = {
   tlsCaKey: option.string({
     summary:
       'PEM private key of a CA in --tls-ca. With it, this coordinator signs certificates for hosts that present a join token from `synod cluster invite --role`. ' +
-      'The file must be readable only by its owner',
+      'The file must be readable only by its owner and group',
     valueName: 'file',
     group: 'Security',
   }),
