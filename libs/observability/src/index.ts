@@ -1,4 +1,5 @@
 export { systemClock, systemRandom, systemTimers } from './clock.js';
+export { killSelf } from './kill-self.js';
 export { createLogger, silentLogger } from './logger.js';
 export { createMetrics } from './metrics.js';
 export type { ExposedMetrics, ObservedValue } from './metrics.js';

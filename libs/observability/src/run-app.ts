@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import { TypedError } from '@synod/base';
 import type { Logger } from '@synod/base';
+import { killSelf } from './kill-self.js';
 import { createLogger } from './logger.js';
 import { onSignals } from './signals.js';
 
@@ -74,8 +75,8 @@ export async function runApp(settings: AppSettings): Promise<void> {
   process.once('disconnect', () => {
     logger.warn({}, 'the parent process has exited: exiting too');
     starting.abort();
-    setTimeout(killItself, ABANDON_DEADLINE_MS);
-    void app.then((running) => running.abandon?.()).then(killItself, killItself);
+    setTimeout(killSelf, ABANDON_DEADLINE_MS);
+    void app.then((running) => running.abandon?.()).then(killSelf, killSelf);
   });
   try {
     const running = await app;
@@ -120,12 +121,8 @@ function writeAll(fd: number, text: string): void {
 export function dieOnEscapedErrors(logger: Logger): void {
   const die = (kind: string) => (error: unknown) => {
     logger.error({ error, kind }, 'error escaped: the process kills itself');
-    killItself();
+    killSelf();
   };
   process.on('uncaughtException', die('uncaughtException'));
   process.on('unhandledRejection', die('unhandledRejection'));
-}
-
-function killItself(): void {
-  process.kill(process.pid, 'SIGKILL');
 }

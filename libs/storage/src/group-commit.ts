@@ -1,3 +1,4 @@
+import { killSelf } from '@synod/observability';
 import { StorageError, storeClosed } from './storage-error.js';
 
 export interface GroupCommitOptions<Item> {
@@ -28,7 +29,7 @@ interface Waiting<Item> {
  */
 export function killOwnProcess(error: Error): void {
   process.stderr.write(`synod: a durable commit failed, killing this process: ${error.message}\n`);
-  process.kill(process.pid, 'SIGKILL');
+  killSelf();
 }
 
 /** Group commit: runs one flush at a time. All items submitted during a flush share the next one. */

@@ -1,5 +1,6 @@
+import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
-import { outliveTerminal } from '@synod/observability';
+import { killSelf, outliveTerminal } from '@synod/observability';
 import { EXIT } from '../errors/failure.js';
 import type { CliIo } from './io.js';
 import { whenNpxIsKilled } from './npx.js';
@@ -19,6 +20,7 @@ export function processIo(): CliIo {
   };
   process.stdout.on('error', onError);
   process.stderr.on('error', onError);
+  if (process.pid === 1) exitOnUnhandledSignals();
   return {
     stdout: process.stdout,
     stderr: process.stderr,
@@ -35,11 +37,10 @@ export function processIo(): CliIo {
       };
     },
     runAsService() {
-      const die = () => void process.kill(process.pid, 'SIGKILL');
-      process.once('disconnect', die);
+      process.once('disconnect', killSelf);
       // Exit when the parent process (npx) is killed. With an IPC channel to the parent, the `disconnect` handler above
       // does that. Without one, poll for the parent's death.
-      const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(die);
+      const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(killSelf);
       // Keep running when the terminal closes. Closing the terminal kills npx too, which would normally make this
       // process exit. So stop watching npx at that point.
       outliveTerminal(stopPolling);
@@ -49,6 +50,18 @@ export function processIo(): CliIo {
       return () => listeners.delete(listener);
     },
   };
+}
+
+/**
+ * Exits on a signal that no command is listening for. That is the default for any other process, but the kernel drops
+ * such a signal to the first process of a container, so Ctrl-C and `docker stop` would do nothing.
+ */
+function exitOnUnhandledSignals(): void {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(128 + constants.signals[signal]);
+    });
+  }
 }
 
 function askHidden(prompt: string): Promise<string> {

@@ -1,4 +1,5 @@
 import { writeSync } from 'node:fs';
+import { killSelf } from '@synod/observability';
 import type { DeathCause } from './replica/replica-host.js';
 
 /**
@@ -18,7 +19,7 @@ export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, supers
 export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
   writeToStderr(`coordinator: ${advice(nodeId, reason, cause)}\n`);
   if (cause in EXIT_STATUS) process.exit(EXIT_STATUS[cause as keyof typeof EXIT_STATUS]);
-  process.kill(process.pid, 'SIGKILL');
+  killSelf();
 }
 
 /** Returns one line for the operator: what happened and what to do. */

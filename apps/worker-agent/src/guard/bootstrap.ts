@@ -1,4 +1,5 @@
 import { writeSync } from 'node:fs';
+import { killSelf } from '@synod/observability';
 import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
 import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
 import { localHost } from '../execution/attempt-host.js';
@@ -83,7 +84,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
     // Log the error and die without cleaning up. The worker agent will notice that this process is gone, and will kill
     // the jobs that this process started.
     log.error({ error: error.stack ?? messageOf(error) }, 'guard failed');
-    process.kill(process.pid, 'SIGKILL');
+    killSelf();
   });
   // Keep this process (the guard, which runs the jobs) alive on these signals. They are meant to stop the worker agent,
   // which then tells the guard what to do with the jobs.
