@@ -46,6 +46,7 @@ import { workerRules } from './assignments/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
 import { attemptDirectory, dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
 import type { ReportTarget } from './guard/guard-protocol.js';
+import { isRootWithoutPtrace } from './platform/environments.js';
 import { hostClock, messageOf } from './platform/platform.js';
 
 export interface AgentEnvironment {
@@ -71,6 +72,12 @@ export async function bootstrap(
   const rules = { ...(await workerRules(options, security, log)), containers: containerRules(options, env) };
   const problem = restrictDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
+  if (isRootWithoutPtrace()) {
+    log.info(
+      { guardLog: directory.guardLog },
+      "no CAP_SYS_PTRACE: a daemon that hides its environment, such as ssh-agent, can outlive a cancelled job; the guard's log then names it",
+    );
+  }
   createDataDirectory(directory);
   const lock = lockDirectory(directory.root);
   try {

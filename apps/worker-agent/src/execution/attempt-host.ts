@@ -3,7 +3,13 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import type { AttemptDirectory } from '../storage/data-directory.js';
 import { writeAttemptRecord } from '../storage/data-directory.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
-import { ProcessSnapshot, sessionOf, type FamilyMember, type FamilyTraits } from './process-family.js';
+import {
+  sessionOf,
+  snapshotTaker,
+  type FamilyMember,
+  type FamilyTraits,
+  type ProcessSnapshot,
+} from './process-family.js';
 import { processIdentity, signalGroup, type ProcessIdentity } from '../platform/process-table.js';
 import type { Cgroups, Containment } from '../resources/cgroups.js';
 import type { FifoPool } from '../output/fifo-pool.js';
@@ -79,7 +85,7 @@ export function localHost(modules: {
   return {
     launch: (order, files) => launch(order, files, modules),
     identity: processIdentity,
-    signals: hostSignals(),
+    signals: hostSignals(modules.log),
     keepOutput: (process, files) => keepOutput(process, files.root, modules.limits, modules, process.hidden),
     writeFile: writeAttemptRecord,
   };
@@ -89,11 +95,12 @@ export function localHost(modules: {
  * Creates the functions that signal and find processes. Reading the process table is slow, and many attempts can end at
  * once. So all calls within one turn of the event loop share one snapshot of the table.
  */
-function hostSignals(): ProcessSignals {
+function hostSignals(log: Logger): ProcessSignals {
+  const takeSnapshot = snapshotTaker(log);
   let latest: ProcessSnapshot | undefined;
   const snapshot = (): ProcessSnapshot => {
     if (latest === undefined) setImmediate(() => (latest = undefined));
-    return (latest ??= new ProcessSnapshot());
+    return (latest ??= takeSnapshot());
   };
   return {
     signal: signalGroup,

@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { allPids, environmentOf, livingProcesses, type ProcessFacts } from '../platform/process-table.js';
+import type { Logger } from '@synod/base';
+import { searchEnvironments } from '../platform/environments.js';
+import { allPids, livingProcesses, type ProcessFacts } from '../platform/process-table.js';
 
 /** One of the processes of an attempt. */
 export type FamilyMember = Pick<ProcessFacts, 'pid' | 'group' | 'startTicks'>;
@@ -32,7 +34,10 @@ export function familyMark(attemptRoot: string): string {
 /** The living processes of this host at one moment. */
 export class ProcessSnapshot {
   readonly #living = livingProcesses();
-  readonly #environments = new Map<number, readonly string[]>();
+  readonly #marks = searchEnvironments(
+    VARIABLE,
+    this.#living.map((it) => it.pid),
+  );
 
   /**
    * Finds all processes of an attempt. A process belongs to the attempt if it is in the attempt's Unix session or has
@@ -47,7 +52,7 @@ export class ProcessSnapshot {
       sessions.has(it.session) ||
       parents.has(it.parent) ||
       known.has(identityOf(it)) ||
-      this.#environment(it.pid).includes(mark);
+      this.#marks.entries.get(it.pid) === mark;
     const others = new Set(this.#living.filter((it) => it.pid !== process.pid));
     const family: ProcessFacts[] = [];
     for (let size = -1; size !== family.length;) {
@@ -65,11 +70,33 @@ export class ProcessSnapshot {
     return family;
   }
 
-  #environment(pid: number): readonly string[] {
-    let environment = this.#environments.get(pid);
-    if (environment === undefined) this.#environments.set(pid, (environment = environmentOf(pid)));
-    return environment;
+  /**
+   * The processes that may be daemons of an attempt, but whose marker can't be read. A child of this process is no
+   * daemon, and is briefly unreadable while it switches to a job's user.
+   */
+  unidentified(): ProcessFacts[] {
+    const denied = new Set(this.#marks.denied);
+    return this.#living.filter((it) => denied.has(it.pid) && it.pid !== 1 && it.parent !== process.pid);
   }
+}
+
+/** Returns a function that takes a snapshot, and warns once of each process that might escape the end of its attempt. */
+export function snapshotTaker(log: Logger): () => ProcessSnapshot {
+  let reported = new Set<string>();
+  return () => {
+    const snapshot = new ProcessSnapshot();
+    const unidentified = snapshot.unidentified();
+    const pids = unidentified.filter((it) => !reported.has(identityOf(it))).map((it) => it.pid);
+    reported = new Set(unidentified.map(identityOf));
+    if (pids.length > 0) {
+      log.warn(
+        { pids },
+        "the environment of these processes can't be read, so any that is a daemon of a stopped job keeps running: " +
+          'run the agent as root with CAP_SYS_PTRACE, or with --cgroup',
+      );
+    }
+    return snapshot;
+  };
 }
 
 function identityOf({ pid, startTicks }: FamilyMember): string {

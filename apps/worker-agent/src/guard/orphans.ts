@@ -5,7 +5,7 @@ import { attemptDirectory, type DataDirectory } from '../storage/data-directory.
 import type { AttemptProcess } from './guard-protocol.js';
 import { killCgroup } from '../resources/cgroups.js';
 import { messageOf } from '../platform/platform.js';
-import { familyMark, ProcessSnapshot } from '../execution/process-family.js';
+import { familyMark, snapshotTaker, type ProcessSnapshot } from '../execution/process-family.js';
 import { isSameProcess, signalGroup } from '../platform/process-table.js';
 
 const POLL_MS = 20;
@@ -36,9 +36,10 @@ export interface OrphanModules {
  * time matches the saved one too.
  */
 export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModules): Promise<void> {
+  const takeSnapshot = snapshotTaker(modules.log);
   for (let poll = 0; poll < MAX_POLLS; poll++) {
     try {
-      if (!killOnce(orphans, modules.directory)) return;
+      if (!killOnce(orphans, modules.directory, takeSnapshot)) return;
     } catch (error) {
       modules.log.warn({ error: messageOf(error) }, 'the processes of this host could not be listed');
     }
@@ -48,11 +49,11 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
 }
 
 /** Sends SIGKILL to the job processes that a dead supervising process left behind. Returns false if none were left. */
-function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean {
+function killOnce(orphans: readonly Orphan[], directory: DataDirectory, takeSnapshot: () => ProcessSnapshot): boolean {
   for (const { process: command } of orphans) if (command?.cgroup !== undefined) killCgroup(command.cgroup);
   const containers = orphans.flatMap(({ key }) => ContainerRecord.read(attemptDirectory(directory, key).root) ?? []);
   const hadContainers = killContainers(containers);
-  const snapshot = new ProcessSnapshot();
+  const snapshot = takeSnapshot();
   const left = orphans.flatMap(({ key, process: command }) => {
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { LEASE_TARGET, RECORD_FILE } from '../containers/container-record.js';
 import type { AttemptProcess } from './guard-protocol.js';
+import { isRootWithoutPtrace } from '../platform/environments.js';
 import { messageOf } from '../platform/platform.js';
 import { familyMark } from '../execution/process-family.js';
 import { signalGroup } from '../platform/process-table.js';
@@ -48,7 +49,8 @@ const TIDY_DELAY_MS = 100;
  * expiry. For each such attempt it sends SIGKILL to:
  * - the attempt's cgroup;
  * - the command's process group, unless the pid has been reused;
- * - every process that has the attempt's marker variable in its environment.
+ * - every process that has the attempt's marker variable in its environment. If the second argument is `true`, each
+ *   environment is also read as its owner, which root needs without CAP_SYS_PTRACE.
  *
  * For a container, the command's process is the container's first process. The script also removes the container's
  * lease directory (see `ContainerRecord`), and asks the engine to remove the container without waiting for an answer.
@@ -61,6 +63,15 @@ const TIDY_DELAY_MS = 100;
  * /proc/uptime.
  */
 const SCRIPT = `
+as_owners=$2
+marked() { # mark
+  grep -lzxF -- "$1" /proc/[0-9]*/environ
+  [ "$as_owners" = true ] || return
+  for owner in $(stat -c %u:%g /proc/[0-9]* | sort -u); do
+    timeout -s KILL 1 env -i PATH="$PATH" setpriv --reuid="\${owner%:*}" --regid="\${owner#*:}" --clear-groups \\
+      grep -lzxF -- "$1" /proc/[0-9]*/environ
+  done
+}
 end() { # pid, start, control group, mark
   [ ! -e "\${4#*=}ended.json" ] || return
   [ "$3" = - ] || echo 1 > "$3/cgroup.kill"
@@ -79,7 +90,7 @@ end() { # pid, start, control group, mark
     done
     return
   fi
-  for file in $(grep -lzxF -- "$mark" /proc/[0-9]*/environ); do
+  for file in $(marked "$mark"); do
     pid=\${file#/proc/}
     kill -s KILL "\${pid%/environ}" && found=1
   done
@@ -190,7 +201,7 @@ export class Watchdog implements LeaseWatch {
   }
 
   #start(): ChildProcess {
-    const shell = spawn(this.program, ['-c', SCRIPT, 'synod-watchdog', this.#table], {
+    const shell = spawn(this.program, ['-c', SCRIPT, 'synod-watchdog', this.#table, String(isRootWithoutPtrace())], {
       stdio: 'ignore',
       detached: true,
     });

@@ -36,11 +36,17 @@ export interface RunningAgent {
   kill(): Promise<void>;
 }
 
-export function startAgent(data: string, addresses: readonly string[], flags: readonly string[] = []): RunningAgent {
+/** Starts an agent. `by` is a command prefix that launches it, and must exec it. */
+export function startAgent(
+  data: string,
+  addresses: readonly string[],
+  flags: readonly string[] = [],
+  by: readonly string[] = [],
+): RunningAgent {
   const id = flags.some((flag) => flag.startsWith('--id=')) ? [] : ['--id=w1'];
   const known = addresses.length === 0 ? [] : [`--coordinators=${addresses.join(',')}`];
   const args = [...id, `--data=${data}`, ...known, ...flags];
-  const child = startEntry(agentFile(), args);
+  const child = startEntry(agentFile(), args, { by });
   let out = '';
   let log = '';
   child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));

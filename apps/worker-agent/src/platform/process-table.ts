@@ -36,7 +36,7 @@ function currentBoot(): string {
  * running out of file descriptors.
  */
 function processFacts(pid: number): ProcessFacts | undefined {
-  const stat = readProcess(pid, 'stat');
+  const stat = readStat(pid);
   if (stat === undefined) return undefined;
   // The command name is in parentheses and may contain anything, so parse from the last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -47,9 +47,9 @@ function processFacts(pid: number): ProcessFacts | undefined {
 
 const GONE_OR_FORBIDDEN = new Set(['ENOENT', 'ESRCH', 'EACCES', 'EPERM']);
 
-function readProcess(pid: number, file: 'stat' | 'environ'): string | undefined {
+function readStat(pid: number): string | undefined {
   try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
+    return readFileSync(`/proc/${pid}/stat`, 'utf8');
   } catch (error) {
     if (GONE_OR_FORBIDDEN.has(errnoOf(error))) return undefined;
     throw error;
@@ -102,11 +102,4 @@ export function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean 
     // EPERM means that the process group exists but belongs to another user.
     return errnoOf(error) === 'EPERM';
   }
-}
-
-/**
- * Returns the environment variables that a process was started with. Empty if the process is gone or access is denied.
- */
-export function environmentOf(pid: number): string[] {
-  return readProcess(pid, 'environ')?.split('\0') ?? [];
 }
