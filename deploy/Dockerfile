@@ -1,21 +1,30 @@
 # Builds one image for each program. Run this in the root of a checkout:
 #   docker build -f deploy/Dockerfile --target coordinator -t synod-coordinator .
 # The other targets are worker-agent, registry and cli.
-FROM node:24-bookworm-slim AS build
+
+# Another base needs Node, npm, Debian's essential programs, and a user and group `node` with the id 1000.
+ARG BASE_IMAGE=docker.io/library/node:24-bookworm-slim
+
+FROM ${BASE_IMAGE} AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts \
-  && for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "$app" || exit 1; done
+RUN npm ci --ignore-scripts
+RUN for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "$app" || exit 1; done
 
-FROM node:24-bookworm-slim AS base
+FROM ${BASE_IMAGE} AS base
 LABEL org.opencontainers.image.licenses=Apache-2.0
-# A new volume inherits its owner and mode from these directories.
-RUN install -d -o node -g node -m 0700 /data /tls
+# A new volume inherits its owner and mode from /data or /tls.
+RUN install -d -o 1000 -g 1000 -m 0700 /data /tls \
+  && install -d /usr/local/bin \
+  && printf '#!/bin/sh\nexec node /opt/synod/cli/main.cjs "$@"\n' > /usr/local/bin/synod \
+  && chmod 0755 /usr/local/bin/synod
 COPY LICENSE /opt/synod/
+COPY --from=build /src/dist/apps/cli /opt/synod/cli
 
 FROM base AS coordinator
 COPY --from=build /src/dist/apps/coordinator /opt/synod/coordinator
-USER node
+# Users are numbers, because Kubernetes can't check a name against `runAsNonRoot`.
+USER 1000:1000
 ENV SYNOD_DATA=/data
 VOLUME /data
 EXPOSE 7401 7501
@@ -23,23 +32,23 @@ ENTRYPOINT ["node", "/opt/synod/coordinator/main.cjs"]
 
 FROM base AS registry
 COPY --from=build /src/dist/apps/registry /opt/synod/registry
-USER node
+USER 1000:1000
 EXPOSE 7400
 ENTRYPOINT ["node", "/opt/synod/registry/main.cjs"]
 
 # Jobs run inside this container, so extend the image with the tools that they need.
-# Run it with --init, which reaps the orphaned processes that jobs leave behind.
 FROM base AS worker-agent
 COPY --from=build /src/dist/apps/worker-agent /opt/synod/worker-agent
+COPY deploy/init.sh /opt/synod/
 # The agent runs as root and its jobs as `node`, so that jobs can't read the agent's key.
 RUN chown root:root /data /tls
 ENV SYNOD_DATA=/data SYNOD_JOB_USER=node SYNOD_ALLOW_USERS=node
 VOLUME /data
-ENTRYPOINT ["node", "/opt/synod/worker-agent/main.cjs"]
+ENTRYPOINT ["sh", "/opt/synod/init.sh", "node", "/opt/synod/worker-agent/main.cjs"]
 
 # The CLI image includes all programs, because `synod dev` and `synod cluster restore` start them.
 FROM base AS cli
 COPY --from=build /src/dist/apps /opt/synod
-USER node
+USER 1000:1000
 WORKDIR /home/node
-ENTRYPOINT ["node", "/opt/synod/cli/main.cjs"]
+ENTRYPOINT ["synod"]

@@ -2,8 +2,6 @@
 name: synod
 
 x-process: &process
-  init: true
-  restart: unless-stopped
   security_opt: ['no-new-privileges:true']
   logging: { driver: local, options: { max-size: 20m, max-file: '5' } }
   depends_on:
@@ -12,6 +10,8 @@ x-process: &process
 x-coordinator: &coordinator
   <<: *process
   build: { context: .., dockerfile: deploy/Dockerfile, target: coordinator }
+  # A member that was removed from the cluster exits with status 0, and must stay stopped.
+  restart: on-failure
   read_only: true
   cap_drop: [ALL]
   stop_grace_period: 20s
@@ -34,6 +34,10 @@ x-coordinator: &coordinator
 x-agent: &agent
   <<: *process
   build: { context: .., dockerfile: deploy/Dockerfile, target: worker-agent }
+  restart: unless-stopped
+  cap_drop: [ALL]
+  # The agent needs these to run jobs as another user, to stop them, and to remove their files.
+  cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID]
   stop_grace_period: 90s
   environment:
     SYNOD_COORDINATORS: c1:7401,c2:7401,c3:7401
@@ -50,9 +54,8 @@ services:
       - sh
       - -ec
       - |
-        synod() { node /opt/synod/cli/main.cjs "$$@"; }
         [ -e /ca/ca.key ] || synod tls init --out /ca
-        chown node:node /out/c? /out/admin
+        chown 1000:1000 /out/c? /out/admin
         for id in c1 c2 c3; do synod tls issue --ca /ca --role coordinator --name $$id --host $$id --out /out/$$id; done
         for id in w1 w2; do synod tls issue --ca /ca --role agent --name $$id --out /out/$$id; done
         synod tls issue --ca /ca --role client --name admin --out /out/admin
@@ -97,7 +100,6 @@ services:
   synod:
     build: *cli
     profiles: [tools]
-    init: true
     environment:
       SYNOD_ADDRESS: c1:7401,c2:7401,c3:7401
       SYNOD_TLS_CERT: /tls/admin.pem
