@@ -73,7 +73,7 @@ function programOf(unshare: { readonly pid?: number | undefined }): number {
   test('a coordinator ends after a failed commit', async () => {
     const coordinator = cluster.process('c1');
     const fault = await FlushFault.inject(programOf(coordinator), { fails: 'EIO' });
-    const submitted = cluster.client.submit({ command: 'true' }).catch(() => 'refused');
+    const submitted = cluster.client.submit({ exec: { command: 'true' } }).catch(() => 'refused');
     expect((await coordinator.waitForExit()).code).not.toBe(0);
     await fault.end();
     expect(coordinator.stderr).toContain('killing this process');
