@@ -14,8 +14,9 @@ RUN for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "
 FROM ${BASE_IMAGE} AS base
 LABEL org.opencontainers.image.licenses=Apache-2.0
 # A new volume inherits its owner and mode from /data or /tls.
-RUN install -d -o 1000 -g 1000 -m 0700 /data /tls \
-  && install -d /usr/local/bin \
+RUN mkdir -p /data /tls /usr/local/bin \
+  && chown 1000:1000 /data /tls \
+  && chmod 0700 /data /tls \
   && printf '#!/bin/sh\nexec node /opt/synod/cli/main.cjs "$@"\n' > /usr/local/bin/synod \
   && chmod 0755 /usr/local/bin/synod
 COPY LICENSE /opt/synod/

@@ -1,0 +1,77 @@
+import { execFileSync } from 'node:child_process';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { BUSYBOX_IMAGE } from './podman.js';
+import type { TestPodman } from './podman.js';
+import { ROOT } from './processes.js';
+
+export const TARGETS = ['coordinator', 'worker-agent', 'registry', 'cli'] as const;
+export type Target = (typeof TARGETS)[number];
+
+const BASE_IMAGE = 'localhost/node:test';
+
+/** The programs whose exact behaviour Synod or its init relies on. Busybox provides all others. */
+const HOST_PROGRAMS = ['sh', 'env', 'flock', 'grep', 'prlimit', 'setpriv', 'setsid', 'sleep', 'stat', 'timeout'];
+
+/** Parts of the C library that native modules link to, although Node itself may not. */
+const NATIVE_MODULE_LIBRARIES = ['libdl.so.2', 'libpthread.so.0', 'librt.so.1', 'libutil.so.1'];
+
+export function imageOf(target: Target): string {
+  return `localhost/synod-${target}:test`;
+}
+
+/**
+ * Builds every target of deploy/Dockerfile without a network. Two things stand in: the base image is made of busybox
+ * and this host's Node, and its `npm` does nothing, because the checkout's `node_modules` is mounted instead.
+ */
+export async function buildImages(podman: TestPodman): Promise<void> {
+  const build = (...args: string[]) => podman.podman('build', '--layers', '--pull-never', '--network=none', ...args);
+  const base = join(podman.directory, 'base');
+  writeBaseContext(base);
+  await build('--tag', BASE_IMAGE, base);
+  for (const target of TARGETS) {
+    await build(
+      `--file=${join(ROOT, 'deploy/Dockerfile')}`,
+      `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
+      `--volume=${join(ROOT, 'node_modules')}:/src/node_modules:ro`,
+      `--target=${target}`,
+      `--tag=${imageOf(target)}`,
+      ROOT,
+    );
+  }
+}
+
+function writeBaseContext(context: string): void {
+  const copy = (from: string, to = from): void => {
+    const path = join(context, 'root', to);
+    mkdirSync(dirname(path), { recursive: true });
+    copyFileSync(from, path);
+  };
+  const programs = new Map(HOST_PROGRAMS.map((name) => [name, pathOf(name)])).set('node', process.execPath);
+  const libraries = new Set([...programs.values()].flatMap(librariesOf));
+  for (const [name, path] of programs) copy(path, `/usr/bin/${name}`);
+  const libc = [...libraries].find((path) => path.endsWith('/libc.so.6')) ?? '';
+  for (const name of NATIVE_MODULE_LIBRARIES) libraries.add(join(dirname(libc), name));
+  for (const path of libraries) if (existsSync(path)) copy(path);
+  const npm = join(context, 'root/usr/bin/npm');
+  writeFileSync(npm, '#!/bin/sh\n');
+  chmodSync(npm, 0o755);
+  writeFileSync(
+    join(context, 'Dockerfile'),
+    `FROM ${BUSYBOX_IMAGE}
+COPY root /
+ENV PATH=/usr/local/bin:/usr/bin:/bin
+RUN chmod -R a+rX /usr /lib* && ln -sf /usr/bin/sh /bin/sh \\
+  && mkdir -p /var/tmp /home/node && chmod 1777 /var/tmp && chown 1000:1000 /home/node \\
+  && echo node:x:1000:1000::/home/node:/bin/sh >> /etc/passwd && echo node:x:1000: >> /etc/group
+`,
+  );
+}
+
+function pathOf(program: string): string {
+  return execFileSync('sh', ['-c', 'command -v "$1"', 'sh', program], { encoding: 'utf8' }).trim();
+}
+
+function librariesOf(program: string): string[] {
+  return execFileSync('ldd', [program], { encoding: 'utf8' }).match(/\/\S+(?= \(0x)/g) ?? [];
+}
