@@ -10,6 +10,7 @@ interface Service {
   readonly restart: string;
   readonly cap_add?: readonly string[];
   readonly entrypoint?: readonly string[];
+  readonly healthcheck?: { readonly test: readonly string[] };
 }
 
 /** The containers take their restart policy, capabilities and certificates from the Compose file. */
@@ -69,6 +70,7 @@ if (missing !== undefined) process.stderr.write(`skipped: a cluster of our image
       'run',
       '--detach',
       `--name=${id}`,
+      `--hostname=${id}`,
       `--restart=${service.restart}`,
       `--volume=${id}:/data`,
       ...CONFINED,
@@ -106,6 +108,12 @@ if (missing !== undefined) process.stderr.write(`skipped: a cluster of our image
     expect(await inspect(imageOf(target), '{{.Config.User}}')).toBe('1000:1000');
   });
 
+  test("a coordinator passes the Compose file's health check", async () => {
+    const [kind, ...command] = services.c1.healthcheck?.test ?? [];
+    expect(kind).toBe('CMD');
+    await until('a healthy coordinator', () => engine.podman('exec', 'c1', ...command));
+  });
+
   test('the registry starts, and stops at SIGTERM', async () => {
     await engine.podman('run', '--detach', '--name=r1', ...CONFINED, imageOf('registry'));
     await untilPasses('the registry', async () => expect(await engine.podman('logs', 'r1')).toContain('"ready":true'));
@@ -128,7 +136,8 @@ if (missing !== undefined) process.stderr.write(`skipped: a cluster of our image
   });
 
   test('a running job and the cluster survive the loss of the leader', async () => {
-    const script = 'touch /var/tmp/started; until [ -e /var/tmp/go ]; do sleep 0.1; done; echo "attempt $SYNOD_ATTEMPT"';
+    const script =
+      'touch /var/tmp/started; until [ -e /var/tmp/go ]; do sleep 0.1; done; echo "attempt $SYNOD_ATTEMPT"';
     const running = synod('run', '--lost-after', '10m', '--', 'sh', '-c', script);
     await until('the job to start', () => engine.podman('exec', 'w1', 'test', '-e', '/var/tmp/started'));
     const { leaderId } = await status();
