@@ -8,6 +8,7 @@ import { loadWire } from '@synod/wire';
 import { Coordinator } from './coordinator.js';
 import { backupPlan } from './features/backup/backup-options.js';
 import { readAuthority } from './features/join/authority-files.js';
+import { checkAutoJoin, storedMemberId } from './features/join/auto-join.js';
 import { signingPlan } from './features/join/signing-options.js';
 import { openLogArchive } from './features/logs/open-log-archive.js';
 import { notifySettings } from './features/notifications/notify-options.js';
@@ -44,6 +45,7 @@ export async function bootstrap(
   const security = rpcSecurity(options);
   checkAddresses(options, security);
   checkOwnIdentity(security, 'coordinator', options.id);
+  checkAutoJoin(options, security);
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
   const backups = backupPlan(options);
@@ -53,11 +55,12 @@ export async function bootstrap(
   if (signing !== undefined) await readAuthority(signing);
   // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
   loadWire();
-  const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
+  const { data: directory, clusterName, autoJoin } = options;
+  const id = (autoJoin ? storedMemberId(directory) : undefined) ?? options.id;
+  const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: id } });
   followCertificate(security, logger);
   const clock = systemClock;
   const timers = systemTimers;
-  const { id, data: directory, clusterName } = options;
   const problem = restrictDirectory(directory);
   if (problem !== undefined) logger.warn({ problem }, 'the data directory is open to others');
   const featureLevel = Math.max(FIRST_FEATURE_LEVEL, Math.min(options.featureLevelMax, MAX_FEATURE_LEVEL));
@@ -78,10 +81,12 @@ export async function bootstrap(
     history: { maxRecords: options.historyJobs, keptForMs: options.historyFor },
     access: options.access,
     joining: joining(options),
+    autoJoin,
     restore: options.restore,
     backupKey: backupPassphrase(options),
     recovery: recovering(options),
   });
+  const { nodeId } = durable.log.identity;
   const logArchive = await openLogArchive({
     directory,
     clusterId: durable.log.identity.clusterId,
@@ -113,9 +118,10 @@ export async function bootstrap(
     backupPlan: backups,
     bundles: options,
     signingPlan: signing,
+    autoJoin,
     featureLevel,
     die: (reason, cause) => {
-      endProcess(options.id, reason, cause);
+      endProcess(nodeId, reason, cause);
     },
   });
   try {
@@ -123,7 +129,7 @@ export async function bootstrap(
     const bound = await coordinator.start(options.listen);
     const { httpAddress } = coordinator;
     const addresses = { address: bound, ...(httpAddress === undefined ? {} : { httpAddress }) };
-    return { id, ...addresses, stop: () => coordinator.stop() };
+    return { id: nodeId, ...addresses, stop: () => coordinator.stop() };
   } catch (error) {
     await coordinator.stop();
     throw error;

@@ -57,6 +57,8 @@ export interface FeatureOptions {
   readonly bundles?: BundleSettings | undefined;
   /** The certificate authority's files. If undefined, this coordinator signs no certificates. */
   readonly signingPlan?: SigningPlan | undefined;
+  /** Whether new members may join with their certificate alone. */
+  readonly autoJoin?: boolean;
   /** The settings for sending email and exporting traces. If undefined, neither is sent. */
   readonly notify?: NotifySettings | undefined;
   /** The settings for incoming webhooks. If undefined, they have the default rate and no listener of their own. */
@@ -148,6 +150,7 @@ export function createFeatures(
   const join = joinFeature(kernel, {
     propose,
     signingPlan,
+    autoJoin: options.autoJoin ?? false,
     memberManager: cluster.exports.memberManager,
     peers: peers.exports,
     transport,

@@ -6,6 +6,7 @@ import type { FoundingAccess } from './api/access/access-options.js';
 import { loneIdentity, recoverGroup } from './features/backup/recover-group.js';
 import { BackupReader } from './features/backup/restore-backup.js';
 import { checkEmpty, restoreAtomically, undoUnfinished } from './features/backup/unfinished.js';
+import { foundOrAutoJoin } from './features/join/auto-join.js';
 import { foundGroup } from './features/join/found-group.js';
 import type { FoundingModules } from './features/join/found-group.js';
 import { joinGroup } from './features/join/join-group.js';
@@ -28,6 +29,7 @@ export interface OpenMemberOptions
   readonly clock: Clock;
   readonly members: DurableOptions['initialMembers'];
   readonly joining: ReturnType<typeof joining>;
+  readonly autoJoin: boolean;
   readonly restore: string | undefined;
   readonly backupKey: string | undefined;
   readonly recovery: ReturnType<typeof recovering>;
@@ -46,7 +48,9 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
     return recoverGroup({ ...storage, access: options.access, survivors, acceptLoss }, options);
   }
   if (isMember(directory)) {
-    const durable = await openDurable({ ...storage, initialMembers: members }, options);
+    // With `--auto-join`, the list of members follows the size of the group, so it may differ from the first start's.
+    const initialMembers = options.autoJoin ? undefined : members;
+    const durable = await openDurable({ ...storage, initialMembers }, options);
     const { formerClusterIds, joined } = durable.log.identity;
     const wasRestored = formerClusterIds !== undefined && joined === undefined;
     if (restore === undefined || wasRestored) return durable;
@@ -55,7 +59,8 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
     throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
   }
   if (restore !== undefined) return restoreGroup(options, restore);
-  return openDurable({ ...storage, identityIfNew: await foundOrJoinGroup(options) }, options);
+  const identityIfNew = await foundOrJoinGroup(options);
+  return openDurable({ ...storage, id: identityIfNew.nodeId, identityIfNew }, options);
 }
 
 /** Picks the options that concern the data directory. */
@@ -71,7 +76,8 @@ async function foundOrJoinGroup(options: OpenMemberOptions): Promise<LogIdentity
     return joinGroup({ id, address, join, token, replaces, first, security, timers, logger, signal });
   }
   const needsTokens = foundedWithTokens(options, members.length);
-  return foundGroup({ id, clusterName, members, listen, first, needsTokens, security, timers, logger, signal });
+  const founding = { id, clusterName, members, listen, first, needsTokens, security, timers, logger, signal };
+  return options.autoJoin ? foundOrAutoJoin(founding, options) : foundGroup(founding);
 }
 
 async function restoreGroup(options: OpenMemberOptions, file: string): Promise<Durable> {

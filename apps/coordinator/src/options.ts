@@ -69,6 +69,12 @@ export const COORDINATOR_OPTIONS = defineOptions({
       summary: 'With --join: the member that this coordinator replaces, for example because that member lost its disk',
       valueName: 'id',
     }),
+    autoJoin: option.boolean({
+      summary:
+        'For a coordinator that keeps its address when it loses its disk, as in a StatefulSet. If --data is empty and the group of --initial-members exists, ' +
+        'joins it under --id plus a random suffix, and replaces the member at this address. ' +
+        'Needs a certificate for a name such as c-* instead of a join token. Set it on every coordinator',
+    }),
     restore: option.string({
       summary:
         'Backup to restore into a new group, or - for standard input. The group starts no jobs until `synod cluster release`. ' +

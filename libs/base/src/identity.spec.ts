@@ -35,6 +35,17 @@ describe('the identity in a certificate', () => {
     expect(mayActAs(ANONYMOUS, '')).toBe(false);
   });
 
+  it('a coordinator’s wildcard follows a dash, and no registry or client has one', () => {
+    const identity = { role: 'coordinator', name: 'prod-*' } as const;
+    expect(identityIn('URI:synod://coordinator/prod-*')).toEqual(identity);
+    expect(['prod-0', 'prod-0-a1', 'prod', 'production-0'].filter((name) => mayActAs(identity, name))).toEqual([
+      'prod-0',
+      'prod-0-a1',
+    ]);
+    for (const uri of ['coordinator/-*', 'registry/prod-*', 'client/prod-*'])
+      expect(identityIn(`URI:synod://${uri}`)).toBe(ANONYMOUS);
+  });
+
   it('is written as it is read', () => {
     const identity = { role: 'agent', name: 'w1.example.org' } as const;
     expect(identityIn(`URI:${identityUri(identity)}`)).toEqual(identity);

@@ -7,7 +7,7 @@ export interface Identity {
   readonly role: ProcessRole;
   /**
    * The process's name. For a coordinator or worker it must be the process's id. An agent's name may end in `*`, which
-   * allows any id that starts with the text before the `*`.
+   * allows any id that starts with the text before the `*`. So may a coordinator's, but only after a dash.
    */
   readonly name: string;
 }
@@ -23,7 +23,11 @@ const NAMES = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
 /** Whether a certificate can be issued for this name. */
 export function isIdentityName({ role, name }: Identity): boolean {
-  return NAMES.test(role === 'agent' && /.\*$/.test(name) ? name.slice(0, -1) : name);
+  return NAMES.test(isWildcard({ role, name }) ? name.slice(0, -1) : name);
+}
+
+function isWildcard({ role, name }: Identity): boolean {
+  return (role === 'agent' && /.\*$/.test(name)) || (role === 'coordinator' && name.endsWith('-*'));
 }
 
 /** Formats an identity as the URI in a certificate's subject alternative names, such as `synod://agent/w1`. */
@@ -57,7 +61,7 @@ export function identityIn(subjectAltNames: string | undefined): Identity | unde
 
 /** Whether a process with this identity may act as `name`. */
 export function mayActAs(identity: Identity, name: string): boolean {
-  if (identity.role === 'agent' && identity.name.endsWith('*')) return name.startsWith(identity.name.slice(0, -1));
+  if (isWildcard(identity)) return name.startsWith(identity.name.slice(0, -1));
   return identity.name !== '' && identity.name === name;
 }
 

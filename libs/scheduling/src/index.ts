@@ -11,3 +11,4 @@ export { DueSchedules } from './due-schedules.js';
 export { pendingReasonOfTurn } from './explain/child-job-reasons.js';
 export { searchWorkers } from './explain/worker-search.js';
 export { hasDemands, SubmissionPlan } from './preview/plan-submission.js';
+export { startableJobs } from './startable-jobs.js';

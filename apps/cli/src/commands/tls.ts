@@ -16,6 +16,7 @@ import {
 } from '../tls/tls-files.js';
 import { checkedSubject } from '../tls/tls-subject.js';
 import { addTlsJoinCommand } from './tls-join.js';
+import { addTlsKubernetesCommand } from './tls-kubernetes.js';
 
 const lifetime = option.durationMs({ summary: '', minMs: 60_000, maxMs: AUTHORITY_LIFETIME_MS });
 const role = option.choice({ summary: '', choices: PROCESS_ROLES });
@@ -29,6 +30,7 @@ export function addTlsCommand(root: UsageCommand, session: CliSession): void {
   addInitCommand(tls, session);
   addIssueCommand(tls, session);
   addTlsJoinCommand(tls, session);
+  addTlsKubernetesCommand(tls, session);
 }
 
 function addInitCommand(tls: UsageCommand, session: CliSession): void {
@@ -83,7 +85,7 @@ function addIssueCommand(tls: UsageCommand, session: CliSession): void {
     .requiredOption(
       '--name <name>',
       "the process's --id, or any name for a client; an agent name may end in * to cover all workers with that " +
-        'prefix',
+        'prefix, and a coordinator name in -*',
     )
     .option('--host <host,…>', 'DNS names and IP addresses of a coordinator or registry', words)
     .requiredOption('--out <dir>', 'output directory; created if missing')

@@ -33,6 +33,7 @@ export type CliErrorCode =
   | 'childFailed'
   | 'notReady'
   | 'joinRefused'
+  | 'kubernetesFailed'
   | 'planRefused'
   | 'jobUnknown'
   | 'contextUnknown'

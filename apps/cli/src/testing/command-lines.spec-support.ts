@@ -104,6 +104,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'tls init',
   'tls issue',
   'tls join',
+  'tls kubernetes',
   'setup init',
   'setup join',
 ]);

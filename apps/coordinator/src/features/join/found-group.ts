@@ -49,8 +49,14 @@ const LOG_INTERVAL_MS = 5_000;
  *
  * Answers from a majority would not be enough. If two of three members lost their disks, those two would found a new,
  * empty group, although the third still has the real group's data.
+ *
+ * If the group already exists without this data directory, the result is that of `whenExcluded`, which throws by default.
  */
-export async function foundGroup(modules: FoundingModules): Promise<LogIdentity> {
+export async function foundGroup(
+  modules: FoundingModules,
+  whenExcluded: (group: WireGroupIdentity) => Promise<LogIdentity> = (group) =>
+    Promise.reject(excluded(modules, group)),
+): Promise<LogIdentity> {
   const { id, members, first } = modules;
   const answers = new Map<string, FirstStart>([[id, first]]);
   if (members.length === 1) return foundedBy(modules, answers);
@@ -62,7 +68,7 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
   try {
     for (let waitedMs = 0; ; waitedMs += GREET_INTERVAL_MS) {
       for (const answer of await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)))) {
-        if (answer?.group) return adoptExistingGroup(modules, answer.group);
+        if (answer?.group) return adoptExistingGroup(modules, answer.group) ?? (await whenExcluded(answer.group));
         if (answer !== undefined) answers.set(answer.from, { storageId: answer.storageId, base: Number(answer.base) });
       }
       if (missing().length === 0) return foundedBy(modules, answers);
@@ -152,22 +158,26 @@ async function greet(
 
 /**
  * Handles a peer's reply that the group of coordinators already exists. If the group lists this member with its current
- * data directory, returns the cluster identity to store in this member's log. Otherwise throws.
+ * data directory, returns the cluster identity to store in this member's log. Otherwise returns undefined.
  */
-function adoptExistingGroup(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
-  const { id, first, members } = modules;
+function adoptExistingGroup({ id, first }: FoundingModules, group: WireGroupIdentity): LogIdentity | undefined {
   const set = memberSetFromWire(group.members);
   const own = set.members.find(({ nodeId }) => nodeId === id);
-  if (own?.storageId === first.storageId)
-    return identityOf({ id, first, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
+  if (own?.storageId !== first.storageId) return undefined;
+  return identityOf({ id, first, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
+}
+
+/** The error for a coordinator whose group already exists without its data directory. */
+function excluded({ id, members }: FoundingModules, group: WireGroupIdentity): Error {
+  const own = memberSetFromWire(group.members).members.find(({ nodeId }) => nodeId === id);
   const others = members.filter((member) => member.id !== id).map(({ address }) => address);
   if (own === undefined) {
-    throw usageError(
+    return usageError(
       'initial-members',
       `the group ${group.clusterId} is there already, without ${id}: ${howToReplace('ID', others)}`,
     );
   }
-  throw new DirectoryUnknown(
+  return new DirectoryUnknown(
     { code: 'directoryUnknown', clusterId: group.clusterId },
     `the others know ${id} with another data directory than this empty one. If its disk was lost or replaced, ${howToReplace(id, others)}`,
   );

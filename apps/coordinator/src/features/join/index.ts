@@ -14,6 +14,7 @@ export interface JoinOptions {
   readonly propose: ProposeFor;
   /** The settings for signing certificates, or undefined if this coordinator signs none. */
   readonly signingPlan: SigningPlan | undefined;
+  readonly autoJoin: boolean;
   readonly memberManager: MemberManager;
   readonly peers: Peers;
   readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
@@ -37,6 +38,7 @@ export function joinFeature(kernel: Kernel, options: JoinOptions) {
       clock,
       memberManager,
       signer,
+      autoJoin: options.autoJoin,
       transport,
       peerIds: () => members.otherIds,
       atLeader: leaderLookup(kernel),

@@ -12,6 +12,7 @@ export interface JoinModules {
   readonly address: string;
   /** Addresses of existing members. One reachable member is enough. */
   readonly join: readonly string[];
+  /** The join token. It is empty if the coordinator's certificate is to admit it (`--auto-join`). */
   readonly token: string;
   readonly replaces: string | undefined;
   readonly first: FirstStart;

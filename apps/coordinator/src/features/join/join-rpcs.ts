@@ -14,14 +14,17 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Peers } from '../peers/index.js';
+import { checkMayAutoJoin } from './auto-join.js';
 import { inviteWithCertificate, joinTokenExpiryMs, wantsCertificate } from './invite.js';
 import type { Signer } from './signer.js';
 
 export interface JoinRpcModules {
   readonly clock: Clock;
-  readonly memberManager: Pick<MemberManager, 'invite' | 'join'>;
+  readonly memberManager: Pick<MemberManager, 'invite' | 'join' | 'add'>;
   /** Signs certificates for joining hosts. Undefined if this coordinator has no CA key (`--tls-ca-key`). */
   readonly signer: Signer | undefined;
+  /** Whether a coordinator's certificate admits a new member in place of a join token (`--auto-join`). */
+  readonly autoJoin: boolean;
   readonly peerIds: () => readonly NodeId[];
   readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
   readonly atLeader: AtLeaderModules;
@@ -99,12 +102,13 @@ function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, ca
   const { nodeId, address, storageId, replaces } = member;
   const relayed = isRelayed(call);
   if (!relayed) checkCallerName(nodeId, call);
+  if (token === '') checkMayAutoJoin({ enabled: modules.autoJoin, replaces }, call);
   const joining = { nodeId, address, storageId, votes: false, ...(replaces === '' ? {} : { replaces }) };
   return atLeader(
     modules.atLeader,
     { relayed, remainingMs: call.remainingMs },
     {
-      here: () => modules.memberManager.join(joining, token),
+      here: () => (token === '' ? modules.memberManager.add(joining) : modules.memberManager.join(joining, token)),
       there: async (leader, deadlineMs) => {
         const options = { deadlineMs, metadata: relayedMetadata() };
         const { group } = await callUnary(modules.transport.paxosClient(leader), 'joinGroup', request, options);

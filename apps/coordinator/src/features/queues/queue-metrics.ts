@@ -1,11 +1,12 @@
 import type { Clock, MetricLabels } from '@synod/base';
 import type { JobState, JobsView, QueueRecord } from '@synod/jobs';
 import type { ExposedMetrics, ObservedValue } from '@synod/observability';
+import { startableJobs } from '@synod/scheduling';
 import { headWaitsMs } from '../stats/index.js';
 
 export function addQueueMetrics(
   metrics: ExposedMetrics,
-  view: Pick<JobsView, 'queues' | 'readyClasses' | 'job'>,
+  view: Pick<JobsView, 'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job'>,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
   addHeadMetric(metrics, view, clock);
@@ -23,6 +24,11 @@ export function addQueueMetrics(
     'synod_queue_depth_jobs',
     'Jobs that are waiting or ready',
     ({ counts }) => counts.waiting + counts.ready,
+  );
+  addQueueGauge(
+    'synod_queue_startable_jobs',
+    'Ready jobs that wait only for a worker, and not for a pause, limit or rate of their queue',
+    (queue) => startableJobs(view, queue),
   );
   addQueueGauge(
     'synod_queue_running_jobs',

@@ -64,11 +64,16 @@ export class MemberManager implements LeaderTask {
     return invite(this.currentSet().inviteKey ?? key, untilMs);
   }
 
-  /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
+  /** Like {@link add}, for a coordinator that presents a join token. Throws NOT_INVITED unless the token is valid. */
   async join(joining: Member, token: string): Promise<MemberSet> {
-    const set = this.currentSet();
-    const admission = admit(set.inviteKey, token, this.modules.clock.wallMs());
+    const admission = admit(this.currentSet().inviteKey, token, this.modules.clock.wallMs());
     if (admission !== 'invited') throw notInvited(admission);
+    return this.add(joining);
+  }
+
+  /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
+  async add(joining: Member): Promise<MemberSet> {
+    const set = this.currentSet();
     const known = set.members.find(({ nodeId }) => nodeId === joining.nodeId);
     if (known?.storageId === joining.storageId) return set;
     if (known?.votes === true) throw idTaken(joining.nodeId);

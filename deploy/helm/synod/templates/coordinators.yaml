@@ -1,0 +1,137 @@
+{{- $name := include "synod.name" . }}
+{{- $values := .Values.coordinators }}
+{{- $selector := include "synod.selector" (list . "coordinator") -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}-coordinator
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "synod.labels" (list . "coordinator") | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-coordinator
+  replicas: {{ $values.replicas }}
+  # No coordinator is ready before it has met the others, so they must not start one after another.
+  podManagementPolicy: Parallel
+  # Lets a restarted coordinator catch up, and its workers reconnect, before a rolling update stops the next.
+  minReadySeconds: 10
+  selector:
+    matchLabels: {{- $selector | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- $selector | nindent 8 }}
+        {{- with $values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with $values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "synod.podSettings" (list . $values) | nindent 6 }}
+      {{- include "synod.serviceAccount" $values | nindent 6 }}
+      securityContext: {{- include "synod.unprivilegedPod" . | nindent 8 }}
+      affinity:
+        podAntiAffinity:
+          {{- if eq $values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $selector | nindent 18 }}
+          {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: {{ . }}
+                labelSelector:
+                  matchLabels: {{- $selector | nindent 20 }}
+            {{- end }}
+      containers:
+        - name: coordinator
+          {{- include "synod.image" (list . $values.image) | nindent 10 }}
+          args:
+            - --listen=0.0.0.0:7401
+            - --advertise=$(SYNOD_ID).{{ include "synod.coordinatorDomain" . }}:7401
+            - --access=tokens
+            - --auto-join
+            {{- range $values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            {{- include "synod.processEnv" . | nindent 12 }}
+            - name: SYNOD_INITIAL_MEMBERS
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ $name }}-members
+                  key: members
+            - name: SYNOD_ADDRESS
+              value: 127.0.0.1:7401
+            {{- with $values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - name: grpc
+              containerPort: 7401
+            - name: https
+              containerPort: 7501
+          # A new coordinator serves HTTP only once it is a member, which takes until the other pods run. After an hour
+          # it is restarted, and continues to wait.
+          startupProbe:
+            httpGet: { path: /healthz, port: https, scheme: HTTPS }
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 720
+          # /healthz doesn't depend on the other coordinators, so the loss of a majority restarts none.
+          livenessProbe:
+            httpGet: { path: /healthz, port: https, scheme: HTTPS }
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: https, scheme: HTTPS }
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{- toYaml $values.resources | nindent 12 }}
+          securityContext: {{- include "synod.unprivilegedContainer" . | nindent 12 }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: tls, mountPath: /tls, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+            {{- with $values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        - name: tls
+          secret:
+            secretName: {{ $name }}-coordinator-tls
+            defaultMode: 288 # 0440
+        - name: tmp
+          emptyDir: {}
+        {{- with $values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ $values.storage.size | quote }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}-coordinator
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "synod.labels" (list . "coordinator") | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- $selector | nindent 6 }}

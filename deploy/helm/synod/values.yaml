@@ -1,0 +1,98 @@
+# docs/operating/kubernetes.md explains how to build the images, and how to install and operate the chart.
+
+# The start of all names, at most 35 characters. By default it is derived from the name of the release.
+fullnameOverride: ''
+clusterDomain: cluster.local
+
+image:
+  # Where you pushed the images, such as REGISTRY/team. Leave it empty for images that are loaded onto the nodes.
+  registry: ''
+  # By default, the version of the chart's application.
+  tag: ''
+  pullPolicy: IfNotPresent
+  # For example: [{ name: registry-login }]
+  pullSecrets: []
+
+coordinators:
+  image: synod-coordinator
+  replicas: 3
+  storage:
+    size: 10Gi
+    # By default, the cluster's default class. It needs a block device whose flushes are durable, not NFS.
+    className: ''
+  # `required` gives each coordinator a node of its own. `preferred` also starts on fewer nodes than coordinators.
+  antiAffinity: preferred
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+  # More flags and variables; see docs/reference/configuration.md.
+  extraArgs: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podAnnotations: {}
+  podLabels: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ''
+  serviceAccountName: ''
+
+agents:
+  # Jobs run inside this image, so extend it with the tools that they need.
+  image: synod-worker-agent
+  replicas: 2
+  # How many jobs an agent runs at once.
+  capacity: 4
+  # How long the jobs of a terminating agent may take to finish, before they are stopped and run elsewhere.
+  drainSeconds: 600
+  # An agent that is root runs its jobs as another user, who can't read the agent's key. Without root, the pods meet the
+  # `restricted` Pod Security level, but jobs can read the key and act as any agent.
+  runAsRoot: true
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+  # Scales the agents with KEDA instead of `replicas`. It needs `serviceMonitor`.
+  autoscaling:
+    enabled: false
+    prometheusUrl: ''
+    # A regular expression for the queues whose jobs these agents run.
+    queues: '.+'
+    minReplicas: 1
+    maxReplicas: 10
+  extraArgs: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podAnnotations: {}
+  podLabels: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ''
+  # Jobs get this account's token. Without an account, no token is mounted.
+  serviceAccountName: ''
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+tls:
+  # Who writes the Secrets with the certificates: `synod`, `cert-manager`, or you (`existing`).
+  source: synod
+  # More DNS names by which clients reach the coordinators.
+  extraHosts: []
+  validDays: 365
+  synod:
+    image: synod-cli
+    # When new certificates are issued, besides at each `helm upgrade`.
+    renewalSchedule: '17 3 * * 0'
+    nodeSelector: {}
+    tolerations: []
+  certManager:
+    # For example: { kind: ClusterIssuer, name: internal-ca }. By default, the chart creates an authority of its own.
+    issuerRef: {}
+
+# Scrapes the coordinators with the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # A Secret whose key `token` holds an access token with the role reader.
+  tokenSecret: ''
+  interval: 15s
+  labels: {}

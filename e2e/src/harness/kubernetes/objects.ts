@@ -1,0 +1,63 @@
+// The parts of Kubernetes' objects that the tests read.
+
+export interface Metadata {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly deletionTimestamp?: string;
+}
+
+export interface Pod {
+  readonly metadata: Metadata;
+  readonly spec: PodSpec;
+  readonly status: { readonly phase: string };
+}
+
+export interface PodSpec {
+  readonly containers: readonly [Container];
+  readonly volumes: readonly Volume[];
+  readonly nodeName?: string;
+  /** The headless Service under which a pod of a StatefulSet has its name. */
+  readonly subdomain?: string;
+  readonly restartPolicy: 'Always' | 'Never';
+  readonly serviceAccountName: string;
+  readonly securityContext: { readonly runAsUser: number; readonly runAsGroup: number; readonly fsGroup?: number };
+}
+
+export interface Container {
+  readonly image: string;
+  readonly args: readonly string[];
+  readonly env?: readonly Variable[];
+  readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly securityContext: { readonly capabilities: { readonly add?: readonly string[] } };
+  readonly startupProbe?: Probe;
+  readonly livenessProbe?: Probe;
+  readonly readinessProbe?: Probe;
+}
+
+export interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: {
+    readonly fieldRef?: { readonly fieldPath: string };
+    readonly configMapKeyRef?: { readonly name: string; readonly key: string };
+  };
+}
+
+export interface Volume {
+  readonly name: string;
+  readonly secret?: { readonly secretName: string; readonly defaultMode: number };
+  readonly persistentVolumeClaim?: { readonly claimName: string };
+  /** The credentials of the pod's service account. */
+  readonly projected?: object;
+}
+
+export interface Probe {
+  readonly httpGet: { readonly scheme: string; readonly port: string; readonly path: string };
+}
+
+/** A Secret or a ConfigMap. */
+export interface WithData {
+  readonly data: Readonly<Record<string, string>>;
+}
