@@ -10,7 +10,7 @@ import { foundOrAutoJoin } from './features/join/auto-join.js';
 import { foundGroup } from './features/join/found-group.js';
 import type { FoundingModules } from './features/join/found-group.js';
 import { joinGroup } from './features/join/join-group.js';
-import { firstStart } from './kernel/members/first-start.js';
+import { firstStart, forgetFirstStart } from './kernel/members/first-start.js';
 import { restoreModules } from './kernel/snapshots/catch-up.js';
 import { closeDurable, isMember, openDurable } from './kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
@@ -38,6 +38,12 @@ export interface OpenMemberOptions
 
 /** Opens the data directory. If the directory is empty, first founds a group, joins a group or restores a backup. */
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
+  const durable = await openOrCreate(options);
+  await forgetFirstStart(options.directory);
+  return durable;
+}
+
+async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   const { directory, members, restore, recovery } = options;
   const storage = storageOf(options);
   const undone = await undoUnfinished(directory, restore !== undefined);

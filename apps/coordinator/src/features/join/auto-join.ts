@@ -3,16 +3,15 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mayActAs, MEMBER_ID } from '@synod/base';
 import { UsageError } from '@synod/config';
-import type { MemberSet } from '@synod/consensus';
 import { memberSetFromWire } from '@synod/contracts';
-import { checkCallerName, ownCertificate, rpcError } from '@synod/rpc';
+import { ownCertificate, rpcError } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
 import { renameDurably } from '@synod/storage';
 import type { LogIdentity } from '@synod/storage';
 import { isMember } from '../../kernel/storage/data-directory.js';
 import { foundGroup } from './found-group.js';
 import type { FoundingModules } from './found-group.js';
-import { joinGroup } from './join-group.js';
+import { tryJoinGroup } from './join-group.js';
 
 /** The file in the data directory that holds the member's id, which under `--auto-join` may be longer than `--id`. */
 const ID_FILE = 'member-id';
@@ -30,25 +29,16 @@ export async function foundOrAutoJoin(
   const identity = await foundGroup(modules, (group) => {
     // The storage id survives a restart, so a join that was interrupted is repeated under the same id.
     const id = withSuffix(modules.id, modules.first.storageId);
-    const set = memberSetFromWire(group.members);
-    const replaces = predecessorAt(address, id, set);
-    const others = set.members.map((member) => member.address).filter((other) => other !== address);
-    modules.logger.info({ id, replaces }, 'the group exists already: joining it under a new id');
-    return joinGroup({ ...modules, id, address, join: others, token: '', replaces });
+    const { members } = memberSetFromWire(group.members);
+    const others = members.map((member) => member.address).filter((other) => other !== address);
+    modules.logger.info({ id }, 'the group exists already: joining it under a new id');
+    // The leader chooses the member to replace, because the list in `group` may be outdated.
+    return tryJoinGroup({ ...modules, id, address, join: others, token: '', replaces: undefined });
   });
   const file = join(directory, ID_FILE);
   await writeFile(`${file}.new`, `${identity.nodeId}\n`, { flush: true });
   await renameDurably(`${file}.new`, file);
   return identity;
-}
-
-/**
- * Returns the id of the member that a new coordinator at `address` replaces, or undefined if the group grows. A voter
- * takes precedence over a learner, which is there if a replacement lost its disk too before it got its vote.
- */
-export function predecessorAt(address: string, ownId: string, { members }: MemberSet): string | undefined {
-  const others = members.filter((member) => member.address === address && member.nodeId !== ownId);
-  return (others.find(({ votes }) => votes) ?? others[0])?.nodeId;
 }
 
 /** Returns the id under which this data directory became a member with `--auto-join`, or undefined if it didn't. */
@@ -76,20 +66,13 @@ export function checkAutoJoin(
   }
 }
 
-/**
- * Checks a request to join that has no join token. Only the holder of a coordinator's certificate is admitted, and it may
- * replace only a member that its certificate covers.
- */
-export function checkMayAutoJoin(
-  { enabled, replaces }: { readonly enabled: boolean; readonly replaces: string },
-  call: Pick<CallContext, 'identity'>,
-): void {
+/** Checks a request to join that has no join token. Only the holder of a coordinator's certificate is admitted. */
+export function checkMayAutoJoin(enabled: boolean, call: Pick<CallContext, 'identity'>): void {
   if (!enabled || call.identity?.role !== 'coordinator') {
     const message =
       'Joining needs a join token from `synod cluster invite`, or a coordinator’s certificate and --auto-join on every member.';
     throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
   }
-  if (replaces !== '') checkCallerName(replaces, call);
 }
 
 function withSuffix(id: string, storageId: string): string {

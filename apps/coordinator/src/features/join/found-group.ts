@@ -50,11 +50,12 @@ const LOG_INTERVAL_MS = 5_000;
  * Answers from a majority would not be enough. If two of three members lost their disks, those two would found a new,
  * empty group, although the third still has the real group's data.
  *
- * If the group already exists without this data directory, the result is that of `whenExcluded`, which throws by default.
+ * If the group already exists without this data directory, the result is that of `whenExcluded`, which throws by
+ * default. If it returns undefined, all members are asked again, because the group may have lost its last disk since.
  */
 export async function foundGroup(
   modules: FoundingModules,
-  whenExcluded: (group: WireGroupIdentity) => Promise<LogIdentity> = (group) =>
+  whenExcluded: (group: WireGroupIdentity) => Promise<LogIdentity | undefined> = (group) =>
     Promise.reject(excluded(modules, group)),
 ): Promise<LogIdentity> {
   const { id, members, first } = modules;
@@ -67,9 +68,18 @@ export async function foundGroup(
   const reasons = new Map<string, string>();
   try {
     for (let waitedMs = 0; ; waitedMs += GREET_INTERVAL_MS) {
-      for (const answer of await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)))) {
-        if (answer?.group) return adoptExistingGroup(modules, answer.group) ?? (await whenExcluded(answer.group));
-        if (answer !== undefined) answers.set(answer.from, { storageId: answer.storageId, base: Number(answer.base) });
+      const replies = await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)));
+      const group = replies.find((reply) => reply?.group)?.group;
+      if (group) {
+        const identity = adoptExistingGroup(modules, group) ?? (await whenExcluded(group));
+        if (identity !== undefined) return identity;
+        // A member whose directory was empty may have joined that group in the meantime.
+        answers.clear();
+        answers.set(id, first);
+        continue;
+      }
+      for (const reply of replies) {
+        if (reply !== undefined) answers.set(reply.from, { storageId: reply.storageId, base: Number(reply.base) });
       }
       if (missing().length === 0) return foundedBy(modules, answers);
       if (waitedMs % LOG_INTERVAL_MS === 0) {

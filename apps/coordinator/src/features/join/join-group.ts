@@ -24,6 +24,7 @@ export interface JoinModules {
 
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
+const ATTEMPTS_PER_ROUND = 10;
 /** The gRPC statuses that abort the startup when joining fails, because a retry would fail in the same way. */
 const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
@@ -38,10 +39,18 @@ const FATAL_STATUSES = new Set([
  * the cluster's state, which arrives later through normal replication.
  */
 export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
+  for (;;) {
+    const identity = await tryJoinGroup(modules);
+    if (identity !== undefined) return identity;
+  }
+}
+
+/** Like {@link joinGroup}, but returns undefined after a round of attempts in which every address was tried. */
+export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | undefined> {
   const { join, timers, logger, signal } = modules;
   const clients = new ClientPool(services.PaxosService, modules.security);
   try {
-    for (let attempt = 0; ; attempt += 1) {
+    for (let attempt = 0; attempt < Math.max(ATTEMPTS_PER_ROUND, join.length); attempt += 1) {
       const address = join[attempt % join.length] ?? '';
       try {
         return await requestJoin(modules, clients.get(address));
@@ -49,11 +58,12 @@ export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
         if (!(error instanceof RpcError)) throw error;
         if (FATAL_STATUSES.has(error.status))
           throw new UsageError({ code: 'invalidCombination', option: 'join' }, `${address}: ${error.message}`);
-        if (attempt % 10 === 0) logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
+        if (attempt === 0) logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
       }
       await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
       signal.throwIfAborted();
     }
+    return undefined;
   } finally {
     clients.close();
   }

@@ -20,7 +20,7 @@ import type { Signer } from './signer.js';
 
 export interface JoinRpcModules {
   readonly clock: Clock;
-  readonly memberManager: Pick<MemberManager, 'invite' | 'join' | 'add'>;
+  readonly memberManager: Pick<MemberManager, 'invite' | 'join' | 'joinInPlace'>;
   /** Signs certificates for joining hosts. Undefined if this coordinator has no CA key (`--tls-ca-key`). */
   readonly signer: Signer | undefined;
   /** Whether a coordinator's certificate admits a new member in place of a join token (`--auto-join`). */
@@ -102,13 +102,17 @@ function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, ca
   const { nodeId, address, storageId, replaces } = member;
   const relayed = isRelayed(call);
   if (!relayed) checkCallerName(nodeId, call);
-  if (token === '') checkMayAutoJoin({ enabled: modules.autoJoin, replaces }, call);
-  const joining = { nodeId, address, storageId, votes: false, ...(replaces === '' ? {} : { replaces }) };
+  if (token === '') checkMayAutoJoin(modules.autoJoin, call);
+  const learner = { nodeId, address, storageId, votes: false };
+  const admit = () =>
+    token === ''
+      ? modules.memberManager.joinInPlace(learner)
+      : modules.memberManager.join(replaces === '' ? learner : { ...learner, replaces }, token);
   return atLeader(
     modules.atLeader,
     { relayed, remainingMs: call.remainingMs },
     {
-      here: () => (token === '' ? modules.memberManager.add(joining) : modules.memberManager.join(joining, token)),
+      here: admit,
       there: async (leader, deadlineMs) => {
         const options = { deadlineMs, metadata: relayedMetadata() };
         const { group } = await callUnary(modules.transport.paxosClient(leader), 'joinGroup', request, options);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { baseAt } from '@synod/consensus';
 import { renameDurably } from '@synod/storage';
@@ -33,4 +33,12 @@ export async function firstStart(directory: string, wallMs: number): Promise<Fir
   await writeFile(`${file}.new`, `${JSON.stringify(created)}\n`, { flush: true });
   await renameDurably(`${file}.new`, file);
   return created;
+}
+
+/**
+ * Deletes the saved identity once the log holds it. Otherwise a coordinator that lost only its log would present the
+ * same identity again, although it has forgotten its promises.
+ */
+export async function forgetFirstStart(directory: string): Promise<void> {
+  await rm(join(directory, FILE), { force: true });
 }

@@ -81,3 +81,29 @@ describe('a member that is replaced', () => {
     stopLeaderTask(manager);
   });
 });
+
+describe('a coordinator that joins in place', () => {
+  const learner = (nodeId: string, address: string, changes: Partial<Member> = {}) =>
+    member(nodeId, { address, votes: false, ...changes });
+
+  it.each([
+    ['replaces the voter at its address', THREE, 'c3:1', 'c1 c2 new'],
+    ['enlarges the group at a new address', THREE, 'c4:1', 'c1 c2 c3 new'],
+    [
+      'also replaces an unfinished replacement',
+      [...THREE, learner('lost', 'c3:1', { replaces: 'c3' })],
+      'c3:1',
+      'c1 c2 new',
+    ],
+    ['replaces a learner that was to enlarge the group', [...THREE, learner('lost', 'c4:1')], 'c4:1', 'c1 c2 c3 new'],
+    ['leaves a learner at another address alone', [...THREE, learner('c4', 'c4:1')], 'c3:1', 'c1 c2 c4 new'],
+  ])('%s, even if it asks twice', async (_, members, address, expected) => {
+    const { clock, manager, ids } = group(members, ['c1']);
+    const joined = await manager.joinInPlace(learner('new', address));
+    expect(await manager.joinInPlace(learner('new', address))).toEqual(joined);
+    startLeaderTask(manager);
+    await advance(clock, 1_000, 50);
+    expect(ids()).toBe(expected);
+    stopLeaderTask(manager);
+  });
+});

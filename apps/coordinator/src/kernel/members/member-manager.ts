@@ -64,15 +64,27 @@ export class MemberManager implements LeaderTask {
     return invite(this.currentSet().inviteKey ?? key, untilMs);
   }
 
-  /** Like {@link add}, for a coordinator that presents a join token. Throws NOT_INVITED unless the token is valid. */
+  /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
   async join(joining: Member, token: string): Promise<MemberSet> {
     const admission = admit(this.currentSet().inviteKey, token, this.modules.clock.wallMs());
     if (admission !== 'invited') throw notInvited(admission);
-    return this.add(joining);
+    return this.add(joining, (others) => [...others, joining]);
   }
 
-  /** Adds a coordinator as a learner (without a vote), and returns the member set that includes it. Safe to retry. */
-  async add(joining: Member): Promise<MemberSet> {
+  /**
+   * Like {@link join}, for a coordinator that its certificate admits. The coordinator replaces the voter at its address,
+   * if there is one. A learner at that address is an earlier replacement that lost its disk too, and leaves at once.
+   */
+  joinInPlace(joining: Omit<Member, 'replaces'>): Promise<MemberSet> {
+    return this.add(joining, (others) => {
+      const staying = others.filter(({ address, votes }) => votes || address !== joining.address);
+      const predecessor = staying.find(({ address }) => address === joining.address);
+      return [...staying, predecessor === undefined ? joining : { ...joining, replaces: predecessor.nodeId }];
+    });
+  }
+
+  /** `withJoining` gets the members other than `joining`, and returns the new members. */
+  private async add(joining: Member, withJoining: Change): Promise<MemberSet> {
     const set = this.currentSet();
     const known = set.members.find(({ nodeId }) => nodeId === joining.nodeId);
     if (known?.storageId === joining.storageId) return set;
@@ -84,7 +96,7 @@ export class MemberManager implements LeaderTask {
       );
     }
     if (set.members.length >= MAX_MEMBERS) throw refusedJoin(`A group has ${MAX_MEMBERS} members at most.`);
-    await this.change((members) => [...members.filter(({ nodeId }) => nodeId !== joining.nodeId), joining]);
+    await this.change((members) => withJoining(members.filter(({ nodeId }) => nodeId !== joining.nodeId)));
     this.modules.logger.info({ member: joining.nodeId, address: joining.address }, 'a coordinator joins');
     return this.currentSet();
   }
