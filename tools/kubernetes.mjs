@@ -9,7 +9,7 @@ import { ROOT } from './lib/workspace.mjs';
 import { programInPath } from './servers.mjs';
 
 const CACHE = join(ROOT, 'node_modules/.cache/synod/kubernetes');
-const PACKAGES = ['kubernetes-helm', 'kubernetes-client', 'kubernetes-server', 'etcd'];
+const PACKAGES = ['kubernetes-helm=4.2', 'kubernetes-client=1.34', 'kubernetes-server=1.34', 'etcd=3.4'];
 const PROGRAMS = ['helm', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'etcd'];
 
 /** Returns `{ path }`, or `{ reason }` if the programs are unavailable. */
@@ -38,7 +38,10 @@ function install() {
       stdio: 'pipe',
     });
     // Rename into place, so that a concurrent run sees either the complete cache or none.
-    if (!existsSync(CACHE)) renameSync(prefix, CACHE);
+    renameSync(prefix, CACHE);
+  } catch (error) {
+    // A concurrent run may have filled the cache first.
+    if (!existsSync(CACHE)) throw error;
   } finally {
     rmSync(aside, { recursive: true, force: true });
   }

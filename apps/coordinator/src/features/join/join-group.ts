@@ -24,7 +24,7 @@ export interface JoinModules {
 
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
-const ATTEMPTS_PER_ROUND = 10;
+const ROUND_MS = 5_000;
 /** The gRPC statuses that abort the startup when joining fails, because a retry would fail in the same way. */
 const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
@@ -45,12 +45,16 @@ export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
   }
 }
 
-/** Like {@link joinGroup}, but returns undefined after a round of attempts in which every address was tried. */
+/** Like {@link joinGroup}, but returns undefined once a few seconds have passed and every address was tried. */
 export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | undefined> {
   const { join, timers, logger, signal } = modules;
   const clients = new ClientPool(services.PaxosService, modules.security);
+  const round = { isOver: false };
+  const cancelTimer = timers.after(ROUND_MS, () => {
+    round.isOver = true;
+  });
   try {
-    for (let attempt = 0; attempt < Math.max(ATTEMPTS_PER_ROUND, join.length); attempt += 1) {
+    for (let attempt = 0; attempt < join.length || !round.isOver; attempt += 1) {
       const address = join[attempt % join.length] ?? '';
       try {
         return await requestJoin(modules, clients.get(address));
@@ -65,6 +69,7 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
     }
     return undefined;
   } finally {
+    cancelTimer();
     clients.close();
   }
 }
