@@ -1,7 +1,7 @@
 import { storeUnavailable } from '../node-store.js';
 import { JuteWriter } from './jute.js';
 import { CODE, OPERATION } from './zookeeper-session.js';
-import type { ZooKeeperSession } from './zookeeper-session.js';
+import type { Reply, ZooKeeperSession } from './zookeeper-session.js';
 
 const EPHEMERAL = 1;
 const PERSISTENT = 0;
@@ -31,18 +31,18 @@ export class ZooKeeperClient {
   }
 
   async exists(path: string): Promise<boolean> {
-    const { code } = await this.session.call(OPERATION.exists, new JuteWriter().bytes(path).bool(false));
+    const { code } = await this.call('exists', path, new JuteWriter().bytes(path).bool(false));
     return code === CODE.ok;
   }
 
   /** Deletes a path. It is not an error if the path doesn't exist. */
   async remove(path: string): Promise<void> {
-    await this.session.call(OPERATION.delete, new JuteWriter().bytes(path).int(ANY_VERSION));
+    await this.call('delete', path, new JuteWriter().bytes(path).int(ANY_VERSION));
   }
 
   /** Reads a node's data. Returns undefined if the path doesn't exist. */
   async read(path: string): Promise<string | undefined> {
-    const { code, body } = await this.session.call(OPERATION.getData, new JuteWriter().bytes(path).bool(false));
+    const { code, body } = await this.call('getData', path, new JuteWriter().bytes(path).bool(false));
     return code === CODE.ok ? body.text() : undefined;
   }
 
@@ -51,7 +51,7 @@ export class ZooKeeperClient {
    * change.
    */
   async list(folder: string, watch: boolean): Promise<readonly string[]> {
-    const ask = () => this.session.call(OPERATION.getChildren, new JuteWriter().bytes(folder).bool(watch));
+    const ask = () => this.call('getChildren', folder, new JuteWriter().bytes(folder).bool(watch));
     const first = await ask();
     if (first.code === CODE.ok) return first.body.texts();
     await this.createFolder(folder);
@@ -60,17 +60,35 @@ export class ZooKeeperClient {
     return body.texts();
   }
 
+  /**
+   * Creates a folder and its missing ancestors, and touches no ancestor that exists. ZooKeeper checks the parent's ACL
+   * before it looks whether a node exists, so below a closed root it refuses even a node that is already there.
+   */
   private async createFolder(path: string): Promise<void> {
-    for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
-      await this.create(end < 0 ? path : path.slice(0, end), '', PERSISTENT);
-      if (end < 0) return;
-    }
+    const code = await this.create(path, '', PERSISTENT);
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    if (code !== CODE.noNode || parent === '') return;
+    await this.createFolder(parent);
+    await this.create(path, '', PERSISTENT);
   }
 
   private async create(path: string, data: string, flags: number): Promise<number> {
     const body = new JuteWriter().bytes(path).bytes(data);
     if (this.hasUser) body.int(2).int(ALL).bytes('auth').bytes('').int(READ).bytes('world').bytes('anyone');
     else body.int(1).int(ALL).bytes('world').bytes('anyone');
-    return (await this.session.call(OPERATION.create, body.int(flags))).code;
+    return (await this.call('create', path, body.int(flags))).code;
+  }
+
+  /** Sends a request about a path. If an ACL forbids it, the error names the operation and the path. */
+  private async call(operation: keyof typeof OPERATION, path: string, body: JuteWriter): Promise<Reply> {
+    const reply = await this.session.call(OPERATION[operation], body);
+    if (reply.code !== CODE.noAuth) return reply;
+    const isChange = operation === 'create' || operation === 'delete';
+    // The right to create or delete a node belongs to its parent.
+    const guarded = isChange ? path.slice(0, Math.max(1, path.lastIndexOf('/'))) : path;
+    throw storeUnavailable(
+      'zookeeper',
+      `it refuses to ${isChange ? operation : 'read'} ${path}: check --zookeeper-auth, and the ACL of ${guarded}`,
+    );
   }
 }

@@ -48,9 +48,8 @@ const CLOSE = -11;
 const XID = { event: -1, ping: -2, auth: -4 } as const;
 
 /** The result codes that callers handle themselves. Any other code is a failure. */
-export const CODE = { ok: 0, noNode: -101, nodeExists: -110 } as const;
+export const CODE = { ok: 0, noNode: -101, noAuth: -102, nodeExists: -110 } as const;
 const REASONS: Readonly<Record<string, string>> = {
-  '-102': 'it refuses this: check --zookeeper-auth, and the ACL of the path',
   '-115': 'it refuses the user of --zookeeper-auth',
   '-124': 'it wants a user: give one with --zookeeper-auth',
 };
