@@ -141,9 +141,9 @@ export function memcachedKind(): ServerKind {
 
 /**
  * A single Redis Sentinel that monitors the master at `masterPort` as `main`, and fails over after `downAfterMs`
- * without a response.
+ * without a response. `settings` are further lines of its configuration.
  */
-export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind {
+export function sentinelKind(masterPort: number, downAfterMs = 500, settings: readonly string[] = []): ServerKind {
   return {
     ...redisKind(),
     args: (port, directory) => {
@@ -153,6 +153,7 @@ export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind 
         `sentinel monitor main 127.0.0.1 ${String(masterPort)} 1`,
         `sentinel down-after-milliseconds main ${String(downAfterMs)}`,
         `sentinel failover-timeout main ${String(4 * downAfterMs)}`,
+        ...settings,
       ];
       // Sentinel needs a real configuration file, because it saves its state there.
       writeFileSync(join(directory, 'sentinel.conf'), lines.join('\n'));

@@ -20,6 +20,12 @@ describe('the address of a Redis', () => {
       },
     ],
     ['redis://a:1,b:2?cluster=yes', { isCluster: true, sentinel: undefined }],
+    ['redis://:p@a?sentinel=m', { sentinelCredentials: undefined, sentinelTls: undefined }],
+    [
+      'redis://:p@a?sentinel=m&sentinel-user=me&sentinel-password=a+b%26@=',
+      { password: 'p', sentinelCredentials: { username: 'me', password: 'a+b&@=' } },
+    ],
+    ['rediss://a?sentinel=m&sentinel-tls=no', { sentinelTls: false }],
     ['rediss://h?ca=/x.pem', { tls: { ca: '/x.pem' } }],
     ['rediss://h?cert=c&key=k', { tls: { cert: 'c', key: 'k' } }],
   ])('%s', (url, expected) => {
@@ -40,13 +46,18 @@ describe('the address of a Redis', () => {
     'redis://h/1?cluster=yes',
     'redis://h?cluster=no',
     'redis://a:%zz@h',
+    'redis://h?sentinel-password=p',
+    'redis://h?sentinel=m&sentinel-user=me',
+    'redis://h?sentinel=m&sentinel-password=',
+    'redis://h?sentinel=m&sentinel-tls=yes',
+    'rediss://h?sentinel=m&sentinel-tls=off',
   ])('refuses %j', (url) => {
     expect(() => parseRedisUrl(url)).toThrow(expect.objectContaining({ code: 'invalidArgument' }) as Error);
   });
 
   it('is shown without its user', () => {
     expect(describeRedis(parseRedisUrl('redis://me:secret@[::1]'))).toBe('Redis at [::1]:6379');
-    expect(describeRedis(parseRedisUrl('redis://:secret@a?sentinel=main'))).toBe(
+    expect(describeRedis(parseRedisUrl('redis://:secret@a?sentinel=main&sentinel-password=secret'))).toBe(
       'Redis main of the Sentinels at a:26379',
     );
   });

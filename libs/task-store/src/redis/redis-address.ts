@@ -2,6 +2,11 @@ import { formatAddress, readHostAndPort } from '@synod/base';
 import type { HostAndPort } from '@synod/base';
 import { invalidArgument } from '../task-store-error.js';
 
+export interface RedisCredentials {
+  readonly username: string | undefined;
+  readonly password: string;
+}
+
 /** A parsed Redis URL. */
 export interface RedisAddress {
   readonly nodes: readonly HostAndPort[];
@@ -10,6 +15,10 @@ export interface RedisAddress {
   readonly database: number;
   /** The master's name, if the nodes are Sentinels. */
   readonly sentinel: string | undefined;
+  /** The user and password for the Sentinels, if the URL gives them their own. */
+  readonly sentinelCredentials: RedisCredentials | undefined;
+  /** Whether the Sentinels use TLS, if the URL says so. */
+  readonly sentinelTls: boolean | undefined;
   /** True if the nodes belong to a Redis Cluster. */
   readonly isCluster: boolean;
   /** Set if TLS is used. The values are paths of PEM files. */
@@ -17,13 +26,15 @@ export interface RedisAddress {
 }
 
 export const REDIS_URL_FORM =
-  'redis[s]://[user:password@]host[:port][,host…][/database], with ?sentinel=MASTER for Sentinels, ?cluster=yes for a Redis Cluster, ' +
-  'and with rediss ?ca=FILE&cert=FILE&key=FILE';
+  'redis[s]://[user:password@]host[:port][,host…][/database], with ?sentinel=MASTER for Sentinels ' +
+  '(and if they differ from the master &sentinel-user=USER&sentinel-password=PASSWORD&sentinel-tls=no), ' +
+  '?cluster=yes for a Redis Cluster, and with rediss ?ca=FILE&cert=FILE&key=FILE';
 
 const FORM = /^(rediss?):\/\/(?:([^@/?]*)@)?([^/?@]+)(?:\/(\d*))?(?:\?(.*))?$/;
 const DEFAULT_PORT = 6379;
 const SENTINEL_PORT = 26_379;
-const PARAMETERS = new Set(['sentinel', 'cluster', 'ca', 'cert', 'key']);
+const SENTINEL_PARAMETERS = ['sentinel-user', 'sentinel-password', 'sentinel-tls'];
+const PARAMETERS = new Set(['sentinel', 'cluster', 'ca', 'cert', 'key', ...SENTINEL_PARAMETERS]);
 
 /** Parses a Redis URL. Throws `invalidArgument`, whose message never contains the password. */
 export function parseRedisUrl(url: string): RedisAddress {
@@ -45,6 +56,7 @@ export function parseRedisUrl(url: string): RedisAddress {
     password,
     database: Number(database ?? 0),
     sentinel,
+    ...sentinelSettingsIn(query ?? '', isSecure),
     isCluster,
     tls: isSecure ? { ...(ca === undefined ? {} : { ca }), ...(cert && key ? { cert, key } : {}) } : undefined,
   };
@@ -54,6 +66,22 @@ export function parseRedisUrl(url: string): RedisAddress {
 export function describeRedis({ nodes, sentinel }: RedisAddress): string {
   const where = nodes.map(formatAddress).join(',');
   return sentinel === undefined ? `Redis at ${where}` : `Redis ${sentinel} of the Sentinels at ${where}`;
+}
+
+function sentinelSettingsIn(
+  query: string,
+  isSecure: boolean,
+): Pick<RedisAddress, 'sentinelCredentials' | 'sentinelTls'> {
+  // Keep a plus sign in a password, which URLSearchParams would turn into a space.
+  const parameters = new URLSearchParams(query.replaceAll('+', '%2B'));
+  const [username, password, tls] = SENTINEL_PARAMETERS.map((name) => parameters.get(name) ?? undefined);
+  if (!parameters.has('sentinel') && (username ?? password ?? tls) !== undefined) refuse();
+  if (username === '' || password === '' || (username !== undefined && password === undefined)) refuse();
+  if (tls !== undefined && !(isSecure && ['yes', 'no'].includes(tls))) refuse();
+  return {
+    sentinelCredentials: password === undefined ? undefined : { username, password },
+    sentinelTls: tls === undefined ? undefined : tls === 'yes',
+  };
 }
 
 /** Splits credentials of the form `user:password`, `:password` or just `password`. */

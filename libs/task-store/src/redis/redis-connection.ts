@@ -1,16 +1,15 @@
-import { readFileSync } from 'node:fs';
-import type { Cluster, Redis, RedisOptions } from 'ioredis';
+import type { Cluster, Redis } from 'ioredis';
 import { TaskStoreError } from '../task-store-error.js';
 import { describeRedis } from './redis-address.js';
 import type { RedisAddress } from './redis-address.js';
+import { isConsequence, reasonOf } from './redis-errors.js';
 
 export type RedisArgument = string | number | Buffer;
 
 /** A command fails if it has no reply within this time. */
 const COMMAND_TIMEOUT_MS = 3_000;
-const NO_ANSWER = `no answer within ${String(COMMAND_TIMEOUT_MS)} ms`;
-const CONNECT_TIMEOUT_MS = 2_000;
-const MAX_RECONNECT_PAUSE_MS = 1_000;
+/** The message of ioredis for a command without a reply. */
+const TIMED_OUT = 'Command timed out';
 
 /**
  * A connection to a Redis server, Sentinel group or Cluster. It loads the client library and connects on first use, and
@@ -19,7 +18,7 @@ const MAX_RECONNECT_PAUSE_MS = 1_000;
 export class RedisConnection {
   private client: Promise<Redis | Cluster> | undefined;
   private isClosed = false;
-  /** The last connection error. */
+  /** The last connection error since Redis was ready or answered a command. */
   private lastError: Error | undefined;
 
   constructor(private readonly address: RedisAddress) {}
@@ -30,11 +29,11 @@ export class RedisConnection {
       throw new TaskStoreError({ code: 'closed' }, 'The task store is closed. Open it again before using it.');
     try {
       const client = await (this.client ??= this.connect());
-      return await inTime(client.callBuffer(command, [...args]));
+      const reply = await inTime(client.callBuffer(command, [...args]));
+      this.lastError = undefined;
+      return reply;
     } catch (error) {
-      // ioredis reports only that it ran out of retries, so use the last connection error instead.
-      const hasGivenUp = (error as Error).name === 'MaxRetriesPerRequestError';
-      const reason = reasonOf(hasGivenUp ? (this.lastError ?? error) : error);
+      const reason = this.explain(error as Error);
       throw new TaskStoreError({ code: 'unavailable', reason }, `${describeRedis(this.address)}: ${reason}`, {
         cause: error,
       });
@@ -50,76 +49,33 @@ export class RedisConnection {
    * Connects to Redis. After a failure the next call tries again, since the cause (such as a missing TLS file) may be
    * fixed.
    */
-  private connect(): Promise<Redis | Cluster> {
-    const onError = (error: Error): void => void (this.lastError = error);
-    return connect(this.address, onError).catch((error: unknown) => {
+  private async connect(): Promise<Redis | Cluster> {
+    try {
+      // Import lazily, so that deployments without Redis don't load the library.
+      const { createClient } = await import('./redis-client.js');
+      const client = createClient(this.address, COMMAND_TIMEOUT_MS, (error) => {
+        if (!isConsequence(error)) this.lastError = error;
+      });
+      client.on('ready', () => (this.lastError = undefined));
+      return client;
+    } catch (error) {
       this.client = undefined;
       throw error;
-    });
+    }
   }
-}
 
-async function connect(address: RedisAddress, onError: (error: Error) => void): Promise<Redis | Cluster> {
-  const { nodes, sentinel, isCluster, username, password, database, tls } = address;
-  // Import lazily, so that deployments without Redis don't load the library.
-  const ioredis = await import('ioredis');
-  const options = {
-    ...(username === undefined ? {} : { username }),
-    ...(password === undefined ? {} : { password }),
-    ...(tls === undefined ? {} : { tls: readFiles(tls) }),
-    connectTimeout: CONNECT_TIMEOUT_MS,
-    commandTimeout: COMMAND_TIMEOUT_MS,
-    // Fail fast, and let the caller decide whether to retry.
-    maxRetriesPerRequest: 1,
-    autoResendUnfulfilledCommands: false,
-    // READONLY means that the master has become a replica. Reconnect to find the new master.
-    reconnectOnError: (error: Error) => error.message.startsWith('READONLY'),
-    connectionName: 'synod',
-  } satisfies RedisOptions;
-  const pause = (times: number): number => Math.min(MAX_RECONNECT_PAUSE_MS, 50 * 2 ** Math.min(times, 10));
-  const client = isCluster
-    ? new ioredis.Cluster([...nodes], {
-        redisOptions: options,
-        clusterRetryStrategy: pause,
-        slotsRefreshTimeout: CONNECT_TIMEOUT_MS,
-      })
-    : new ioredis.Redis({ ...options, db: database, retryStrategy: pause, ...placeOf(address) });
-  client.on('error', onError);
-  return client;
-
-  function placeOf({ nodes: [first] }: RedisAddress) {
-    if (sentinel === undefined) return { ...first };
-    return {
-      sentinels: [...nodes],
-      name: sentinel,
-      sentinelRetryStrategy: pause,
-      enableTLSForSentinelMode: tls !== undefined,
-    };
+  /** Names the cause of a command's failure. If the command only ran out of time or retries, that is the connection. */
+  private explain(error: Error): string {
+    const cause = isConsequence(error) ? (this.lastError ?? error) : error;
+    return cause.message === TIMED_OUT ? `no answer within ${String(COMMAND_TIMEOUT_MS)} ms` : reasonOf(cause);
   }
 }
 
 /** Adds a timeout. The timeout of ioredis doesn't cover commands that wait for a connection to a Cluster. */
 function inTime<Value>(answer: Promise<Value>): Promise<Value> {
   return new Promise((resolve, reject) => {
-    const tooLong = (): void => reject(new Error(NO_ANSWER));
+    const tooLong = (): void => reject(new Error(TIMED_OUT));
     const timer = setTimeout(tooLong, COMMAND_TIMEOUT_MS);
     answer.then(resolve, reject).finally(() => clearTimeout(timer));
   });
-}
-
-function readFiles(files: Readonly<Record<string, string>>): Record<string, Buffer> {
-  return Object.fromEntries(Object.entries(files).map(([name, file]) => [name, readFileSync(file)]));
-}
-
-/** Turns a Redis error into a message that tells the operator what to do. */
-function reasonOf(error: unknown): string {
-  const { message, cause } = error as Error;
-  const text = message.replace(/^ERR /, '');
-  if (text.includes('OOM ')) {
-    return 'it is full (maxmemory): give it more memory, or keep finished jobs for a shorter time (--history-for)';
-  }
-  if (text === 'Command timed out') return NO_ANSWER;
-  if (/^(NOAUTH|WRONGPASS|NOPERM)/.test(text)) return `it refuses the user of --task-store: ${text}`;
-  if (text.startsWith('MOVED')) return 'it belongs to a Redis Cluster: add ?cluster=yes to --task-store';
-  return cause instanceof Error ? `${text} (${cause.message})` : text;
 }
