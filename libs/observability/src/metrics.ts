@@ -33,6 +33,15 @@ export interface MetricsSettings {
 
 const DEFAULT_MAX_SERIES = 1_000;
 const EVENT_LOOP_SAMPLES_MS = 10;
+/**
+ * Gauges of prom-client that `promtool check metrics` refuses, because `_total` is reserved for counters. Each is only
+ * the sum of the gauge with the same name but without that suffix.
+ */
+const MISNAMED_GAUGES = [
+  'nodejs_active_handles_total',
+  'nodejs_active_requests_total',
+  'nodejs_active_resources_total',
+];
 
 /** Creates metrics with a registry of their own. Asking twice for a name gives the same metric. */
 export function createMetrics(settings: MetricsSettings = {}): ExposedMetrics {
@@ -89,6 +98,7 @@ export function createMetrics(settings: MetricsSettings = {}): ExposedMetrics {
 
 async function measureProcess(register: Registry): Promise<void> {
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLES_MS });
+  for (const name of MISNAMED_GAUGES) register.removeSingleMetric(name);
   // Wait for the first event loop samples. Until then the delay metrics would be NaN.
   for (let turn = 0; turn < 3; turn += 1) await setTimeout(2 * EVENT_LOOP_SAMPLES_MS);
 }

@@ -71,6 +71,12 @@ describe('metrics', () => {
     expect(Number(lag)).toBeLessThan(60);
   });
 
+  it('uses the suffix _total for all counters of the process, and for nothing else', async () => {
+    const types = (await createMetrics().exposition()).split('\n').filter((line) => line.startsWith('# TYPE '));
+    expect(types).toContain('# TYPE nodejs_active_handles gauge');
+    expect(types.filter((line) => line.includes('_total '))).toEqual(types.filter((line) => line.endsWith(' counter')));
+  });
+
   it('bounds the label combinations of a metric', async () => {
     const metrics = createMetrics({ processMetrics: false, maxSeries: 2 });
     const counter = metrics.counter('synod_demo_jobs_total', 'Jobs', ['queue']);
