@@ -29,6 +29,7 @@ import { Discovery, openNodeStore } from './session/discovery.js';
 import { deferStarts } from './guard/deferred-starts.js';
 import { GuardLink, type GuardListener } from './guard/guard-link.js';
 import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './health/host-health.js';
+import { prepareCgroupTree } from './resources/cgroup-tree.js';
 import { hostResources } from './resources/host-resources.js';
 import type { HostResources } from './resources/host-resources.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
@@ -81,6 +82,8 @@ export async function bootstrap(
   createDataDirectory(directory);
   const lock = lockDirectory(directory.root);
   try {
+    // Leave the delegated group before starting a guard, which then inherits the leaf.
+    if (options.cgroup !== undefined) prepareCgroupTree(options.cgroup, directory.root, log);
     const incarnation = nextIncarnation(directory, options.id, systemClock.wallMs());
     const store = await openSpool({ directory: directory.root, lock });
     const spool = new AttemptSpool(store, { log, timers });

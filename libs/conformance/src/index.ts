@@ -13,4 +13,3 @@ export { taskStoreConformance } from './task-store-conformance.js';
 export type { TaskStoreSubject } from './task-store-conformance.js';
 export { findServer, memcachedKind, RealServer, redisKind, sentinelKind, zooKeeperKind } from './real-server.js';
 export type { ServerKind, ServerName } from './real-server.js';
-export { findProgram } from './server-process.js';

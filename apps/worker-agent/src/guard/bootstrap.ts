@@ -89,5 +89,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
   // Keep this process (the guard, which runs the jobs) alive on these signals. They are meant to stop the worker agent,
   // which then tells the guard what to do with the jobs.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => guard.unitStops(signal));
-  await listenForAgents(guardSocketPath(directory), guard, { log });
+  const server = await listenForAgents(guardSocketPath(directory), guard, { log });
+  // A new agent may mean that the service was restarted, which discards the limits of the running attempts.
+  server.on('connection', () => cgroups?.restore());
 }

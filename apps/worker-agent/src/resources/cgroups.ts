@@ -1,21 +1,12 @@
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Logger, Timers } from '@synod/base';
 import type { ExecLimits } from '@synod/jobs';
 import { messageOf } from '../platform/platform.js';
-import { GuardError } from '../guard/errors.js';
+import { DAEMONS, membersOf, moveAll, prepareCgroupTree } from './cgroup-tree.js';
 
 const POLL_MS = 20;
 const CPU_PERIOD_US = 100_000;
-/**
- * The name of the control group in which systemd should start the agent (`DelegateSubgroup=`). The agent can't run
- * directly in its service's group: Linux forbids processes in a group that sets limits for its child groups.
- */
-const AGENT_SUBGROUP = 'agent';
-/** The name of the control group that receives background processes which are still running when their job ends. */
-const DAEMONS = 'daemons';
-const CONTROLLERS = ['memory', 'cpu', 'pids'] as const;
 
 /** The control group of one attempt. It holds every process that the attempt started, including daemons. */
 export interface Containment {
@@ -34,38 +25,23 @@ export interface Containment {
 
 /** Manages the attempts' control groups (v2), below a group that is delegated to this agent. */
 export class Cgroups {
+  /** The limits of the attempts that have any, by the attempt's key. */
+  readonly #limits = new Map<string, ExecLimits>();
+
   private constructor(
     private readonly root: string,
+    private readonly prepareTree: () => void,
     private readonly modules: { readonly timers: Timers; readonly log: Logger },
   ) {}
 
   /**
-   * Opens the control group under which jobs will run, and kills any jobs that an earlier run left in it. Throws
-   * `cgroupUnusable`.
-   *
-   * `setting` is the group's directory, or `auto` for the group in which this agent runs. If the agent runs in a
-   * subgroup named `agent`, `auto` selects the parent of that subgroup.
+   * Opens the control group under which jobs will run, and kills any jobs that an earlier run left in it. The arguments
+   * and errors are those of {@link prepareCgroupTree}.
    */
   static open(setting: string, data: string, modules: { readonly timers: Timers; readonly log: Logger }): Cgroups {
-    const base = setting === 'auto' ? ownCgroup() : setting;
-    if (base === undefined || !existsSync(join(base, 'cgroup.procs'))) {
-      throw new GuardError(
-        { code: 'cgroupUnusable', path: base ?? '' },
-        `${base ?? 'auto'} is not a control group (v2)`,
-      );
-    }
-    const root = join(base, `synod-${createHash('sha1').update(data).digest('hex').slice(0, 12)}`);
-    try {
-      enableControllers(base, modules.log);
-      mkdirSync(join(root, DAEMONS), { recursive: true });
-      enableControllers(root, modules.log);
-    } catch (error) {
-      throw new GuardError(
-        { code: 'cgroupUnusable', path: base },
-        `the control group ${base} can't be used: ${messageOf(error)}; delegate one to the agent`,
-      );
-    }
-    const cgroups = new Cgroups(root, modules);
+    const prepareTree = (): string => prepareCgroupTree(setting, data, modules.log);
+    const root = prepareTree();
+    const cgroups = new Cgroups(root, prepareTree, modules);
     for (const name of readdirSync(root, { withFileTypes: true })) {
       if (!name.isDirectory() || name.name === DAEMONS) continue;
       modules.log.warn({ attempt: name.name }, 'a control group of an earlier guard is ended');
@@ -76,9 +52,29 @@ export class Cgroups {
 
   /** Creates a group for the attempt and applies its limits. `missing` names the limits that could not be set. */
   create(key: string, limits: ExecLimits | undefined): { readonly group: Containment; readonly missing: string[] } {
+    mkdirSync(join(this.root, key), { recursive: true });
+    if (limits === undefined) return { group: this.containment(key), missing: [] };
+    this.#limits.set(key, limits);
+    return { group: this.containment(key), missing: this.#applyLimits(key, limits) };
+  }
+
+  /**
+   * Repairs the groups after the agent's service was restarted. When the service stops, systemd removes its empty
+   * groups, and the unit disables the controllers, which discards the limits of the attempts that keep running.
+   */
+  restore(): void {
+    try {
+      this.prepareTree();
+    } catch (error) {
+      this.modules.log.warn({ error: messageOf(error) }, 'the control groups could not be restored');
+    }
+    for (const [key, limits] of this.#limits) this.#applyLimits(key, limits);
+  }
+
+  /** Returns the names of the limits that could not be set. */
+  #applyLimits(key: string, limits: ExecLimits): string[] {
     const path = join(this.root, key);
-    mkdirSync(path, { recursive: true });
-    const missing = cgroupLimits(limits).flatMap(({ name, file, value }) => {
+    return cgroupLimits(limits).flatMap(({ name, file, value }) => {
       try {
         // Check that the limit's file exists. Otherwise the write could create an ordinary file that enforces nothing.
         if (!existsSync(join(path, file))) return [name];
@@ -90,7 +86,6 @@ export class Cgroups {
         return [name];
       }
     });
-    return { group: this.containment(key), missing };
   }
 
   private containment(key: string): Containment {
@@ -98,13 +93,15 @@ export class Cgroups {
     return {
       path,
       kill: () => killCgroup(path),
-      end: () => this.#remove(path, () => killCgroup(path)),
-      release: () => void this.#remove(path, () => moveAll(path, join(this.root, DAEMONS))),
+      end: () => this.#remove(key, () => killCgroup(path)),
+      release: () => void this.#remove(key, () => moveAll(path, join(this.root, DAEMONS))),
     };
   }
 
   /** Empties a control group and removes it. Retries until that works, because the processes in it may keep forking. */
-  #remove(path: string, empty: () => void): Promise<void> {
+  #remove(key: string, empty: () => void): Promise<void> {
+    const path = join(this.root, key);
+    this.#limits.delete(key);
     return new Promise((resolve) => {
       const tryRemove = (): void => {
         empty();
@@ -125,18 +122,6 @@ export function killCgroup(path: string): void {
   } catch {
     // A process or the whole group has disappeared meanwhile. The caller retries.
   }
-}
-
-function moveAll(from: string, to: string): void {
-  try {
-    for (const pid of membersOf(from)) writeFileSync(join(to, 'cgroup.procs'), pid);
-  } catch {
-    // A process or the whole group has disappeared meanwhile. The caller retries.
-  }
-}
-
-function membersOf(path: string): string[] {
-  return readFileSync(join(path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
 }
 
 /**
@@ -169,36 +154,5 @@ function removed(path: string): boolean {
     return true;
   } catch {
     return !existsSync(path);
-  }
-}
-
-/**
- * Enables the cgroup controllers (memory, cpu, pids) for the child groups of `path`. A controller that the host lacks
- * is skipped here, and reported later if a job needs it.
- */
-function enableControllers(path: string, log: Logger): void {
-  const available = readFileSync(join(path, 'cgroup.controllers'), 'utf8').trim().split(' ');
-  for (const controller of CONTROLLERS.filter((name) => available.includes(name))) {
-    try {
-      writeFileSync(join(path, 'cgroup.subtree_control'), `+${controller}`);
-    } catch (error) {
-      log.warn(
-        { path, controller, error: messageOf(error) },
-        'a controller could not be enabled: its limits are unavailable',
-      );
-    }
-  }
-}
-
-function ownCgroup(): string | undefined {
-  try {
-    const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
-    const mount = mounts.find((line) => line.includes(' - cgroup2 '))?.split(' ')[4];
-    const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
-    if (mount === undefined || own === undefined) return undefined;
-    const path = join(mount, own);
-    return basename(path) === AGENT_SUBGROUP ? dirname(path) : path;
-  } catch {
-    return undefined;
   }
 }
