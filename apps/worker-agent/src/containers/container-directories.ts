@@ -32,7 +32,8 @@ export interface ContainerDirectories {
 
 /**
  * Creates the two directories that an attempt shares with its container. They stay inside the attempt's directory,
- * which no other user of the host can enter. That directory itself is not mounted, because it holds the guard's records.
+ * which no other user of the host can enter. That directory itself is not mounted, because it holds the guard's
+ * records.
  */
 export async function createContainerDirectories(
   { results, webhookBody }: StartOrder,

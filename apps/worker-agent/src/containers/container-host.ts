@@ -41,8 +41,8 @@ export interface ContainerHostModules {
 }
 
 /**
- * The agent's view of its container engine. It tracks whether the engine answers, builds the guard's orders, and removes
- * this worker's containers that belong to no attempt any more.
+ * The agent's view of its container engine. It tracks whether the engine answers, builds the guard's orders, and
+ * removes this worker's containers that belong to no attempt any more.
  */
 export class ContainerHost {
   #facts: EngineFacts | undefined;

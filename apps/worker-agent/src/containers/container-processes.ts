@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { livingProcesses, type ProcessFacts } from '../platform/process-table.js';
+import { livingProcesses, parentOf, type ProcessFacts } from '../platform/process-table.js';
 import { LEASE_TARGET } from './container-record.js';
 
 /** Matches the line of a mount table that mounts a lease directory. The kernel marks a removed directory. */
@@ -13,7 +13,8 @@ export function containerProcesses(names: readonly string[], pids: readonly numb
   return livingProcesses(pids.filter((pid) => names.includes(containerOf(pid) ?? '')));
 }
 
-function containerOf(pid: number): string | undefined {
+/** Returns the name of the container that a process runs in, if that is a container of an attempt. */
+export function containerOf(pid: number): string | undefined {
   try {
     return LEASE_MOUNT.exec(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'))?.[1];
   } catch {
@@ -22,9 +23,31 @@ function containerOf(pid: number): string | undefined {
   }
 }
 
-/** Returns the first process of a container. When it dies, the kernel kills all the others. */
-export function initOf(processes: readonly ProcessFacts[]): ProcessFacts | undefined {
-  return processes.find(({ parent }) => !processes.some(({ pid }) => pid === parent));
+/**
+ * Returns the first process of the container that `member` runs in. When it dies, the kernel kills all the others.
+ *
+ * A search can't rely on finding that process first. The mount may appear after the search has passed it, and the next
+ * ids belong to its children, or to threads of the runtime that vanish when the command starts.
+ */
+export function initOf(member: number, isInContainer: (pid: number) => boolean): number | undefined {
+  let init = processOfThread(member);
+  while (init !== undefined) {
+    const parent = parentOf(init);
+    if (parent === undefined) return undefined;
+    if (!isInContainer(parent)) return init;
+    init = parent;
+  }
+  return undefined;
+}
+
+function processOfThread(id: number): number | undefined {
+  try {
+    const [, pid] = /^Tgid:\s+(\d+)$/m.exec(readFileSync(`/proc/${id}/status`, 'utf8')) ?? [];
+    return pid === undefined ? undefined : Number(pid);
+  } catch {
+    // The thread is gone.
+    return undefined;
+  }
 }
 
 export function descendantsOf(ancestor: number): number[] {

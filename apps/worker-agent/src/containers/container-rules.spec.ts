@@ -6,6 +6,7 @@ import { containerUser } from './container-plan.js';
 import { containerRefusal, containerRules, type ContainerRules } from './container-rules.js';
 import { containerVariables } from './container-variables.js';
 import { engineAccess } from './engine-access.js';
+import { ContainerError } from './errors.js';
 import { FakeEngine } from './fake-engine.spec-support.js';
 import { digestOf, matchesImage } from './image-names.js';
 import { checkedMount } from './mounts.js';
@@ -25,7 +26,7 @@ describe('the options for containers', () => {
     [['--containers', 'podman', '--allow-mounts', '/srv:readonly'], '--allow-mounts'],
     [['--containers', 'podman', '--data', '/var/a,b'], '--data'],
   ])('%j are refused because of %s', (args, option) => {
-    expect(() => parse(...args)).toThrow(expect.objectContaining({ facts: expect.objectContaining({ option }) }));
+    expect(() => parse(...args)).toThrow(new RegExp(`^${option}\\b`));
   });
 
   it('allow any image by default, but not the host’s network', () => {
@@ -158,7 +159,7 @@ describe('the variables of a container', () => {
   });
 
   it.each(['A\nHOME', '#A', 'A B'])('can’t have the name %j', (name) => {
-    expect(() => containerVariables({ [name]: '1' })).toThrow(expect.objectContaining({ code: 'containerRefused' }));
+    expect(() => containerVariables({ [name]: '1' })).toThrow(ContainerError);
   });
 });
 

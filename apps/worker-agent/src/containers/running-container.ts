@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { pidsSince } from '../execution/process-family.js';
 import { messageOf } from '../platform/platform.js';
 import { allPids, isSameProcess, processIdentity } from '../platform/process-table.js';
-import { containerProcesses, descendantsOf, initOf, signalProcess } from './container-processes.js';
+import { containerOf, descendantsOf, initOf, signalProcess } from './container-processes.js';
 import type { ContainerRecord } from './container-record.js';
 import { delay, killContainers, removeContainer } from './container-removal.js';
 import type { CallOptions, CallResult, EngineCall } from './engine-call.js';
@@ -173,9 +173,11 @@ export class RunningContainer {
   }
 
   #findInit(pids: readonly number[]): InitProcess | undefined {
-    const init = initOf(containerProcesses([this.record.name], pids));
-    if (init === undefined || !signalProcess(init.pid, 0)) return undefined;
-    return { pid: init.pid, identity: processIdentity(init.pid) };
+    const isInContainer = (pid: number): boolean => containerOf(pid) === this.record.name;
+    const member = pids.find(isInContainer);
+    const pid = member === undefined ? undefined : initOf(member, isInContainer);
+    if (pid === undefined || !signalProcess(pid, 0)) return undefined;
+    return { pid, identity: processIdentity(pid) };
   }
 
   #started(init: InitProcess | undefined): void {
