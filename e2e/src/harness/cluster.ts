@@ -35,6 +35,8 @@ export interface ClusterOptions {
   readonly coordinatorWrapper?: (id: string, directory: string) => readonly string[];
   /** A command prefix for every agent, such as `unshare` and its flags. */
   readonly agentWrapper?: readonly string[];
+  /** Returns a command prefix for one agent. It follows `agentWrapper`. */
+  readonly agentWrapperOf?: (id: string) => readonly string[];
   /** The network that the processes run on. Default: loopback. Stopping the cluster closes the network. */
   readonly network?: ClusterNetwork;
   /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
@@ -355,7 +357,11 @@ export class LocalCluster {
     const wrapper =
       app === 'coordinator'
         ? [...this.network.place(id).wrapper, ...(this.options.coordinatorWrapper?.(id, this.directory) ?? [])]
-        : [...this.network.agentPlace(id).wrapper, ...(this.options.agentWrapper ?? [])];
+        : [
+            ...this.network.agentPlace(id).wrapper,
+            ...(this.options.agentWrapper ?? []),
+            ...(this.options.agentWrapperOf?.(id) ?? []),
+          ];
     const logFile = join(this.directory, 'logs', `${id}.log`);
     const process = new AppProcess(
       app,
