@@ -156,8 +156,8 @@ describe('one live holder', () => {
     expect(readdirSync(files.root)).not.toContain('container');
   });
 
-  it('an attempt ends only when the engine says that its container is gone', async () => {
-    engine.before('rm', '[ -e works ] || exit 125');
+  it.each([125, 0])('an attempt ends only when its container is gone, even if rm exits with %i', async (status) => {
+    engine.before('rm', `[ -e works ] || exit ${status}`);
     const { attempt, started, ending } = start();
     await started();
     attempt.stop(LAPSE);

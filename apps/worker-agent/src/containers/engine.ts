@@ -166,7 +166,7 @@ export class ContainerEngine {
   /** Kills and removes a container. Resolves only if the engine then says that the container is gone. */
   async remove(name: string): Promise<void> {
     const removal = await this.#call(['rm', '--force', '--volumes', '--', name], { timeoutMs: CHANGE_TIMEOUT_MS });
-    if (removal.status === 0 || (await this.state(name)) === undefined) return;
+    if ((await this.state(name)) === undefined) return;
     throw new ContainerError({ code: 'engineFailed' }, causeOf(removal));
   }
 

@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import { HANG_LIMIT_MS, VirtualClock } from '@synod/testkit';
+import { ContainerRecord } from '../containers/container-record.js';
+import { FakeEngine } from '../containers/fake-engine.spec-support.js';
 import { hostClock } from '../platform/platform.js';
 import { processIdentity } from '../platform/process-table.js';
 import { cleanUp, endLater, eventually, exitOf, fileText, temporaryFolder } from '../platform/process.spec-support.js';
@@ -102,4 +104,18 @@ test('what an ended attempt left running is spared, even if its line was never r
   expect(await exitOf(running.command)).toEqual({ code: null, signal: 'SIGKILL' });
   ended.command.kill('SIGTERM');
   expect(await exitOf(ended.command)).toEqual({ code: null, signal: 'SIGTERM' });
+});
+
+test('a lapsed container loses its lease directory, and is removed although the first removal fails', async () => {
+  const { folder, watchdog } = setUp();
+  const engine = new FakeEngine();
+  engine.write('state', 'running');
+  engine.before('rm', '[ -e tried ] || { : > tried; exit 1; }');
+  const { command, lease } = leasedCommand(folder, 'job', -1_000);
+  mkdirSync(lease.root);
+  const record = ContainerRecord.create(lease.root, 'synod-job-1', { kind: 'podman', path: engine.path });
+  watchdog.watch([lease]);
+  expect(await exitOf(command)).toEqual({ code: null, signal: 'SIGKILL' });
+  await eventually('the container is removed', () => !engine.hasContainer);
+  expect(existsSync(record.leaseDirectory)).toBe(false);
 });

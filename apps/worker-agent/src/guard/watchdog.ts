@@ -72,6 +72,13 @@ marked() { # mark
       grep -lzxF -- "$1" /proc/[0-9]*/environ
   done
 }
+remove() { # engine, container; a removal can fail while the engine is still handling the container's death
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    "$1" rm --force --volumes -- "$2"
+    "$1" container inspect -- "$2" || return
+    sleep 1
+  done
+}
 end() { # pid, start, control group, mark
   [ ! -e "\${4#*=}ended.json" ] || return
   [ "$3" = - ] || echo 1 > "$3/cgroup.kill"
@@ -82,7 +89,7 @@ end() { # pid, start, control group, mark
     [ "$1" != Z ] && [ "\${20}" = "$start" ] && kill -s KILL -- "-$pid" && found=1
   fi
   if read -r name _ engine < "\${mark#*=}${RECORD_FILE}"; then
-    rmdir "\${mark#*=}$name" && { "$engine" rm --force --volumes -- "$name" & }
+    rmdir "\${mark#*=}$name" && { remove "$engine" "$name" & }
     [ "$pid" = 0 ] || return
     for file in $(grep -lE "/$name(//deleted)? ${LEASE_TARGET} " /proc/[0-9]*/mountinfo); do
       pid=\${file#/proc/}
