@@ -68,6 +68,8 @@ conmon_path = ["${programs.conmon}"]
 conmon_env_vars = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LD_LIBRARY_PATH=${programs.libraries}"]
 events_logger = "file"
 helper_binaries_dir = ["${dirname(programs.catatonit)}"]
+# The API for Docker reads this setting, and the command line reads the one under [containers].
+init_path = "${programs.catatonit}"
 lock_type = "file"
 runtime = "runc"
 tmp_dir = "${directory}/tmp"

@@ -29,7 +29,10 @@ export function podmanMissing(): string | undefined {
  */
 const CLEAN_UP = `(
   read -r _ <&3
-  timeout --signal=KILL 60 "$1/bin/podman" rm --all --force --time 0 3<&-
+  # A container whose network others share can be removed only after them.
+  for _ in 1 2; do
+    timeout --signal=KILL 60 "$1/bin/podman" rm --all --force --time 0 3<&-
+  done
   findmnt --raw --noheadings --output TARGET | grep -F "$1/" | sort -r | xargs -r umount --lazy
   rm -rf --one-file-system "$1"
 ) &`;
