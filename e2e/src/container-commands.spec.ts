@@ -27,9 +27,10 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     if (engine === 'docker') await podman.serveDocker();
     registry = await ImageRegistry.start();
     digest = registry.publish('app', podman.busyboxTar, { Env: ['PATH=/bin', 'ORIGIN=registry'] });
-    for (const name of ['secrets', 'data', 'files/lib']) mkdirSync(path(name), { recursive: true });
+    for (const name of ['secrets', 'data', 'files/lib', 'login']) mkdirSync(path(name), { recursive: true });
     writeFileSync(path('secrets/key'), KEY, { mode: 0o600 });
     writeFileSync(path('files/lib/input'), 'from a bundle\n');
+    writeFileSync(path('login/config.json'), '{}');
     symlinkSync(path('secrets'), path('data/link'));
     const args: Record<string, string[]> = {
       w1: ['--job-user=root', '--restart-grace=60s', `--secrets=${path('secrets')}`, `--allow-mounts=${path('data')}`],
@@ -38,9 +39,13 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     cluster = await LocalCluster.start({
       coordinators: 1,
       agents: 2,
-      agentWrapper: podman.wrapper,
+      agentWrapper: [...podman.wrapper, `DOCKER_CONFIG=${path('login')}`],
       argsOf: (id) => (id === 'c1' ? [] : [`--containers=${engine}`, `--labels=name=${id}`, ...(args[id] ?? [])]),
     });
+  });
+
+  afterEach(() => {
+    registry.login = undefined;
   });
 
   afterAll(async () => {
@@ -103,6 +108,18 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
   it('fails with the cause if the registry has no such image', async () => {
     const { state, message } = await run({ command: 'true', image: `${registry.address}/app:2` });
     expect([state, message]).toEqual(['failed', expect.stringContaining('manifest unknown')]);
+  });
+
+  it('is pulled from a private registry with the engine’s login, and fails with the cause without it', async () => {
+    registry.publish('private', podman.busyboxTar);
+    registry.login = 'robot:password';
+    const task = { command: 'true', image: `${registry.address}/private:latest` };
+    const { state, message } = await run(task);
+    expect([state, message]).toEqual(['failed', expect.stringMatching(/unauthorized|authentication required/)]);
+    // Both clients read this file, which `docker login` writes.
+    const auths = { [registry.address]: { auth: btoa(registry.login) } };
+    writeFileSync(path('login/config.json'), JSON.stringify({ auths }));
+    expect(await run(task)).toMatchObject({ state: 'succeeded' });
   });
 
   it('has its image’s entrypoint, user and directory unless it names its own', async () => {

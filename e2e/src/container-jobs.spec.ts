@@ -77,6 +77,10 @@ describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', ()
     expect(logs.stdout).toBe('from-a-file north [synod:secret] [synod:secret] an argument\n');
   });
 
+  it('run as nobody, because their agent is root and has secrets', async () => {
+    expect(await cluster.cli([...inBusybox, '--', 'id', '-un'])).toMatchObject({ status: 0, stdout: 'nobody\n' });
+  });
+
   it("pull an image, run its entrypoint in its directory, and record the registry's digest", async () => {
     const config = { Entrypoint: ['sh', '-c', 'echo "$PWD $0"'], Cmd: ['default'], WorkingDir: '/etc' };
     const digest = registry.publish('app', podman.busyboxTar, config);

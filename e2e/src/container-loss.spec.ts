@@ -198,6 +198,19 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
     expect(await containersOf(holder)).toBe('');
   });
 
+  it('with a frozen engine, a time-out kills the container, and the attempt ends later', async () => {
+    faults.set('freezes-after-start');
+    const holder = await submit({ startToCloseTimeoutMs: 500, lostAfterMs: 600_000 });
+    await untilPasses('the container to be killed', async () => {
+      const status = await podman.podman('inspect', '--format={{.State.ExitCode}}', await containersOf(holder));
+      expect(Number(status)).toBeGreaterThan(128);
+    });
+    await untilRunning(cluster.client, [holder.jobId]);
+    faults.heal();
+    expect((await cluster.client.wait(holder.jobId)).attempts).toMatchObject([{ state: 'timedOut' }]);
+    expect(await containersOf(holder)).toBe('');
+  });
+
   it('a start that a frozen engine carries out after the job has moved fails', async () => {
     faults.set('freezes-at-start');
     const holder = await submit();

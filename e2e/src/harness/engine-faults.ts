@@ -2,7 +2,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { delimiter, join } from 'node:path';
 import type { TestPodman } from './podman.js';
 
-type Fault = 'frozen' | 'freezes-at-start' | 'broken';
+const FAULTS = ['freezes-at-start', 'freezes-after-start', 'frozen', 'broken'] as const;
+type Fault = (typeof FAULTS)[number];
 
 /** Puts a script in front of a test's `podman` and `docker`, with which the test makes that engine hang or fail. */
 export class EngineFaults {
@@ -17,6 +18,7 @@ export class EngineFaults {
 if [ "$1" = start ] && [ -e "${this.bin}/freezes-at-start" ]; then : > "${this.bin}/frozen"; fi
 while [ -e "${this.bin}/frozen" ]; do sleep 0.1; done
 if [ -e "${this.bin}/broken" ]; then echo 'Error: the test broke this engine' >&2; exit 125; fi
+if [ "$1" = start ] && [ -e "${this.bin}/freezes-after-start" ]; then : > "${this.bin}/frozen"; fi
 exec "${podman.bin}/${client}" "$@"
 `;
       writeFileSync(join(this.bin, client), script, { mode: 0o755 });
@@ -46,7 +48,7 @@ exec "${podman.bin}/${client}" "$@"
 
   heal(): void {
     for (const pid of this.stopped.splice(0)) signal(pid, 'SIGCONT');
-    for (const fault of ['freezes-at-start', 'frozen', 'broken']) rmSync(join(this.bin, fault), { force: true });
+    for (const fault of FAULTS) rmSync(join(this.bin, fault), { force: true });
   }
 
   /** The `conmon` processes of this engine, which have its directory in their arguments. */

@@ -14,6 +14,8 @@ const digestOf = (content: Buffer): string => `sha256:${createHash('sha256').upd
 export class ImageRegistry {
   /** While true, requests get no answer. */
   hangs = false;
+  /** While set, requests need this `user:password`, as at a private registry. */
+  login: string | undefined;
   private readonly contents = new Map<string, Buffer>();
   private readonly server = createServer((request, response) => this.answer(request, response));
 
@@ -61,8 +63,14 @@ export class ImageRegistry {
     await once(this.server, 'close');
   }
 
-  private answer({ url = '' }: IncomingMessage, response: ServerResponse): void {
+  private answer({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
     if (this.hangs) return;
+    if (this.login !== undefined && headers.authorization !== `Basic ${btoa(this.login)}`) {
+      const errors = [{ code: 'UNAUTHORIZED', message: 'authentication required' }];
+      response.writeHead(401, { 'content-type': 'application/json', 'www-authenticate': 'Basic realm="test"' });
+      response.end(JSON.stringify({ errors }));
+      return;
+    }
     const content = url === '/v2/' ? Buffer.from('{}') : this.contents.get(url);
     if (content === undefined) {
       const errors = [{ code: 'MANIFEST_UNKNOWN', message: 'manifest unknown' }];
