@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
 import { failAndKill, failOnce, LocalCluster, Receivers, until } from './index.js';
 
+const CHATS = ['slack', 'teams', 'discord', 'mattermost'];
 const MAIL = 'ops@example.org';
 
 describe('notifications (3 coordinators, 1 agent)', () => {
@@ -29,7 +30,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     ];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 1, coordinatorArgs });
     const { stderr } = await submit(
-      `notifications: {ops: {to: [${receivers.url}/hook, slack:${receivers.url}/slack, mailto:${MAIL}]}}`,
+      `notifications: {ops: {to: [${receivers.url}/hook, ${CHATS.map((chat) => `${chat}:${receivers.url}/${chat}`).join(', ')}, mailto:${MAIL}]}}`,
     );
     key = /whsec_\S+/.exec(stderr)?.[0] ?? stderr;
   });
@@ -53,7 +54,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
       scheduleId: 'backup',
       job: { exitCode: 3, host, lastLines: ['disk full <!channel>'] },
     });
-    for (const to of [MAIL, '/slack']) {
+    for (const to of [MAIL, '/slack', '/teams', '/discord?wait=true', '/mattermost']) {
       const { body } = await receivers.first(to, 'Schedule backup failed');
       for (const part of ['Exit status: 3', 'disk full', host, 'https://synod.example.org/jobs/', began.incidentKey])
         expect(body).toContain(part);

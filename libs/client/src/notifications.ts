@@ -8,7 +8,10 @@ export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster' | 'signal';
 
 /** Defines which alerts are sent, and to which receivers. */
 export interface NotificationSpec {
-  /** From 1 to 16 receivers, such as `mailto:ops@example.org`, `slack:https://…` or a webhook URL. */
+  /**
+   * From 1 to 16 receivers: `mailto:ops@example.org`, a webhook URL, or the URL of a chat's incoming webhook after
+   * `slack:`, `teams:`, `discord:` or `mattermost:`.
+   */
   readonly to: readonly string[];
   /**
    * The kinds of alert to send. The default is all kinds. If any of the filters `queue`, `schedule` and `labels` is

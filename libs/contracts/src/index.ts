@@ -184,7 +184,7 @@ export {
 } from './job-sets.js';
 export type { CountQuery, Selection, StatsQuery } from './job-sets.js';
 export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, shownReceiver } from './notifications.js';
-export type { Receiver } from './notifications.js';
+export type { ChatKind, Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
 export { checkScheduleValues, isMissingValue } from './parameter-values.js';

@@ -4,10 +4,14 @@ import type { WireSetNotificationRequest } from '@synod/wire';
 import { QUEUE_RULE, readLabels, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
+const CHAT_KINDS = ['slack', 'teams', 'discord', 'mattermost'] as const;
+/** A chat service, as it is written before the URL of its webhook. */
+export type ChatKind = (typeof CHAT_KINDS)[number];
+
 /** A destination for notifications. */
 export type Receiver =
   | { readonly kind: 'mail'; readonly address: string }
-  | { readonly kind: 'slack' | 'webhook'; readonly url: URL };
+  | { readonly kind: ChatKind | 'webhook'; readonly url: URL };
 
 const MAX_RECEIVERS = 16;
 /** A wanted signal is not a problem, and usually has other receivers, so it must be asked for. */
@@ -23,14 +27,15 @@ const MAIL_ADDRESS = /^[\p{L}\p{N}._%+=/'-]+(?:@[\p{L}\p{N}.-]+)?$/u;
 /** Replaces the secret path of a webhook URL when the URL is displayed. */
 const HIDDEN = '/…';
 
-/** Parses a `mailto:`, `slack:` or webhook receiver. Returns undefined if the text is none of these. */
+/** Parses a mail, chat or webhook receiver. Returns undefined if the text is none of these. */
 export function parseReceiver(text: string): Receiver | undefined {
   if (text.startsWith('mailto:')) {
     const address = text.slice('mailto:'.length);
     return MAIL_ADDRESS.test(address) ? { kind: 'mail', address } : undefined;
   }
-  const [, slack, url = ''] = /^(slack:)?(https?:\/\/\S+)$/.exec(text) ?? [];
-  return URL.canParse(url) ? { kind: slack === undefined ? 'webhook' : 'slack', url: new URL(url) } : undefined;
+  const chat = CHAT_KINDS.find((kind) => text.startsWith(`${kind}:`));
+  const url = chat === undefined ? text : text.slice(`${chat}:`.length);
+  return /^https?:\/\/\S+$/.test(url) && URL.canParse(url) ? { kind: chat ?? 'webhook', url: new URL(url) } : undefined;
 }
 
 /**
@@ -39,7 +44,7 @@ export function parseReceiver(text: string): Receiver | undefined {
 export function shownReceiver(text: string): string {
   const receiver = parseReceiver(text);
   if (receiver === undefined || receiver.kind === 'mail') return text;
-  return `${receiver.kind === 'slack' ? 'slack:' : ''}${receiver.url.origin}${HIDDEN}`;
+  return `${receiver.kind === 'webhook' ? '' : `${receiver.kind}:`}${receiver.url.origin}${HIDDEN}`;
 }
 
 /** Validates and returns the notification name in a request. Throws `invalidRequest`. */
@@ -86,7 +91,7 @@ function receiverProblem(text: string): string | undefined {
   const receiver = parseReceiver(text);
   if (receiver === undefined) {
     if (text.includes('@') && MAIL_ADDRESS.test(text)) return `needs its kind: write mailto:${text}`;
-    return 'must be mailto: with one address, slack: with the URL of a Slack webhook, or the http or https URL of a webhook';
+    return 'must be mailto: with one address; slack:, teams:, discord: or mattermost: with the URL of an incoming webhook; or the http or https URL of a webhook';
   }
   if (text.endsWith(HIDDEN)) return 'is a URL as lists show it, without its secret part: give the whole';
   const isSlackUrl = receiver.kind === 'webhook' && receiver.url.hostname === 'hooks.slack.com';

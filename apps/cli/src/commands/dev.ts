@@ -28,6 +28,8 @@ interface DevFlags {
   readonly taskStore?: string;
   readonly recordCache?: string;
   readonly smtp?: string;
+  readonly smtpCa?: string;
+  readonly smtpHello?: string;
   readonly mailFrom?: string;
   readonly consoleUrl?: string;
   readonly otlpEndpoint?: string;
@@ -85,6 +87,8 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--task-store <url>', 'Redis or Valkey server that stores the records of all finished jobs')
     .option('--record-cache <url>', 'memcached servers that cache the task store: memcached://host:port,…')
     .option('--smtp <url>', 'mail server for notifications: smtp://host:port')
+    .option('--smtp-ca <file>', "authority that signed the mail server's certificate")
+    .option('--smtp-hello <name>', 'host name with which the mail server is greeted')
     .option('--mail-from <address>', 'sender address of notification emails')
     .option('--console-url <url>', 'public URL of the console, for links in notifications')
     .option('--otlp-endpoint <url>', 'OpenTelemetry collector that receives a trace of each job')
@@ -126,6 +130,8 @@ async function runDev(
     recordCache,
     access: flags.access,
     smtp,
+    smtpCa: flags.smtpCa && resolve(flags.smtpCa),
+    smtpHello: flags.smtpHello,
     mailFrom,
     consoleUrl,
     otlpEndpoint,

@@ -32,8 +32,8 @@ export function addNotifyCommand(root: UsageCommand, session: CliSession): void 
     .command('notify')
     .summary('manage alert notifications')
     .description(
-      'Notifications send alerts by email, Slack and webhook. Define them in a job file, under notifications: see ' +
-        'docs/using/notifications.md',
+      'Notifications send alerts by email, webhook, Slack, Teams, Discord and Mattermost. Define them in a job file, ' +
+        'under notifications: see docs/using/notifications.md',
     );
 
   const list = notify.command('list').summary('list notifications with their incidents and undelivered messages');

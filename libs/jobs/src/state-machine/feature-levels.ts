@@ -151,6 +151,13 @@ function usesSignals(command: Command): boolean {
   return command.type === 'signalJob';
 }
 
+/** Whether the command names a chat service other than Slack, or passes on a receiver's `Retry-After`. */
+function usesNewDeliveries(command: Command): boolean {
+  if (command.type === 'reportMessage') return command.retryAfterMs !== undefined;
+  if (command.type !== 'setNotification') return false;
+  return command.notification.to.some((receiver) => /^(teams|discord|mattermost):/.test(receiver));
+}
+
 function usesWorkdays(command: Command): boolean {
   if (command.type === 'setSchedule') return command.spec.workdays !== undefined;
   if (command.type === 'backfillSchedule') return command.dayOffMs !== undefined;
@@ -185,6 +192,7 @@ export function neededFeatureLevel(command: Command): number {
   }
   if (reportsImageDigest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesSignals(command)) return WORKFLOW_CORRECTIONS_LEVEL;
+  if (usesNewDeliveries(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesRunsOnRequest(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesBundles(command)) return WORKFLOW_CORRECTIONS_LEVEL;
   if (usesInputs(command)) return WORKFLOW_CORRECTIONS_LEVEL;

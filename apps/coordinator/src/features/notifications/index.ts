@@ -32,7 +32,7 @@ export interface NotificationsOptions {
   readonly makesPlainBackups: boolean;
 }
 
-/** Raises alerts, and sends them by mail, webhook or Slack. */
+/** Raises alerts, and sends them by mail, chat or webhook. */
 export function notificationsFeature(
   kernel: Kernel,
   { propose, findJob, readChildren, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,

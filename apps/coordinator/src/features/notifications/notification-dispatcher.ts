@@ -1,5 +1,6 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import { shownReceiver } from '@synod/contracts';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
 import type { Command, IncidentRecord, JobsView, OutboxMessage } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -9,7 +10,7 @@ import type { MessageSource } from './message.js';
 import type { Send } from './send.js';
 
 export interface NotificationDispatcherModules extends MessageSource {
-  readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
+  readonly view: Pick<JobsView, 'notifications' | 'timeMs' | 'featureLevel'>;
   readonly send: Send;
   /** Finds the child job that explains an incident about a workflow or an array. */
   readonly failedChild: (incident: IncidentRecord) => Promise<FailedChild | undefined>;
@@ -42,6 +43,11 @@ export class NotificationDispatcher implements LeaderTask {
    * The deliveries in progress. Maps a message's sequence number (`order`) to the receiver that it is being sent to.
    */
   private readonly inFlight = new Map<number, string>();
+  /**
+   * The receivers that have answered a message with `Retry-After`, keyed by that message's sequence number. A rate
+   * limit applies to the receiver, so its other messages wait too.
+   */
+  private readonly pauses = new Map<number, { readonly to: string; readonly untilMs: number }>();
 
   constructor(private readonly modules: NotificationDispatcherModules) {
     this.loop = new LeaderLoop(() => this.dispatch(), modules);
@@ -54,23 +60,38 @@ export class NotificationDispatcher implements LeaderTask {
   }
 
   private dispatch(): number {
-    const { view, clock } = this.modules;
-    const nowMs = Math.max(clock.wallMs(), view.timeMs);
+    const nowMs = this.nowMs();
+    const outbox = this.modules.view.notifications.outbox();
+    this.endPauses(outbox, nowMs);
+    const paused = new Set(Array.from(this.pauses.values(), ({ to }) => to));
     const busy = new Map<string, number>();
     for (const to of this.inFlight.values()) busy.set(to, (busy.get(to) ?? 0) + 1);
     const lanes = new Set<string>();
-    for (const message of view.notifications.outbox()) {
+    for (const message of outbox) {
       const { order, to, incident, nextTryMs } = message;
       const lane = `${incident.order} ${to}`;
       if (nextTryMs === undefined || lanes.has(lane)) continue;
       lanes.add(lane);
       const toSame = busy.get(to) ?? 0;
       const hasRoom = this.inFlight.size < MAX_IN_FLIGHT && toSame < MAX_IN_FLIGHT_PER_RECEIVER;
-      if (!hasRoom || nextTryMs > nowMs || this.inFlight.has(order)) continue;
+      if (!hasRoom || nextTryMs > nowMs || paused.has(to) || this.inFlight.has(order)) continue;
       busy.set(to, toSame + 1);
       void this.deliver(message);
     }
     return lanes.size === 0 ? Infinity : POLL_INTERVAL_MS;
+  }
+
+  private nowMs(): number {
+    return Math.max(this.modules.clock.wallMs(), this.modules.view.timeMs);
+  }
+
+  /** Ends each pause whose time is up, or whose message has been redriven or deleted. */
+  private endPauses(outbox: readonly OutboxMessage[], nowMs: number): void {
+    if (this.pauses.size === 0) return;
+    const failed = new Set(outbox.filter(({ failedTries }) => failedTries > 0).map(({ order }) => order));
+    for (const [order, { untilMs }] of this.pauses) {
+      if (untilMs <= nowMs || !(failed.has(order) || this.inFlight.has(order))) this.pauses.delete(order);
+    }
   }
 
   private async deliver(message: OutboxMessage): Promise<void> {
@@ -82,14 +103,16 @@ export class NotificationDispatcher implements LeaderTask {
     } = message;
     this.inFlight.set(order, to);
     try {
-      const outcome = await send(
+      const { retryAfterMs, ...outcome } = await send(
         messageOf(message, this.modules, await this.failedChild(message)),
         to,
         view.notifications.get(notification)?.spec.signingKey,
       );
       if (outcome.error !== '')
         logger.warn({ notification, to: shownReceiver(to), why: outcome.error }, 'a notification did not arrive');
-      await propose({ type: 'reportMessage', order, ...outcome });
+      if (retryAfterMs !== undefined) this.pauses.set(order, { to, untilMs: this.nowMs() + retryAfterMs });
+      const recordsWait = retryAfterMs !== undefined && view.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
+      await propose({ type: 'reportMessage', order, ...outcome, ...(recordsWait && { retryAfterMs }) });
     } catch (error) {
       logger.info({ error, notification }, 'the outcome of a notification was not recorded: it may be sent again');
     } finally {

@@ -1,3 +1,5 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { option, UsageError } from '@synod/config';
 import type { ResolvedOptions } from '@synod/config';
@@ -11,6 +13,20 @@ export const NOTIFY_OPTIONS = {
       'Use the same value on every coordinator',
     valueName: 'url',
     secret: true,
+    group,
+  }),
+  smtpCa: option.string({
+    summary:
+      "PEM file of the authority that signed the mail server's certificate; with it, mail is sent only over TLS. " +
+      'Default: the public authorities',
+    valueName: 'file',
+    group,
+  }),
+  smtpHello: option.string({
+    summary: 'Host name with which the mail server is greeted (EHLO); default: the full name of this host',
+    valueName: 'name',
+    pattern: /^([\w.-]+|\[[\w.:]+\])$/,
+    patternText: 'a host name, such as c1.example.org',
     group,
   }),
   mailFrom: option.string({
@@ -34,14 +50,21 @@ export const NOTIFY_OPTIONS = {
   }),
 };
 
+export interface SmtpSettings {
+  readonly url: string;
+  readonly from: string;
+  readonly caFile?: string | undefined;
+  readonly hello?: string | undefined;
+}
+
 export interface NotifySettings {
-  readonly smtp?: { readonly url: string; readonly from: string } | undefined;
+  readonly smtp?: SmtpSettings | undefined;
   /** The console's URL without a trailing slash. */
   readonly consoleUrl?: string | undefined;
   readonly otlpEndpoint?: string | undefined;
 }
 
-/** Builds the notification settings from the options. Throws UsageError for an invalid URL. */
+/** Builds the notification settings from the options. Throws UsageError for an invalid URL or file. */
 export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): NotifySettings {
   const url = checkedUrl(
     'smtp',
@@ -49,11 +72,27 @@ export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): 
     /^smtps?:\/\/./,
     'smtp://mail.example.org:587; characters such as / # ? in a password are written %2F %23 %3F',
   );
+  const { mailFrom: from = `synod@${hostname()}`, smtpCa: caFile, smtpHello: hello } = values;
+  if (caFile !== undefined) checkAuthority(caFile);
   return {
-    smtp: url === undefined ? undefined : { url, from: values.mailFrom ?? `synod@${hostname()}` },
+    smtp: url === undefined ? undefined : { url, from, caFile, hello },
     consoleUrl: checkedUrl('console-url', values.consoleUrl, /^https?:\/\/./, 'https://synod.example.org'),
     otlpEndpoint: checkedUrl('otlp-endpoint', values.otlpEndpoint, /^https?:\/\/[^@]+$/, 'http://127.0.0.1:4318'),
   };
+}
+
+function checkAuthority(file: string): void {
+  try {
+    // Read the file as text, because TLS connections take only PEM, whereas `X509Certificate` also parses DER.
+    void new X509Certificate(readFileSync(file, 'utf8'));
+  } catch (error) {
+    const { syscall, code } = error as NodeJS.ErrnoException;
+    const problem = syscall === undefined ? 'holds no certificate' : `can't be read (${code})`;
+    throw new UsageError(
+      { code: 'invalidCombination', option: 'smtp-ca' },
+      `--smtp-ca ${file} ${problem}: give the PEM file of the mail server's authority`,
+    );
+  }
 }
 
 function checkedUrl(name: string, value: string | undefined, form: RegExp, example: string): string | undefined {

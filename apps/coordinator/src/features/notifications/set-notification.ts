@@ -1,11 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { parseReceiver } from '@synod/contracts';
+import { parseReceiver, shownReceiver } from '@synod/contracts';
 import type { Command, JobsView, NotificationSpec } from '@synod/jobs';
 import { NO_MAIL_SERVER } from './send.js';
 
 type SetNotification = Extract<Command, { readonly type: 'setNotification' }>;
 
 const KEY_BYTES = 32;
+
+/** The hosts of chat services that refuse the JSON of a plain webhook. */
+const CHAT_HOSTS = { discord: /(^|\.)discord(app)?\.com$/, teams: /\.webhook\.office\.com$/ };
 
 /** Returns the command that sets a notification. It carries a new signing key, in case there is none yet. */
 export function setNotificationCommand(name: string, spec: NotificationSpec): SetNotification {
@@ -25,7 +28,7 @@ export function notificationWarnings(
   { canMail, makesPlainBackups }: { readonly canMail: boolean; readonly makesPlainBackups: boolean },
   spec: NotificationSpec,
 ): string[] {
-  const warnings = [];
+  const warnings = spec.to.flatMap(missingKindWarnings);
   if (sendsTo(spec, 'mail') && !canMail) warnings.push(NO_MAIL_SERVER);
   if (hasUrl(spec) && makesPlainBackups)
     warnings.push(
@@ -34,8 +37,16 @@ export function notificationWarnings(
   return warnings;
 }
 
-function hasUrl(spec: NotificationSpec): boolean {
-  return sendsTo(spec, 'webhook') || sendsTo(spec, 'slack');
+function missingKindWarnings(to: string): string[] {
+  const receiver = parseReceiver(to);
+  if (receiver?.kind !== 'webhook') return [];
+  return Object.entries(CHAT_HOSTS)
+    .filter(([, hosts]) => hosts.test(receiver.url.hostname))
+    .map(([kind]) => `${shownReceiver(to)} takes only its own format: write ${kind}: before it`);
+}
+
+function hasUrl({ to }: NotificationSpec): boolean {
+  return to.some((receiver) => parseReceiver(receiver)?.kind !== 'mail');
 }
 
 function sendsTo({ to }: NotificationSpec, kind: string): boolean {

@@ -1,4 +1,4 @@
-import { count, flag, integer, only, optional, text, texts } from '../../record-declarations/cells.js';
+import { added, count, flag, integer, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { applyTerms } from '../definitions/records.js';
@@ -41,6 +41,8 @@ const reportMessage = record({
   error: text,
   /** True if the receiver rejected the message permanently, so that retrying is pointless. */
   isRefused: flag,
+  /** The shortest wait before the next try, if the receiver asked for one. Available since feature level 10. */
+  retryAfterMs: added(count),
 });
 export type ReportMessage = ValueOf<typeof reportMessage>;
 

@@ -176,6 +176,17 @@ describe('a message', () => {
     expect(outbox()).toEqual([]);
   });
 
+  it.each([
+    [90_000, 90_000],
+    [60 * MINUTE_MS, 60 * MINUTE_MS],
+    [200, 1_000],
+  ])('whose receiver asks for a wait of %i ms is tried again after %i ms', (retryAfterMs, waitMs) => {
+    fail();
+    const order = outbox()[0]?.order ?? 0;
+    driver.command({ type: 'reportMessage', order, error: 'busy', isRefused: false, retryAfterMs });
+    expect(outbox()).toMatchObject([{ failedTries: 1, nextTryMs: driver.nowMs + waitMs }]);
+  });
+
   it('that is dead goes when the end of its incident has arrived', () => {
     fire('failed');
     report('too large', true);
@@ -215,4 +226,27 @@ it('below feature level 8 there are none, and schedules keep no result', () => {
   driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });
   fire('succeeded');
   expect(driver.machine.schedule('s')?.results).toBeUndefined();
+});
+
+describe('at feature level 9', () => {
+  const TOO_LOW = { type: 'refused', refusal: { code: 'featureLevelTooLow' } };
+
+  beforeEach(() => {
+    driver = new Driver();
+    driver.raiseLevel(9);
+  });
+
+  it.each(['teams', 'discord', 'mattermost'])('a %s receiver is refused until the level rises', (kind) => {
+    const to = ['mailto:a', `${kind}:https://chat.test/hook`];
+    expect(set({ to })).toMatchObject(TOO_LOW);
+    driver.raiseLevel();
+    expect(set({ to })).toMatchObject({ change: 'created' });
+  });
+
+  it('Slack and webhooks are accepted, but no wait that a receiver asked for', () => {
+    expect(set({ to: ['slack:https://chat.test/a', 'https://chat.test/teams:'] })).toMatchObject({ change: 'created' });
+    const report = { type: 'reportMessage', order: 1, error: 'busy', isRefused: false } as const;
+    expect(driver.command({ ...report, retryAfterMs: 5_000 })).toMatchObject(TOO_LOW);
+    expect(driver.command(report)).toEqual({ type: 'requestNoted' });
+  });
 });

@@ -26,7 +26,8 @@ export function post(state: JobsState, incident: IncidentRecord, phase: OutboxMe
   }
 }
 
-export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isRefused }: ReportMessage): void {
+export function reportMessage({ outbox, timeMs }: JobsState, report: ReportMessage): void {
+  const { order, error, isRefused, retryAfterMs = 0 } = report;
   const message = outbox.get(order);
   if (message === undefined) return;
   if (error === '') {
@@ -39,7 +40,8 @@ export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isR
     return;
   }
   const failedTries = message.failedTries + 1;
-  const waitMs = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** message.failedTries);
+  const backOffMs = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** message.failedTries);
+  const waitMs = Math.max(backOffMs, retryAfterMs);
   const isDead = isRefused || failedTries >= MAX_TRIES;
   outbox.set({ ...message, failedTries, error, nextTryMs: isDead ? undefined : timeMs + waitMs });
 }

@@ -28,7 +28,7 @@ export const notificationSpec = record({
   labels,
   /**
    * The key that signs webhook requests. It is absent if no receiver is a URL. It is an empty string if all URL
-   * receivers are Slack webhooks. Any value here, even an empty one, marks the notification as secret. That keeps the
+   * receivers are chat services. Any value here, even an empty one, marks the notification as secret. That keeps the
    * receivers' URLs out of unencrypted backups.
    */
   signingKey: optional(secretMark(text)),

@@ -1,0 +1,82 @@
+import { unescape } from 'node:querystring';
+import { VERSION } from '@synod/base';
+import { DELIVERED, TIMEOUT_MS } from './outcome.js';
+import type { Outcome } from './outcome.js';
+
+/**
+ * Recognizes a service's own errors by the status and the start of the response body. Returns undefined to leave the
+ * decision to the status alone. The error must not quote arbitrary text from the body. Otherwise a user could point a
+ * receiver at an internal service, and use the coordinator to read data from that service.
+ */
+export type FailureOf = (status: number, body: string) => Outcome | undefined;
+
+export interface PostRequest {
+  readonly url: URL;
+  /** JSON text. */
+  readonly body: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** If absent, the response body is not read. */
+  readonly failureOf?: FailureOf;
+}
+
+/**
+ * The HTTP statuses that mean a delivery has failed for good and is not retried. 401, 403 and 404 are left out on
+ * purpose: a proxy may return them temporarily while the service behind it is being redeployed.
+ */
+const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
+/** A longer `Retry-After` is cut to this, so that one wrong header can't silence a receiver for days. */
+const MAX_RETRY_AFTER_MS = 3_600_000;
+const MAX_READ_BYTES = 1_024;
+
+/** Posts JSON to a receiver, without following redirects. Rejects if there is no response. */
+export async function post({ url, body, headers, failureOf }: PostRequest, wallMs: () => number): Promise<Outcome> {
+  const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64');
+  const response = await fetch(`${url.origin}${url.pathname}${url.search}`, {
+    method: 'POST',
+    body,
+    redirect: 'manual',
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+    headers: {
+      'content-type': 'application/json',
+      'user-agent': `synod/${VERSION}`,
+      ...headers,
+      ...(url.username === '' && url.password === '' ? {} : { authorization: `Basic ${login}` }),
+    },
+  });
+  const { ok, status } = response;
+  if (failureOf === undefined) await response.body?.cancel();
+  const outcome = failureOf?.(status, await startOfBody(response)) ?? (ok ? DELIVERED : failureOfStatus(status));
+  if (outcome.error === '' || outcome.isRefused) return outcome;
+  const retryAfterMs = retryAfterMsOf(response.headers, wallMs());
+  return retryAfterMs > 0 ? { ...outcome, retryAfterMs: Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) } : outcome;
+}
+
+export function failureOfStatus(status: number): Outcome {
+  const hint = status < 400 ? ', and redirects are not followed: give the final URL' : '';
+  return { error: `it answered with status ${status}${hint}`, isRefused: PERMANENT_FAILURE_STATUSES.has(status) };
+}
+
+export function permanentFailure(status: number, reason: string): Outcome {
+  return { error: `it answered with status ${status}: ${reason}`, isRefused: true };
+}
+
+/** Reads `Retry-After`, which holds seconds or a date. Returns NaN if the header is absent or malformed. */
+function retryAfterMsOf(headers: Headers, nowMs: number): number {
+  const value = headers.get('retry-after') ?? '';
+  if (/^\d+(\.\d+)?$/.test(value)) return Math.ceil(Number(value) * 1_000);
+  // A date refers to the receiver's clock, which may differ from this host's.
+  return Date.parse(value) - (Date.parse(headers.get('date') ?? '') || nowMs);
+}
+
+async function startOfBody({ body }: Response): Promise<string> {
+  let start = Buffer.alloc(0);
+  try {
+    for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+      start = Buffer.concat([start, chunk]);
+      if (start.length >= MAX_READ_BYTES) break;
+    }
+  } catch {
+    // The status has arrived, so a body that breaks off must not turn an accepted message into a failure.
+  }
+  return start.toString('utf8', 0, MAX_READ_BYTES).trim();
+}
