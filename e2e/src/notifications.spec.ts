@@ -98,7 +98,10 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     receivers.answer = ({ to }) => (to === '/slack' ? 302 : 200);
     const tested = await cluster.client.notifications.test('ops');
     receivers.answer = () => 200;
-    expect(tested.map(({ error }) => error)).toEqual(['', expect.stringContaining('redirects are not followed'), '']);
+    expect(tested).toHaveLength(6);
+    expect(tested.filter(({ error }) => error !== '')).toEqual([
+      { to: `slack:${receivers.url}/…`, error: expect.stringContaining('redirects are not followed') },
+    ]);
     expect((await submit('notifications:\n  dev:\n    to: [dev@example.org]')).stderr).toMatch(
       /:3.*write mailto:dev@example.org/,
     );

@@ -16,16 +16,20 @@ export interface TlsFiles {
 export class Authority {
   private readonly folder = mkdtempSync(join(tmpdir(), 'synod-authority-'));
 
-  private constructor(private readonly own: Certificate) {
+  private constructor(
+    private readonly own: Certificate,
+    private readonly hosts: readonly string[],
+  ) {
     writeFileSync(this.filesOf('').tlsCaFile, own.cert);
   }
 
-  static async create(): Promise<Authority> {
-    return new Authority(await createAuthority(DAY_MS));
+  /** `hostNames` are added to every certificate. */
+  static async create(hostNames: readonly string[] = []): Promise<Authority> {
+    return new Authority(await createAuthority(DAY_MS), ['127.0.0.1', ...hostNames]);
   }
 
   async issue(role: CertificateRequest['role'], name: string, validForMs = DAY_MS): Promise<TlsFiles> {
-    const { cert, key } = await issueCertificate(this.own, { role, name, hosts: ['127.0.0.1'], validForMs });
+    const { cert, key } = await issueCertificate(this.own, { role, name, hosts: this.hosts, validForMs });
     const files = this.filesOf(name);
     writeFileSync(files.tlsCertFile, cert);
     writeFileSync(files.tlsKeyFile, key, { mode: 0o600 });

@@ -29,12 +29,12 @@ export function chromiumMissing(): string | undefined {
   return (found ??= findChromium()).missing;
 }
 
-export async function launchChromium(): Promise<Browser> {
+export async function launchChromium(flags: readonly string[] = []): Promise<Browser> {
   const { path, missing } = (found ??= findChromium());
   if (missing !== undefined) throw new Error(missing);
   // Playwright is imported lazily: it is slow to load, and most users of the harness need no browser.
   const { chromium } = await import('playwright-core');
-  return chromium.launch({ executablePath: path, args: FLAGS, timeout: HANG_LIMIT_MS });
+  return chromium.launch({ executablePath: path, args: [...FLAGS, ...flags], timeout: HANG_LIMIT_MS });
 }
 
 /** One person's browser: tabs that share cookies and a SharedWorker. */

@@ -7,11 +7,15 @@ import { LocalCluster } from './cluster.js';
  * Creates, but doesn't start, a cluster that requires tokens and has no TLS. Its processes authenticate with a cluster
  * key.
  */
-export async function tokenCluster(coordinators: number, agents: number): Promise<LocalCluster> {
+export async function tokenCluster(
+  coordinators: number,
+  agents: number,
+  coordinatorArgs: readonly string[] = [],
+): Promise<LocalCluster> {
   const cluster = await LocalCluster.create({
     coordinators,
     agents,
-    coordinatorArgs: ['--access', 'tokens'],
+    coordinatorArgs: ['--access', 'tokens', ...coordinatorArgs],
     needsTokens: true,
     argsOf: () => ['--cluster-key-file', key],
   });

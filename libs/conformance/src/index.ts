@@ -8,6 +8,8 @@ export { conformanceIdentity, logStoreConformance } from './log-store-conformanc
 export type { LogStoreSubject } from './log-store-conformance.js';
 export { nodeStoreConformance } from './node-store-conformance.js';
 export type { NodeStoreEnvironment } from './node-store-conformance.js';
+export { findProgram, ServerProcess } from './server-process.js';
+export type { FoundProgram } from './server-process.js';
 export { SingleReplica } from './single-replica.js';
 export { taskStoreConformance } from './task-store-conformance.js';
 export type { TaskStoreSubject } from './task-store-conformance.js';

@@ -90,7 +90,7 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--smtp-ca <file>', "authority that signed the mail server's certificate")
     .option('--smtp-hello <name>', 'host name with which the mail server is greeted')
     .option('--mail-from <address>', 'sender address of notification emails')
-    .option('--console-url <url>', 'public URL of the console, for links in notifications')
+    .option('--console-url <url>', 'public URL of the console, for a reverse proxy and for links in notifications')
     .option('--otlp-endpoint <url>', 'OpenTelemetry collector that receives a trace of each job')
     .option('--output-bytes <size>', 'how much of each output stream the agents keep, such as 1GiB')
     .option('--secrets <dir>', 'directory of secrets that jobs can use, one file per secret')

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { publicUrl, withBase } from './public-url.js';
 import type { Member } from './types.js';
 
 const PROBE_TIMEOUT_MS = 4_000;
@@ -21,7 +22,15 @@ export function learnMembers(members: readonly Member[]): void {
     const origin = httpAddress === '' ? origins.peek().get(id) : originOf(httpAddress);
     return origin === undefined ? [] : [[id, origin] as const];
   });
-  origins.value = new Map(known);
+  origins.value = new Map(isBehindProxy(known.map(([, origin]) => origin)) ? [] : known);
+}
+
+/**
+ * Whether the page came through a proxy, which then chooses the coordinator. The browser may be unable to reach the
+ * coordinators directly, and must not send the token around the proxy.
+ */
+function isBehindProxy(memberOrigins: readonly string[]): boolean {
+  return location.origin === publicUrl?.origin && !memberOrigins.includes(location.origin);
 }
 
 function originOf(httpAddress: string): string | undefined {
@@ -68,7 +77,7 @@ async function choose(): Promise<void> {
 async function probe(origin: string): Promise<{ origin: string; answer: 'ready' | 'unready' | 'foreign' | 'none' }> {
   const deadline = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   const statusOf = (path: string, mode: RequestMode = 'cors') =>
-    fetch(origin + path, { mode, credentials: 'include', cache: 'no-store', signal: deadline })
+    fetch(origin + withBase(path), { mode, credentials: 'include', cache: 'no-store', signal: deadline })
       .then((response) => response.text().then(() => response.status))
       .catch(() => undefined);
   const isOwn = origin === location.origin;

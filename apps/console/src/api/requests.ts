@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import { current, findCoordinator, isCutOff } from './coordinators.js';
 import { isTransient, Problem } from './problem.js';
 import { limitConcurrency } from './limit-concurrency.js';
+import { withBase } from './public-url.js';
 
 /**
  * How long a read may go unanswered before the console checks the coordinator's health. A timer is needed because a
@@ -38,7 +39,7 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   const init = body === undefined ? {} : withBody('POST', body);
   const stops = stop === undefined ? [] : [stop];
   const ask = (at: string, ends: readonly AbortSignal[]) => {
-    const work = () => send<Answer>(at + path, init, ends);
+    const work = () => send<Answer>(at + withBase(path), init, ends);
     return path === '/v1/cluster?brief=true' ? work() : limited(work);
   };
   try {
@@ -67,7 +68,10 @@ export async function change<Answer>(method: string, path: string, body?: object
   await findCoordinator();
   if (isCutOff.peek()) throw new Problem(0, 'No coordinator answers. Nothing was changed.');
   try {
-    return await send<Answer>(current.peek() + path, body === undefined ? { method } : withBody(method, body));
+    return await send<Answer>(
+      current.peek() + withBase(path),
+      body === undefined ? { method } : withBody(method, body),
+    );
   } catch (error) {
     if (!(error instanceof Problem) || error.status !== 0) throw error;
     throw new Problem(0, 'The answer was lost, and the change may have been made. Look before you try again.');
@@ -94,7 +98,8 @@ export async function send<Answer>(
   const text = await response.text().catch(lost);
   isCutOff.value = false;
   if (response.ok) return JSON.parse(text || '{}') as Answer;
-  if (response.status === 401) needsToken.value = true;
+  // Behind a proxy with Basic authentication, a coordinator asks for a token with status 403 instead of 401.
+  if (response.headers.get('www-authenticate') === 'Bearer' || response.status === 401) needsToken.value = true;
   // An error from a proxy has a different body format than the coordinator's errors.
   const isOurs = response.headers.get('content-type')?.includes('problem+json');
   const detail = isOurs ? (JSON.parse(text) as { detail: string }).detail : `The answer had status ${response.status}.`;

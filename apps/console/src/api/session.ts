@@ -1,9 +1,11 @@
 import { signal } from '@preact/signals';
 import { current, findCoordinator, learnMembers, otherOrigins } from './coordinators.js';
+import { withBase } from './public-url.js';
 import { needsToken, read, send } from './requests.js';
 import type { Caller, Cluster } from './types.js';
 
 const OTHERS_TIMEOUT_MS = 5_000;
+const SESSION_PATH = withBase('/v1/session');
 
 export const caller = signal<Caller | undefined>(undefined);
 /** The origins of coordinators where the last sign-out failed. The browser may still have their session cookies. */
@@ -28,9 +30,10 @@ export function may(method: string, queue?: string): boolean {
  */
 export async function signIn(token: string): Promise<void> {
   if (!/^[!-~]+$/.test(token)) throw new Error('That is no token: copy it again, without anything around it.');
-  const init = { method: 'POST', headers: { authorization: `Bearer ${token}` } };
+  // An `Authorization` header would replace the password that the browser sends to a proxy.
+  const init = { method: 'POST', headers: { 'synod-token': token } };
   await findCoordinator();
-  await send(`${current.peek()}/v1/session`, init);
+  await send(current.peek() + SESSION_PATH, init);
   learnMembers((await read<Cluster>('/v1/cluster?brief=true')).members);
   await atOthers(init);
   notSignedOutAt.value = [];
@@ -40,7 +43,7 @@ export async function signIn(token: string): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await findCoordinator();
-  await send(`${current.peek()}/v1/session`, { method: 'DELETE' });
+  await send(current.peek() + SESSION_PATH, { method: 'DELETE' });
   // Sign out at the other coordinators, and record those where it failed. Ignore failures on the current coordinator's
   // host. Cookies are shared by all ports of a host, so the request above has already deleted the cookie for that host.
   const { hostname } = new URL(current.peek());
@@ -61,6 +64,6 @@ function setSignedIn(isSignedIn: boolean): void {
 async function atOthers(init: RequestInit): Promise<string[]> {
   const others = otherOrigins();
   const stops = [AbortSignal.timeout(OTHERS_TIMEOUT_MS)];
-  const results = await Promise.allSettled(others.map((origin) => send(`${origin}/v1/session`, init, stops)));
+  const results = await Promise.allSettled(others.map((origin) => send(origin + SESSION_PATH, init, stops)));
   return others.filter((_, index) => results[index]?.status === 'rejected');
 }

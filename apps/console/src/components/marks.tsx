@@ -1,4 +1,5 @@
 import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { nowMs } from '../live/changes.js';
 import { roughly } from '../text/durations.js';
 import { relative, timeOf, type TimeMs } from '../text/times.js';
@@ -36,7 +37,7 @@ export function Meter({ used, of }: { used: number; of: number }) {
 
 export function LinkTo({ section, id }: { section: 'jobs' | 'schedules' | 'queues'; id: string }) {
   return (
-    <a class={section === 'jobs' ? 'mono' : undefined} href={path`/${section}/${id}`}>
+    <a class={section === 'jobs' ? 'mono' : undefined} href={withBase(path`/${section}/${id}`)}>
       {id}
     </a>
   );

@@ -1,4 +1,5 @@
 import { withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Job } from '../api/types.js';
 import { nowMs } from '../live/changes.js';
 import { Card } from '../components/layout.js';
@@ -29,7 +30,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
               {it.attempt === shown ? (
                 <strong>Attempt {it.attempt}</strong>
               ) : (
-                <a href={here({ attempt: it === job.attempts.at(-1) ? undefined : it.attempt })}>
+                <a href={withBase(here({ attempt: it === job.attempts.at(-1) ? undefined : it.attempt }))}>
                   Attempt {it.attempt}
                 </a>
               )}
@@ -45,7 +46,8 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
               />
             </div>
             <p class="muted">
-              {timeOf(it.assignedAtMs)} on <a href={withQuery('/workers', { find: it.workerId })}>{it.workerId}</a>,{' '}
+              {timeOf(it.assignedAtMs)} on{' '}
+              <a href={withBase(withQuery('/workers', { find: it.workerId }))}>{it.workerId}</a>,{' '}
               <Took fromMs={it.startedAtMs ?? it.assignedAtMs} toMs={it.finishedAtMs} />
             </p>
             {it.imageDigest && (

@@ -1,5 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { Field, Form, Select, toggled, useFields } from '../components/fields.js';
 import { navigate } from '../shell/router.js';
 import { timeField } from '../text/times.js';
@@ -64,7 +65,7 @@ export function FilterForm({ filter }: { filter: JobFilter }) {
               {name}: {value}
             </span>
           ))}
-        {withQuery('', filter) !== '' && <a href="/jobs">Clear all</a>}
+        {withQuery('', filter) !== '' && <a href={withBase('/jobs')}>Clear all</a>}
       </div>
     </Form>
   );

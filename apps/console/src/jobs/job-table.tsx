@@ -1,4 +1,5 @@
 import { path, withQuery, type Query } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Job, JobList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Loaded } from '../components/layout.js';
@@ -48,7 +49,7 @@ export function JobTable({ jobs, empty, selection }: Props) {
           onChange={() => selection.toggle(jobId)}
         />
       )}
-      <a class="mono" href={path`/jobs/${jobId}`}>
+      <a class="mono" href={withBase(path`/jobs/${jobId}`)}>
         {taskOf(spec).trim() || jobId}
       </a>
       {parts && (
@@ -81,7 +82,7 @@ export function NewestJobs({
 }) {
   const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: 20 }), ['jobs']);
   return (
-    <Card title={title} actions={<a href={withQuery('/jobs', filter)}>See all</a>}>
+    <Card title={title} actions={<a href={withBase(withQuery('/jobs', filter))}>See all</a>}>
       <Loaded from={live}>{({ jobs }) => <JobTable jobs={jobs} empty={empty} />}</Loaded>
     </Card>
   );

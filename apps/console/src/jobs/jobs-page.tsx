@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { may } from '../api/session.js';
 import type { JobList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
@@ -68,12 +69,12 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
             {(pageToken || nextPageToken) && (
               <nav class="row" aria-label="Pages">
                 {pageToken && (
-                  <a class="button" href={here({ pageToken: '' })}>
+                  <a class="button" href={withBase(here({ pageToken: '' }))}>
                     Newest
                   </a>
                 )}
                 {nextPageToken && (
-                  <a class="button" href={here({ pageToken: nextPageToken })}>
+                  <a class="button" href={withBase(here({ pageToken: nextPageToken }))}>
                     Older
                   </a>
                 )}

@@ -1,5 +1,6 @@
 import { computed, effect, signal } from '@preact/signals';
 import { current, findCoordinator } from '../api/coordinators.js';
+import { withBase } from '../api/public-url.js';
 import { needsToken } from '../api/requests.js';
 import { StreamHub, RENEW_EVERY_MS, type StreamUpdate } from './stream-hub.js';
 import type { Topic } from './topics.js';
@@ -53,7 +54,7 @@ function listen(port: MessagePort): void {
     if (!isOpen) void findCoordinator();
     for (const listener of listeners) listener(topics);
   };
-  const renewSubscription = () => port.postMessage(isWatching.value ? current.value : '');
+  const renewSubscription = () => port.postMessage(isWatching.value ? current.value + withBase('') : '');
   effect(renewSubscription);
   setInterval(renewSubscription, RENEW_EVERY_MS);
 }

@@ -23,20 +23,20 @@ export interface StreamUpdate {
 
 /** Shares one event stream among any number of tabs, and closes it while no tab is watching. */
 export class StreamHub {
-  private readonly tabs = new Map<MessagePort, { origin: string; renewedAtMs: number }>();
+  private readonly tabs = new Map<MessagePort, { baseUrl: string; renewedAtMs: number }>();
   private readonly gathered = new Set<Topic>();
   private stream: { url: string; stop: AbortController; isOpen: boolean } | undefined;
   private floodAtMs = -Infinity;
 
   /**
-   * Connects a browser tab to the shared event stream. To subscribe, the tab posts the origin (scheme, host and port)
+   * Connects a browser tab to the shared event stream. To subscribe, the tab posts the base URL
    * of its coordinator. To unsubscribe, it posts an empty string. The tab receives {@link StreamUpdate} messages.
    */
   connect(port: MessagePort): void {
-    port.onmessage = ({ data: origin }: MessageEvent<string>) => {
-      const before = this.tabs.get(port)?.origin;
+    port.onmessage = ({ data: baseUrl }: MessageEvent<string>) => {
+      const before = this.tabs.get(port)?.baseUrl;
       this.tabs.delete(port);
-      if (origin !== '') this.tabs.set(port, { origin, renewedAtMs: Date.now() });
+      if (baseUrl !== '') this.tabs.set(port, { baseUrl, renewedAtMs: Date.now() });
       this.settle();
       if (before === undefined && this.stream?.isOpen)
         port.postMessage({ isOpen: true, topics: TOPICS } satisfies StreamUpdate);
@@ -47,7 +47,7 @@ export class StreamHub {
     for (const [port, { renewedAtMs }] of this.tabs)
       if (Date.now() - renewedAtMs > 3 * RENEW_EVERY_MS) this.tabs.delete(port);
     const every = Date.now() - this.floodAtMs < FLOOD_MS ? '5s' : '500ms';
-    const wanted = [...this.tabs.values()].map(({ origin }) => `${origin}/v1/events?every=${every}`);
+    const wanted = [...this.tabs.values()].map(({ baseUrl }) => `${baseUrl}/v1/events?every=${every}`);
     if (this.stream !== undefined && wanted.includes(this.stream.url)) return;
     this.stream?.stop.abort();
     this.stream = undefined;

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { current } from '../api/coordinators.js';
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Line } from '../api/types.js';
 import { Choice, Field, Form } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
@@ -35,7 +36,7 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt?: num
   };
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
   const searchedTo = shown && edgeOf(shown.window, view.at === 'end' ? 'earlier' : 'later');
-  const download = current.value + withQuery(path`/v1/jobs/${jobId}/logs`, { attempt, stream: view.stream });
+  const download = current.value + withBase(withQuery(path`/v1/jobs/${jobId}/logs`, { attempt, stream: view.stream }));
   const progress = (isSearching ? `Searching at ${size(bytes(searchedTo ?? NOWHERE))} of ` : '') + size(bytes(sizes));
   const actions = (
     <>

@@ -1,5 +1,6 @@
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, JobList, NotificationList, Queue, QueueList, Schedule, Stats } from '../api/types.js';
@@ -72,7 +73,7 @@ async function newestFailure(jobId: string | undefined, stop: AbortSignal): Prom
 
 function NewestFailure({ job }: { job: Job }) {
   return (
-    <a class="note bad failure" href={path`/jobs/${job.jobId}`}>
+    <a class="note bad failure" href={withBase(path`/jobs/${job.jobId}`)}>
       <strong>
         Newest failure, <Ago timeMs={job.finishedAtMs ?? 0} />
         {job.scheduleId && `: ${job.scheduleId}`}
@@ -124,7 +125,7 @@ function notificationAlerts({ name, unsent }: NotificationList['notifications'][
         [
           'unsent',
           <>
-            Notification <a href="/cluster">{name}</a> could not send {counted(failed, 'message')}
+            Notification <a href={withBase('/cluster')}>{name}</a> could not send {counted(failed, 'message')}
           </>,
         ],
       ];

@@ -1,3 +1,4 @@
+import { withBase } from '../api/public-url.js';
 import type { Cluster, QueueList } from '../api/types.js';
 import { HealthSummary } from '../cluster/health-summary.js';
 import { NewestJobs } from '../jobs/job-table.js';
@@ -29,7 +30,7 @@ function UnderWay({ jobsByState }: Cluster) {
   const link = (...states: ['running' | 'ready' | 'waiting', ...string[]]) => {
     const count = number(states.reduce((sum, state) => sum + Number(jobsByState[state] ?? 0), 0));
     return (
-      <a href={`/jobs?states=${states.join('&states=')}`} aria-label={`${count} ${states[0]}`}>
+      <a href={withBase(`/jobs?states=${states.join('&states=')}`)} aria-label={`${count} ${states[0]}`}>
         {count}
       </a>
     );

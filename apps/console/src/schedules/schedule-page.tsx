@@ -1,4 +1,5 @@
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Decision, Schedule } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
@@ -71,7 +72,10 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
             {it.paused && <p class="note warn">Paused{it.pauseReason && `: ${it.pauseReason}`}</p>}
             <Week scheduleId={scheduleId} />
             <div class="columns">
-              <Card title="Ledger" actions={<a href={withQuery('/jobs', { schedule: scheduleId })}>All its jobs</a>}>
+              <Card
+                title="Ledger"
+                actions={<a href={withBase(withQuery('/jobs', { schedule: scheduleId }))}>All its jobs</a>}
+              >
                 <Table
                   label="Ledger"
                   rows={it.ledger.toReversed()}
@@ -110,7 +114,7 @@ function Definition({ spec, ...it }: Schedule) {
           'Files sent': filesOf(spec?.job),
           Webhook: spec?.webhook && (
             <>
-              <code>POST /v1/hooks/{it.scheduleId}</code>, verify {spec.webhook.verify}
+              <code>POST {withBase(`/v1/hooks/${it.scheduleId}`)}</code>, verify {spec.webhook.verify}
             </>
           ),
           'Applied in the set': it.set,

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { may } from '../api/session.js';
 import type { Schedule } from '../api/types.js';
 import { DialogButton } from '../components/dialog.js';
@@ -22,7 +23,7 @@ const COLUMNS: readonly Column<Schedule>[] = [
     title: 'Last result',
     cell: ({ lastResult: last }) =>
       last && (
-        <a href={path`/jobs/${last.jobId}`}>
+        <a href={withBase(path`/jobs/${last.jobId}`)}>
           <Badge word={last.state} />
         </a>
       ),

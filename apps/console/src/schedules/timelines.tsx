@@ -1,4 +1,5 @@
 import { withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
 import type { Calendar, CalendarRow } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
@@ -61,8 +62,8 @@ export function Timelines() {
                 unlisted: 'too many to list',
               }}
             />
-            {pageToken && <a href={here({ pageToken: '' })}>First schedules</a>}
-            {nextPageToken && <a href={here({ pageToken: nextPageToken })}>Further schedules</a>}
+            {pageToken && <a href={withBase(here({ pageToken: '' }))}>First schedules</a>}
+            {nextPageToken && <a href={withBase(here({ pageToken: nextPageToken }))}>Further schedules</a>}
           </>
         )}
       </Loaded>

@@ -1,4 +1,5 @@
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Calendar, CalendarRow } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Loaded } from '../components/layout.js';
@@ -25,7 +26,7 @@ export function Week({ scheduleId }: { scheduleId: string }) {
     ['schedules'],
   );
   const actions = Object.entries({ Earlier: week - 1, Today: undefined, Later: week + 1 }).map(([text, to]) => (
-    <a key={text} class="button small" href={here({ week: to })}>
+    <a key={text} class="button small" href={withBase(here({ week: to }))}>
       {text}
     </a>
   ));
@@ -83,7 +84,7 @@ function chip({ fromMs, word, count, jobId }: CalendarTime) {
   return jobId === '' ? (
     <span class={className}>{text}</span>
   ) : (
-    <a class={className} href={path`/jobs/${jobId}`}>
+    <a class={className} href={withBase(path`/jobs/${jobId}`)}>
       {text}
     </a>
   );

@@ -1,6 +1,7 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { learnMembers } from '../api/coordinators.js';
 import { messageOf } from '../api/problem.js';
+import { withBase } from '../api/public-url.js';
 import { needsToken, read } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Caller, Cluster } from '../api/types.js';
@@ -88,7 +89,7 @@ function Route({ pathname, cluster }: RouteProps) {
     default:
       return (
         <Page title="There is no such page">
-          <a href="/">Go to the overview</a>
+          <a href={withBase('/')}>Go to the overview</a>
         </Page>
       );
   }

@@ -1,4 +1,5 @@
 import { useLayoutEffect } from 'preact/hooks';
+import { withBase } from '../api/public-url.js';
 import { current, isCutOff, origins } from '../api/coordinators.js';
 import { caller, may, signOut } from '../api/session.js';
 import { isPaused, isStreaming } from '../live/changes.js';
@@ -48,7 +49,7 @@ export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
       <Brand />
       <nav aria-label="Sections">
         {shown.map(([name, to]) => (
-          <a key={to} href={`/${to}`} aria-current={to === section ? 'page' : undefined}>
+          <a key={to} href={withBase(`/${to}`)} aria-current={to === section ? 'page' : undefined}>
             {name}
             {to === 'cluster' && tone !== 'good' && <i class={`dot ${tone}`} role="img" aria-label="has a problem" />}
           </a>
@@ -90,7 +91,7 @@ export function CutOff() {
     <p class="note bad row" role="alert">
       No coordinator answers, so what you see may be old. The page keeps trying.
       {[...origins.value].map(([id, origin]) => (
-        <a key={id} href={origin + pathname + search}>
+        <a key={id} href={origin + withBase(pathname) + search}>
           Open at {id}
         </a>
       ))}
@@ -103,7 +104,7 @@ export function Footer() {
   return (
     <footer class="row">
       <span class="grow">
-        Times are by this device’s clock. <a href={`${current.value}/docs`}>API reference</a>
+        Times are by this device’s clock. <a href={current.value + withBase('/docs')}>API reference</a>
       </span>
       {token && (
         <>

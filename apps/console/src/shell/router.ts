@@ -1,12 +1,21 @@
 import { signal } from '@preact/signals';
 import { withQuery, type Query } from '../api/paths.js';
+import { withBase, withoutBase } from '../api/public-url.js';
 
-export const address = signal(new URL(location.href));
+/** The current page's URL, without the base path. */
+export const address = signal(currentAddress());
+
+function currentAddress(): URL {
+  const url = new URL(location.href);
+  url.pathname = withoutBase(url.pathname);
+  return url;
+}
 
 export function navigate(to: string): void {
-  if (to !== location.pathname + location.search) history.pushState(null, '', to);
-  if (location.pathname !== address.peek().pathname) scrollTo(0, 0);
-  address.value = new URL(location.href);
+  if (withBase(to) !== location.pathname + location.search) history.pushState(null, '', withBase(to));
+  const next = currentAddress();
+  if (next.pathname !== address.peek().pathname) scrollTo(0, 0);
+  address.value = next;
 }
 
 /** Returns a query parameter of the current URL, or an empty string if it is absent. */
@@ -26,11 +35,11 @@ export function here(changes: Query): string {
  * dies.
  */
 export function followLinks(): void {
-  addEventListener('popstate', () => (address.value = new URL(location.href)));
+  addEventListener('popstate', () => (address.value = currentAddress()));
   document.addEventListener('click', (event) => {
     const to = (event.target as Element).closest('a')?.getAttribute('href');
     if (!to?.startsWith('/') || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
-    navigate(to);
+    navigate(withoutBase(to));
   });
 }

@@ -1,4 +1,5 @@
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Worker } from '../api/types.js';
@@ -47,7 +48,8 @@ function Drain({ workerId }: { workerId: string }) {
         />
       </div>
       <p>
-        It gets no new jobs. <a href={withQuery('/placement', { remove: workerId })}>See which keys would move.</a>
+        It gets no new jobs.{' '}
+        <a href={withBase(withQuery('/placement', { remove: workerId }))}>See which keys would move.</a>
       </p>
     </Dialog>
   );

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Worker, WorkerList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Field } from '../components/fields.js';
@@ -17,7 +18,7 @@ const COLUMNS: readonly Column<Worker>[] = [
     variant: 'lead',
     cell: ({ workerId, host, version }) => (
       <>
-        <a href={withQuery('/jobs', { worker: workerId })}>{workerId}</a>
+        <a href={withBase(withQuery('/jobs', { worker: workerId }))}>{workerId}</a>
         <small>{[host, version].filter(Boolean).join(' · ')}</small>
       </>
     ),

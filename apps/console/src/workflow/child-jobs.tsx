@@ -1,4 +1,5 @@
 import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Job, JobList, Parts } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
@@ -30,7 +31,7 @@ const COLUMNS: readonly Column<Job>[] = [
     title: 'Child job',
     variant: 'lead',
     cell: ({ parent = '', part = '' }) => (
-      <a class="mono" href={path`/jobs/${parent}.${part}`}>
+      <a class="mono" href={withBase(path`/jobs/${parent}.${part}`)}>
         {part}
       </a>
     ),
@@ -138,8 +139,8 @@ export function ChildJobList({ parent }: { parent: string }) {
         {({ jobs, nextPageToken }) => (
           <>
             <Table label="Child jobs" rows={jobs} columns={COLUMNS} keyOf={({ part = '' }) => part} empty="None." />
-            {pageToken && <a href={here({ pageToken: '' })}>First child jobs</a>}
-            {nextPageToken && <a href={here({ pageToken: nextPageToken })}>Further child jobs</a>}
+            {pageToken && <a href={withBase(here({ pageToken: '' }))}>First child jobs</a>}
+            {nextPageToken && <a href={withBase(here({ pageToken: nextPageToken }))}>Further child jobs</a>}
           </>
         )}
       </Loaded>

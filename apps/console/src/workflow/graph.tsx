@@ -1,4 +1,5 @@
 import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Step } from '../api/types.js';
 import { toneOf } from '../components/tones.js';
 import { signalOf } from '../text/jobs.js';
@@ -32,7 +33,7 @@ export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] 
           </path>
         ))}
         {boxes.map(({ step, x, y }) => (
-          <a key={step.name} href={path`/jobs/${jobId}.${step.name}`} class={toneOf(step.state)}>
+          <a key={step.name} href={withBase(path`/jobs/${jobId}.${step.name}`)} class={toneOf(step.state)}>
             <title>{labelOf(step)}</title>
             <rect x={x} y={y - BOX.height / 2} {...BOX} rx="8" />
             <text class="mono" x={x + 12} y={y - 4}>

@@ -1,16 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import type { Server, TLSSocket } from 'node:tls';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { checkOrigin } from './guards.js';
 import type { MemberOrigins } from './member-origins.js';
 import { HttpError, problemOf } from './problems.js';
+import type { PublicUrl } from './public-url.js';
 import { isWebhookRequest } from './webhook-route.js';
 
 const TICKET_KEY_BYTES = 48;
 const PREFLIGHT = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
   'access-control-allow-headers':
-    'authorization, content-type, idempotency-key, last-event-id, prefer, synod-submitter',
+    'authorization, content-type, idempotency-key, last-event-id, prefer, synod-submitter, synod-token',
   'access-control-max-age': '600',
 };
 
@@ -18,7 +19,12 @@ const PREFLIGHT = {
  * Allows cross-origin requests from the web consoles that this cluster's coordinators serve. Pages from any other
  * origin can neither read responses nor change anything.
  */
-export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
+export function allowConsoleOrigins(
+  app: FastifyInstance,
+  origins: MemberOrigins,
+  loopbackOnly: boolean,
+  publicUrl: PublicUrl | undefined,
+): void {
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
   app.addHook('onRequest', async (request, reply) => {
@@ -29,7 +35,7 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
     // A webhook checks its own key, which a page can't borrow from the browser. Senders may use any host name.
     if (isWebhookRequest(request)) return;
     const isConsole = origin !== undefined && origins.known().includes(origin);
-    checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);
+    checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly, publicUrl);
     if (!isConsole) return;
     reply.headers({
       'access-control-allow-origin': origin,
@@ -38,6 +44,14 @@ export function allowConsoleOrigins(app: FastifyInstance, origins: MemberOrigins
     });
     if (method === 'OPTIONS') await reply.status(204).headers(PREFLIGHT).send();
   });
+}
+
+/**
+ * Whether a request comes from a browser that has signed in to a proxy with Basic authentication. Such a request must
+ * not be answered with status 401: the browser would forget the proxy's password, and ask the user for it again.
+ */
+export function isBrowserWithProxyLogin({ headers }: FastifyRequest): boolean {
+  return /^basic /i.test(headers.authorization ?? '') && headers['user-agent']?.startsWith('Mozilla/') === true;
 }
 
 /**

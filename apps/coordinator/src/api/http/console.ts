@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import type { MemberOrigins } from './member-origins.js';
+import type { PublicUrl } from './public-url.js';
 
 // Serves the web console from files next to the program. The files contain no cluster data, so they need no token.
 
@@ -32,13 +33,26 @@ function read(...path: readonly string[]): Promise<Buffer | undefined> {
   return readFile(join(FOLDER, ...path)).catch(() => undefined);
 }
 
-export function addConsole(app: FastifyInstance, origins: Pick<MemberOrigins, 'all'>): void {
+/** Tells the page its public URL, and moves its assets below the base path. */
+function pageAt(page: string, { origin, basePath }: PublicUrl): string {
+  return page
+    .replace('name="synod-url" content=""', () => `name="synod-url" content="${origin}${basePath}"`)
+    .replaceAll('"/assets/', () => `"${basePath}/assets/`);
+}
+
+export function addConsole(
+  app: FastifyInstance,
+  origins: Pick<MemberOrigins, 'all'>,
+  publicUrl: PublicUrl | undefined,
+): void {
   for (const path of ['/', ...SECTIONS.flatMap((section) => [`/${section}`, `/${section}/*`])]) {
     app.get(path, async (_request, reply) => {
       const page = await read('index.html');
       if (page === undefined) return reply.callNotFound();
       reply.headers({ 'content-security-policy': policy(await origins.all()), 'cache-control': 'no-store' });
-      return reply.type('text/html; charset=utf-8').send(page);
+      return reply
+        .type('text/html; charset=utf-8')
+        .send(publicUrl === undefined ? page : pageAt(page.toString(), publicUrl));
     });
   }
   app.get<{ Params: { name: string } }>('/assets/:name', async ({ params: { name }, headers }, reply) => {

@@ -10,25 +10,26 @@ const FILES: Readonly<Record<string, string>> = {
   'swagger-ui-bundle.js': 'text/javascript; charset=utf-8',
 };
 
-const PAGE = `<!doctype html>
+const page = (basePath: string) => `<!doctype html>
 <html lang="en">
   <head>
     <meta charset="utf-8" />
     <meta name="viewport" content="width=device-width, initial-scale=1" />
     <title>Synod API</title>
     <link rel="icon" href="data:," />
-    <link rel="stylesheet" href="/docs/swagger-ui.css" />
+    <link rel="stylesheet" href="${basePath}/docs/swagger-ui.css" />
   </head>
   <body>
     <div id="api"></div>
-    <script src="/docs/swagger-ui-bundle.js"></script>
-    <script src="/docs/start.js"></script>
+    <script src="${basePath}/docs/swagger-ui-bundle.js"></script>
+    <script src="${basePath}/docs/start.js"></script>
   </body>
 </html>
 `;
 
 /** Starts Swagger UI. The validator badge is off, because it would contact a server on the internet. */
-const START = `window.ui = SwaggerUIBundle({ url: '/openapi.json', dom_id: '#api', deepLinking: true, validatorUrl: null });\n`;
+const start = (basePath: string) =>
+  `window.ui = SwaggerUIBundle({ url: ${JSON.stringify(`${basePath}/openapi.json`)}, dom_id: '#api', deepLinking: true, validatorUrl: null });\n`;
 
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -40,12 +41,12 @@ function filesFolder(): string {
   return join(dirname(createRequire(__filename).resolve('@fastify/swagger-ui/package.json')), 'static');
 }
 
-export function addDocs(app: FastifyInstance): void {
+export function addDocs(app: FastifyInstance, basePath: string): void {
   const text = (body: string, type: string) => ({ body, type });
   const pages: Readonly<Record<string, { readonly body: string; readonly type: string }>> = {
-    '/docs': text(PAGE, 'text/html; charset=utf-8'),
-    '/docs/': text(PAGE, 'text/html; charset=utf-8'),
-    '/docs/start.js': text(START, 'text/javascript; charset=utf-8'),
+    '/docs': text(page(basePath), 'text/html; charset=utf-8'),
+    '/docs/': text(page(basePath), 'text/html; charset=utf-8'),
+    '/docs/start.js': text(start(basePath), 'text/javascript; charset=utf-8'),
   };
   for (const [path, { body, type }] of Object.entries(pages)) {
     app.get(path, (_request, reply) => reply.header('content-security-policy', POLICY).type(type).send(body));

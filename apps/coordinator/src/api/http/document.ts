@@ -57,6 +57,7 @@ export function buildDocument(
   routes: readonly Operation[],
   schemas: Readonly<Record<string, JsonSchema>>,
   version: string,
+  basePath = '',
 ): OpenApiDocument {
   const paths: Record<string, Record<string, unknown>> = {};
   for (const route of routes) (paths[route.path] ??= {})[route.method.toLowerCase()] = operationOf(route);
@@ -71,7 +72,7 @@ export function buildDocument(
         'A request waits up to 30 s for a leader; the header Prefer: wait=SECONDS shortens the wait.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
-    servers: [{ url: '/' }],
+    servers: [{ url: basePath || '/' }],
     tags: [...new Set(routes.map(({ tag }) => tag))].map((name) => ({ name })),
     paths,
     // In OpenAPI, `{}` in this list means "no authentication". It is allowed because a cluster may not require tokens.

@@ -16,6 +16,7 @@ import { MemberOrigins } from './member-origins.js';
 import { MessageSchemas } from './message-schemas.js';
 import { operationsRoutes } from './operations-routes.js';
 import { toProblem } from './problems.js';
+import { publicUrlOf } from './public-url.js';
 import type { Route } from './route.js';
 import { createHttpServer } from './server.js';
 import { sessionRoutes } from './session-routes.js';
@@ -60,13 +61,20 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
     own: () => kernel.status(),
     whyNoLeader: () => whyNoLeader(coordinatorId, kernel.replicaStatus(), kernel.clock.monotonicMs()),
   };
+  const publicUrl = options.consoleUrl === undefined ? undefined : publicUrlOf(options.consoleUrl);
+  const basePath = publicUrl?.basePath ?? '';
   const schemas = new MessageSchemas();
   const routes: readonly Route[] = [
     ...rpcRoutes(rpcs, options.routeOrder, schemas, (error) => toProblem(error, { describe, logger })),
-    ...sessionRoutes(clusterId),
+    ...sessionRoutes(clusterId, basePath),
     ...operationsRoutes({ health, metrics, document: () => document }),
   ];
-  const document: OpenApiDocument = buildDocument([...routes, WEBHOOK_OPERATION], schemas.schemas, options.version);
+  const document: OpenApiDocument = buildDocument(
+    [...routes, WEBHOOK_OPERATION],
+    schemas.schemas,
+    options.version,
+    basePath,
+  );
   return createHttpServer({
     routes,
     document,
@@ -75,6 +83,7 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
     gate: accessCheck.gate,
     handshakeRefused: accessCheck.handshakeRefused,
     origins: memberOrigins(kernel, options),
+    publicUrl,
     clusterId,
     describe,
     metrics,

@@ -32,7 +32,7 @@ export function httpCall(
   const metadata = new Metadata();
   // JSON keeps the fields that a client doesn't know, so an HTTP request that lacks a field is meant to remove it.
   metadata.set(KNOWN_FIELDS_HEADER, ALL_FIELDS);
-  const authorization = headers.authorization || bearerIn(headers.cookie, cookieName);
+  const authorization = authorizationOf(headers, cookieName);
   // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
   if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
   return new CallContext(
@@ -50,6 +50,16 @@ export function httpCall(
     },
     fail,
   );
+}
+
+/**
+ * Finds the caller's token. A proxy with Basic authentication occupies the `Authorization` header, so the token may
+ * also be in `Synod-Token` or in the session cookie.
+ */
+function authorizationOf(headers: FastifyRequest['headers'], cookieName: string): string | undefined {
+  const { authorization = '', 'synod-token': token, cookie } = headers;
+  if (token) return `Bearer ${String(token)}`;
+  return /^bearer /i.test(authorization) ? authorization : (bearerIn(cookie, cookieName) ?? authorization);
 }
 
 function bearerIn(cookies: string | undefined, name: string): string | undefined {

@@ -9,7 +9,7 @@ import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
 import { jsonLine } from '../large-messages/json-line.js';
-import { allowConsoleOrigins, askForCertificates } from './browsers.js';
+import { allowConsoleOrigins, askForCertificates, isBrowserWithProxyLogin } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
@@ -21,6 +21,8 @@ import type { HttpServer } from './listener.js';
 import type { MemberOrigins } from './member-origins.js';
 import { noSuchPath } from './operations-routes.js';
 import { toProblem } from './problems.js';
+import { BasePath } from './public-url.js';
+import type { PublicUrl } from './public-url.js';
 import { readRawBodies } from './raw-body.js';
 import { answerUnreadable, lineOf, REQUEST_TIMEOUT_MS, sendProblem, stillStarting } from './responses.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
@@ -38,6 +40,7 @@ export interface HttpServerModules extends WebhookRouteModules {
   readonly permissions: Permissions;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
+  readonly publicUrl: PublicUrl | undefined;
   readonly handshakeRefused: (address: string, reason: string) => void;
   readonly document: OpenApiDocument;
   readonly metrics: ExposedMetrics;
@@ -70,14 +73,15 @@ const NO_BYTES = Buffer.alloc(0);
  * would be insecure or the TLS settings are unusable.
  */
 export function createHttpServer(modules: HttpServerModules): HttpServer {
-  const { security, address } = modules;
+  const { security, address, publicUrl } = modules;
+  const basePath = new BasePath(publicUrl?.basePath ?? '');
   const tls = httpsCredentials(address, security);
   const app = fastify({
     ...(tls === undefined ? {} : { https: { ...tls } }),
     bodyLimit: BODY_MAX_BYTES,
     requestTimeout: REQUEST_TIMEOUT_MS,
     forceCloseConnections: 'idle',
-    rewriteUrl: (request) => innerUrl(request.method ?? '', request.url ?? '/'),
+    rewriteUrl: (request) => innerUrl(request.method ?? '', basePath.removeFrom(request.url ?? '/')),
     // Let very long ids through the router. The handlers reject them with a clearer message than the router would.
     routerOptions: { maxParamLength: 16_384 },
     clientErrorHandler: answerUnreadable,
@@ -85,6 +89,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
       void sendProblem(reply, toProblem(error, modules));
     },
   }) as unknown as FastifyInstance;
+  basePath.watchRoutes(app);
   const calls = new Set<AbortController>();
   // Reject text/plain bodies. Any web page can make a browser send those to this server, because they need no CORS
   // preflight.
@@ -102,10 +107,10 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     done(null, json);
   });
   if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
-  allowConsoleOrigins(app, modules.origins, tls === undefined && isLoopbackAddress(address));
+  allowConsoleOrigins(app, modules.origins, tls === undefined && isLoopbackAddress(address), publicUrl);
   observe(app, modules.metrics);
-  addDocs(app);
-  addConsole(app, modules.origins);
+  addDocs(app, publicUrl?.basePath ?? '');
+  addConsole(app, modules.origins, publicUrl);
   const checks = new RequestChecks(modules.document);
   for (const route of modules.routes) {
     const { rawBody } = route;
@@ -217,7 +222,7 @@ function addRoute(
         const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
         const answer = await route.handle({ ...given, rawBody, accept, isSecure, call });
         const serialized = await serialize(answer);
-        if (!reply.sent) void sendAnswer(reply, serialized);
+        if (!reply.sent) void sendAnswer(reply, serialized, modules.publicUrl?.basePath ?? '');
       } catch (error) {
         call.fail(error);
       }
@@ -238,8 +243,13 @@ function fail(
 ): void {
   if (problem.status === 401) gate.failed(call, { status: 'UNAUTHENTICATED', reason: problem.code });
   if (problem.status === 403) gate.failed(call, { status: 'PERMISSION_DENIED', reason: problem.code });
-  if (reply.hasHeader(STREAM_HEADER)) reply.raw.destroy();
-  else void sendProblem(reply, problem);
+  if (reply.hasHeader(STREAM_HEADER)) {
+    reply.raw.destroy();
+  } else if (problem.status === 401 && isBrowserWithProxyLogin(reply.request)) {
+    void sendProblem(reply.header('www-authenticate', 'Bearer'), { ...problem, status: 403 });
+  } else {
+    void sendProblem(reply, problem);
+  }
 }
 
 function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<string, string> {
@@ -260,13 +270,12 @@ async function serialize(answer: RouteAnswer): Promise<SerializedAnswer> {
   return 'json' in answer ? { ...answer, line: await runInSlices(jsonLine(answer.json)) } : answer;
 }
 
-function sendAnswer(reply: FastifyReply, answer: SerializedAnswer): FastifyReply {
+function sendAnswer(reply: FastifyReply, answer: SerializedAnswer, basePath: string): FastifyReply {
   reply.status(answer.status).header('cache-control', 'no-store');
   if ('line' in answer) {
-    return reply
-      .headers(answer.headers ?? {})
-      .type('application/json; charset=utf-8')
-      .send(answer.line);
+    const { location, ...headers } = answer.headers ?? {};
+    if (location !== undefined) reply.header('location', `${basePath}${location}`);
+    return reply.headers(headers).type('application/json; charset=utf-8').send(answer.line);
   }
   if ('text' in answer) return reply.type(answer.contentType).send(answer.text);
   return reply

@@ -15,14 +15,14 @@ export function cookieName(clusterId: string): string {
 }
 
 /** Routes that let a browser keep its token in an HttpOnly cookie, where scripts can't read it. */
-export function sessionRoutes(clusterId: string): Route[] {
+export function sessionRoutes(clusterId: string, basePath: string): Route[] {
   const common = {
     path: '/v1/session',
     tag: 'access',
     responses: { 200: { description: 'Done.', content: { 'application/json': { type: 'object' } } } },
   };
   const keep = ({ isSecure }: RouteInput, token = ''): RouteAnswer => {
-    const rules = `Path=/v1; Max-Age=${token === '' ? 0 : KEPT_FOR_SECONDS}; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
+    const rules = `Path=${basePath}/v1; Max-Age=${token === '' ? 0 : KEPT_FOR_SECONDS}; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
     return { status: 200, json: {}, headers: { 'set-cookie': `${cookieName(clusterId)}=${token}; ${rules}` } };
   };
   return [

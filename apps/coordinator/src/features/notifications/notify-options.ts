@@ -38,7 +38,8 @@ export const NOTIFY_OPTIONS = {
   }),
   consoleUrl: option.string({
     summary:
-      'Public URL of the console, for links in notifications; default: the HTTP address of the sending coordinator',
+      'Public URL of the console and the HTTP API, such as https://ops.example.org/synod behind a reverse proxy. ' +
+      'Also used for links in notifications; default: the HTTP address of each coordinator',
     valueName: 'url',
     group,
   }),
@@ -76,9 +77,19 @@ export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): 
   if (caFile !== undefined) checkAuthority(caFile);
   return {
     smtp: url === undefined ? undefined : { url, from, caFile, hello },
-    consoleUrl: checkedUrl('console-url', values.consoleUrl, /^https?:\/\/./, 'https://synod.example.org'),
+    consoleUrl: checkedConsoleUrl(values.consoleUrl),
     otlpEndpoint: checkedUrl('otlp-endpoint', values.otlpEndpoint, /^https?:\/\/[^@]+$/, 'http://127.0.0.1:4318'),
   };
+}
+
+function checkedConsoleUrl(value: string | undefined): string | undefined {
+  const url = checkedUrl('console-url', value, /^https?:\/\/./, 'https://synod.example.org');
+  // The server could not tell these paths from those of its API, and a browser reads `//name` as another host.
+  if (url === undefined || !/^\/(v1$|v1\/|\/)/.test(new URL(url).pathname)) return url;
+  throw new UsageError(
+    { code: 'invalidCombination', option: 'console-url' },
+    '--console-url must not have a path that starts with /v1 or //: use one such as /synod',
+  );
 }
 
 function checkAuthority(file: string): void {
