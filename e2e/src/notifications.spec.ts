@@ -100,7 +100,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     receivers.answer = () => 200;
     expect(tested).toHaveLength(6);
     expect(tested.filter(({ error }) => error !== '')).toEqual([
-      { to: `slack:${receivers.url}/…`, error: expect.stringContaining('redirects are not followed') },
+      { to: `slack:${receivers.url}/…`, error: expect.stringContaining('redirects are not followed') as string },
     ]);
     expect((await submit('notifications:\n  dev:\n    to: [dev@example.org]')).stderr).toMatch(
       /:3.*write mailto:dev@example.org/,

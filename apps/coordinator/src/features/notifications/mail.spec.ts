@@ -97,7 +97,7 @@ describe('a mail server on loopback', () => {
       disabledCommands,
       onRcptTo: (_to, _session, done) => done(refusal(450, 'Mailbox is busy')),
     });
-    expect(outcome).toEqual({ error: expect.stringContaining('Mailbox is busy'), isRefused: false });
+    expect(outcome).toEqual({ error: expect.stringContaining('Mailbox is busy') as string, isRefused: false });
   });
 });
 
@@ -105,7 +105,7 @@ describe('the authority of a mail server', () => {
   it.each([false, true])('is trusted, and no other (TLS from the start: %s)', async (secure) => {
     expect(await deliver({ secure }, { caFile })).toMatchObject({ outcome: DELIVERED, mails: [{ secure: true }] });
     expect(await deliver({ secure }, { caFile: otherCaFile })).toEqual({
-      outcome: { error: expect.stringContaining('certificate'), isRefused: false },
+      outcome: { error: expect.stringContaining('certificate') as string, isRefused: false },
       mails: [],
     });
   });

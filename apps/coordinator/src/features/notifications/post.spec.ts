@@ -64,7 +64,10 @@ describe("a chat service's answer", () => {
     [403, 'action_prohibited'],
     [410, 'channel_is_archived'],
   ])("Slack's %i %s is final, and is shown", async (status, code) => {
-    expect(await outcomeOf('slack:', status, code)).toEqual({ error: expect.stringContaining(code), isRefused: true });
+    expect(await outcomeOf('slack:', status, code)).toEqual({
+      error: expect.stringContaining(code) as string,
+      isRefused: true,
+    });
   });
 
   it.each([
@@ -82,7 +85,7 @@ describe("a chat service's answer", () => {
     ['', 404, 'no_service', false],
   ])('%s %i %s is a failure that quotes nothing (final: %s)', async (prefix, status, body, isRefused) => {
     const outcome = await outcomeOf(prefix, status, body);
-    expect(outcome).toEqual({ error: expect.stringContaining('it answered with status'), isRefused });
+    expect(outcome).toEqual({ error: expect.stringContaining('it answered with status') as string, isRefused });
     expect(outcome.error).not.toContain('private');
   });
 
