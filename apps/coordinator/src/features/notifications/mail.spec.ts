@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issueCertificate } from '@synod/certificates';
 import { SMTPServer } from 'smtp-server';
 import type { SMTPServerOptions } from 'smtp-server';
 import { aMessage } from '../../testing/messages.spec-support.js';
@@ -20,6 +19,7 @@ const otherCaFile = join(folder, 'other.pem');
 let certificate: { cert: string; key: string };
 
 beforeAll(async () => {
+  const { createAuthority, issueCertificate } = await import('@synod/certificates');
   const authority = await createAuthority(DAY_MS);
   const request = { role: 'registry', name: 'relay', hosts: ['127.0.0.1'], validForMs: DAY_MS } as const;
   certificate = await issueCertificate(authority, request);
