@@ -1,7 +1,6 @@
 export { historyStoreConformance } from './history-store-conformance.js';
 export type { HistoryStoreSubject } from './history-store-conformance.js';
 export { ConsulAgent, findConsul } from './consul-agent.js';
-export { findProgram } from './server-process.js';
 export { checkpointStoreConformance } from './checkpoint-store-conformance.js';
 export type { CheckpointStoreSubject } from './checkpoint-store-conformance.js';
 export { conformanceIdentity, logStoreConformance } from './log-store-conformance.js';

@@ -865,7 +865,7 @@ export const comments: Readonly<Record<string, string>> = {
   "NotificationService.ListNotifications": "Lists notifications, sorted by name. The response omits signing keys and the paths of the receivers' URLs, because both are secret.",
   "NotificationService.TestNotification": "Sends a test message to each of the notification's receivers now, and returns the results.",
   "NotificationService.RedriveNotification": "Resends the notification's undelivered messages now: both those that were given up on (dead letters) and those that are waiting for a retry.",
-  "NotificationSpec.to": "From 1 to 16 receivers, such as `mailto:ops@example.org`, `slack:https://…` or a webhook URL.",
+  "NotificationSpec.to": "From 1 to 16 receivers: `mailto:ops@example.org`, a webhook URL, or the URL of a chat's incoming webhook after `slack:`, `teams:`, `discord:` or `mattermost:`.",
   "NotificationSpec.on": "The kinds of alert to send: `failed`, `late`, `workerLost`, `cluster` or `signal`. The default is the first four. If `queue`, `schedule` or `labels` is set, the default is only `failed` and `late`.",
   "NotificationSpec.queue": "Only alerts for jobs and schedules in this queue.",
   "NotificationSpec.schedule": "Only alerts for this schedule and its jobs.",
