@@ -1,6 +1,7 @@
 import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, MEMBER_ID } from '@synod/base';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples, words } from '../flags/flags.js';
+import { renewCertificateSecrets } from '../kubernetes/certificate-secrets.js';
 import { secretsOfOwnNamespace } from '../kubernetes/secret-store.js';
 import type { CliSession } from '../session/session.js';
 
@@ -31,8 +32,6 @@ export function addTlsKubernetesCommand(tls: UsageCommand, session: CliSession):
   ]);
   command.action(async ({ prefix, host: hosts, ttl: validForMs = CERTIFICATE_LIFETIME_MS }: KubernetesFlags) => {
     const store = await secretsOfOwnNamespace(session.io.env);
-    // Imported lazily, because loading the certificate library would slow down the start of every other command.
-    const { renewCertificateSecrets } = await import('../kubernetes/certificate-secrets.js');
     const secrets = await renewCertificateSecrets(store, { prefix, hosts, validForMs });
     await session.show({ secrets }, () => `new certificates are in the Secrets ${secrets.join(', ')}\n`);
   });

@@ -1,5 +1,4 @@
 import { AUTHORITY_LIFETIME_MS } from '@synod/base';
-import { createAuthority, issueCertificate } from '@synod/certificates';
 import { CliError } from '../errors/failure.js';
 import { checkedSubject } from '../tls/tls-subject.js';
 import type { SecretFiles, SecretStore } from './secret-store.js';
@@ -28,6 +27,8 @@ export async function renewCertificateSecrets(store: SecretStore, request: Secre
   const authorityName = `${prefix}-ca`;
   const authority = (await store.read(authorityName)) ?? (await createAuthoritySecret(store, authorityName, names));
   const { 'tls.crt': cert = '', 'tls.key': key = '', 'ca.crt': trusted = cert } = authority;
+  // Imported lazily, because loading this library would slow down the start of every other command.
+  const { issueCertificate } = await import('@synod/certificates');
   for (const subject of subjects) {
     const issued = await issueCertificate({ cert, key }, { ...subject, validForMs }).catch(({ message }: Error) => {
       throw new CliError('fileMalformed', `the Secret ${authorityName} can't sign certificates: ${message}`);
@@ -46,6 +47,7 @@ async function createAuthoritySecret(store: SecretStore, name: string, issued: s
       `the Secret ${other} exists, but its authority ${name} doesn't: restore that, or delete ${issued.join(', ')} to start over with a new authority`,
     );
   }
+  const { createAuthority } = await import('@synod/certificates');
   const { cert, key } = await createAuthority(AUTHORITY_LIFETIME_MS);
   const files = { 'tls.crt': cert, 'tls.key': key };
   await store.write(name, files);
