@@ -31,6 +31,7 @@ import { channelCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toRpcError } from './status-details.js';
 import { strictWhenNeeded } from './strict-calls.js';
+import { limitTcpConnect } from './tcp-connect-limit.js';
 
 export interface ConnectOptions {
   /**
@@ -80,6 +81,7 @@ export function connect<C extends Client>(
   parseAddress(address);
   const channelOptions = {
     ...CHANNEL_OPTIONS,
+    ...limitTcpConnect(),
     ...(options.ownConnection === true ? OWN_CONNECTION : {}),
     ...(options.keepalive === false ? NO_KEEPALIVE : {}),
   };

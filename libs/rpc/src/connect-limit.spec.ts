@@ -1,3 +1,4 @@
+import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
@@ -7,7 +8,7 @@ import type { Client } from '@grpc/grpc-js';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { callUnary, parseAddress, serverStream, toRpcError, unary } from './index.js';
 import type { RpcError, RpcSecurity } from './index.js';
-import { CONNECT_LIMIT_MS } from './limits.js';
+import { CONNECT_LIMIT_MS, TCP_CONNECT_LIMIT_MS } from './limits.js';
 import { Bench, PLAIN, TestAuthority } from './rpc.spec-support.js';
 import type { JobHandlers } from './rpc.spec-support.js';
 
@@ -39,6 +40,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   jest.useRealTimers();
+  jest.restoreAllMocks();
   for (const cleanUp of cleanUps.splice(0)) await cleanUp();
   await bench.close();
 });
@@ -152,5 +154,69 @@ describe('a stream that gets no connection', () => {
     jest.advanceTimersByTime(CONNECT_LIMIT_MS);
 
     expect((await error).facts).toMatchObject({ status: 'UNAVAILABLE', reason: 'UNREACHABLE' });
+  });
+});
+
+describe('a server that is known by name', () => {
+  /** Makes every name resolve to the host that `currentHost` returns, or to nothing. */
+  function resolveNamesTo(currentHost: () => string | undefined) {
+    const lookup = async () => {
+      const address = currentHost();
+      if (address === undefined) throw new Error('getaddrinfo ENOTFOUND');
+      return [{ address, family: 4 }];
+    };
+    return jest.spyOn(dns, 'lookup').mockImplementation(lookup as unknown as typeof dns.lookup);
+  }
+
+  /** Advances the clock in small steps, with a turn for I/O after each step, until `isDone` holds. */
+  async function advanceUntil(isDone: () => boolean): Promise<void> {
+    while (!isDone()) {
+      jest.advanceTimersByTime(10);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  }
+
+  it.each([
+    { name: 'without TLS', security: () => PLAIN, ownConnection: false },
+    { name: 'with TLS', security: () => mutualTls, ownConnection: false },
+    { name: 'on a connection of its own', security: () => PLAIN, ownConnection: true },
+  ])('is found under its new address when the old one drops packets, $name', async ({ security, ownConnection }) => {
+    const { port } = parseAddress(await addressThatDropsPackets());
+    await bench.serve(HANDLERS, { security: security() }, `127.0.0.2:${port}`);
+    const hosts = ['127.0.0.1'];
+    const lookup = resolveNamesTo(() => hosts.shift() ?? '127.0.0.2');
+    const client = bench.client(`localhost:${port}`, security(), { ownConnection });
+    const startedAtMs = Date.now();
+    const isConnected = connected(client);
+
+    await advanceUntil(() => lookup.mock.calls.length > 1 || Date.now() - startedAtMs > 2 * TCP_CONNECT_LIMIT_MS);
+
+    expect(lookup).toHaveBeenCalledTimes(2);
+    await isConnected;
+    expect(await callUnary(client, 'submitJob', {})).toMatchObject({ jobId: 'j1' });
+  });
+
+  it('is found soon after its name starts to resolve, however long that took', async () => {
+    const { port } = parseAddress(await bench.serve(HANDLERS));
+    const resolvesAtMs = Date.now() + 120_000;
+    let foundAtMs = Infinity;
+    resolveNamesTo(() => {
+      if (Date.now() < resolvesAtMs) return undefined;
+      foundAtMs = Date.now();
+      return '127.0.0.1';
+    });
+    const client = bench.client(`localhost:${port}`);
+    const isConnected = connected(client);
+
+    // grpc-js looks a missing name up again only when a call is made, so keep calling, as peers and workers do.
+    while (foundAtMs === Infinity && Date.now() <= resolvesAtMs + 3_000) {
+      callUnary(client, 'submitJob', {}).catch(() => undefined);
+      const nextCallAtMs = Date.now() + 500;
+      await advanceUntil(() => foundAtMs < Infinity || Date.now() >= nextCallAtMs);
+    }
+
+    expect(foundAtMs).toBeLessThan(resolvesAtMs + 3_000);
+    await isConnected;
+    expect(await callUnary(client, 'submitJob', {})).toMatchObject({ jobId: 'j1' });
   });
 });

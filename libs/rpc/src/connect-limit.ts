@@ -5,8 +5,8 @@
  * attempt, even after the server is back.
  *
  * {@link HandshakeLimitedCredentials} ends a hanging attempt, so that grpc-js starts a new one. It can act only after
- * the TCP handshake, which the kernel may retry for about two minutes. Therefore {@link limitWaitForConnection} also
- * fails any stream that waits too long for a connection, so that the caller can try another server.
+ * the TCP handshake, which `tcp-connect-limit.ts` limits. {@link limitWaitForConnection} also fails any stream that
+ * waits too long for a connection, so that the caller can try another server.
  */
 import type { Socket } from 'node:net';
 import { ChannelCredentials, InterceptingCall, status } from '@grpc/grpc-js';

@@ -51,6 +51,12 @@ export const CONNECT_TIMEOUT_MS = 2_000;
  */
 export const CONNECT_LIMIT_MS = 10_000;
 
+/**
+ * The time limit for TCP's own handshake, in milliseconds. Linux sends its first packet at least three times within this
+ * limit. After it, the host name is resolved again and a new attempt starts.
+ */
+export const TCP_CONNECT_LIMIT_MS = 5_000;
+
 /** The deadline of a unary call whose caller sets no deadline, in milliseconds. */
 export const DEFAULT_DEADLINE_MS = 10_000;
 
