@@ -1,5 +1,6 @@
 import 'reflect-metadata';
-import { createPublicKey, randomBytes, webcrypto } from 'node:crypto';
+import { createPrivateKey, createPublicKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
 import { identityUri, isServerRole } from '@synod/base';
@@ -81,10 +82,14 @@ async function sign(
   { hosts, validForMs, ...identity }: CertificateRequest,
   publicKey: webcrypto.CryptoKey,
 ): Promise<x509.X509Certificate> {
-  const issuer = new x509.X509Certificate(authority.cert);
+  const key = createPrivateKey(authority.key);
+  const issuer = certificateOfKey(authority.cert, key);
+  if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('the key is not a P-256 key');
+  // Authorities derive their key ids in different ways, and TLS rejects a certificate that names another id.
+  const issuerKeyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const signingKey = await webcrypto.subtle.importKey(
     'pkcs8',
-    x509.PemConverter.decodeFirst(authority.key),
+    key.export({ type: 'pkcs8', format: 'der' }),
     ALGORITHM,
     false,
     ['sign'],
@@ -93,7 +98,7 @@ async function sign(
   const isServer = isServerRole(identity.role);
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
   const names = hosts.map((host) => ({ type: isIP(host) === 0 ? ('dns' as const) : ('ip' as const), value: host }));
-  const cert = await x509.X509CertificateGenerator.create({
+  return x509.X509CertificateGenerator.create({
     subject: [{ CN: [identity.name] }, { OU: [identity.role] }],
     issuer: issuer.subjectName,
     publicKey,
@@ -107,12 +112,21 @@ async function sign(
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension(isServer ? [serverAuth, clientAuth] : [clientAuth]),
       new x509.SubjectAlternativeNameExtension([{ type: 'url', value: identityUri(identity) }, ...names]),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ...(issuerKeyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerKeyId)]),
     ],
   });
-  if (!(await cert.verify({ publicKey: issuer, signatureOnly: true })))
-    throw new Error('the key does not belong to the certificate');
-  return cert;
+}
+
+/** Finds the key's certificate in a PEM bundle. If the authority was renewed, this is the copy that expires last. */
+function certificateOfKey(bundle: string, key: KeyObject): x509.X509Certificate {
+  const [latest] = x509.PemConverter.decodeWithHeaders(bundle)
+    .filter(
+      ({ type, rawData }) => type === 'CERTIFICATE' && new X509Certificate(Buffer.from(rawData)).checkPrivateKey(key),
+    )
+    .map(({ rawData }) => new x509.X509Certificate(rawData))
+    .sort((one, other) => other.notAfter.getTime() - one.notAfter.getTime());
+  if (latest === undefined) throw new Error('the key does not belong to the certificate');
+  return latest;
 }
 
 function newKeys(): Promise<webcrypto.CryptoKeyPair> {

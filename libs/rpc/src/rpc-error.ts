@@ -102,6 +102,8 @@ export type RpcSetupFacts =
   | { readonly code: 'tlsFileUnreadable'; readonly option: string; readonly path: string }
   /** The TLS files (certificate, key and CA) can be read, but their contents are not usable. */
   | { readonly code: 'tlsInvalid' }
+  /** The CA file holds an intermediate authority without the root above it. */
+  | { readonly code: 'tlsRootMissing'; readonly path: string }
   | { readonly code: 'tlsExpired'; readonly path: string }
   /**
    * The TLS certificate was issued to a different Synod process. It states another kind of process (such as agent

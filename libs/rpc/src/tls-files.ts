@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { identityIn } from '@synod/base';
 import type { Identity } from '@synod/base';
+import { certificatesIn, expiryOf, isRoot, issuersOf } from './certificate-chain.js';
 import { RpcSetupError } from './rpc-error.js';
 import type { RpcSecurity } from './security.js';
 
@@ -22,7 +23,7 @@ export interface OwnCertificate {
    * among the certificate's subject alternative names. Undefined if there is no such URI.
    */
   readonly identity: Identity | undefined;
-  /** When the certificate or its authority expires, whichever is sooner, in Unix milliseconds. */
+  /** When the certificate or an authority above it expires, whichever is sooner, in Unix milliseconds. */
   readonly expiresAtMs: number;
   /** When to start warning that the certificate will soon expire, in Unix milliseconds. */
   readonly renewFromMs: number;
@@ -51,7 +52,7 @@ export class TlsFiles {
   #material: TlsMaterial;
   #readAtMs = Date.now();
 
-  /** Reads and validates the TLS files. Throws `tlsFileUnreadable`, `tlsIncomplete`, `tlsInvalid` or `tlsExpired`. */
+  /** Reads and validates the TLS files. Throws an RpcSetupError whose code starts with `tls`. */
   constructor(security: RpcSecurity) {
     this.#security = security;
     this.#contents = OPTIONS.map((option) => readPem(security, option));
@@ -142,7 +143,9 @@ function materialOf(security: RpcSecurity, [cert, key, ca]: readonly (Buffer | u
   usable(() => createSecureContext({ ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) }));
   const own = cert && usable(() => ownCertificate(security.tlsCertFile ?? '', cert, ca));
   if (own !== undefined && own.expiresAtMs <= Date.now()) throw expired(own);
-  return { cert, key, ca, own };
+  const material = { cert, key, ca, own };
+  requireRoot(security.tlsCaFile ?? '', material);
+  return material;
 }
 
 export function incomplete(missing: FileOption): RpcSetupError {
@@ -163,16 +166,29 @@ function expired({ file, expiresAtMs }: OwnCertificate): RpcSetupError {
 
 function ownCertificate(file: string, cert: Buffer, ca: Buffer | undefined): OwnCertificate {
   const own = new X509Certificate(cert);
-  const issuer = certificatesIn(ca).find((it) => own.checkIssued(it));
-  const expiresAtMs = Math.min(...[own, issuer].map((it) => (it === undefined ? Infinity : Date.parse(it.validTo))));
+  const issuers = issuersOf(own, [...certificatesIn(ca), ...certificatesIn(cert)]);
+  const expiresAtMs = Math.min(...[own, ...issuers].map(expiryOf));
   const noticeMs = Math.min(NOTICE_MS, (expiresAtMs - Date.parse(own.validFrom)) / 4);
   return { file, identity: identityIn(own.subjectAltName), expiresAtMs, renewFromMs: expiresAtMs - noticeMs };
 }
 
-/** All certificates of a PEM file. Throws when one is damaged. */
-export function certificatesIn(pem: Buffer | undefined): X509Certificate[] {
-  const blocks = pem?.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return blocks.map((block) => new X509Certificate(block));
+/**
+ * Throws if the CA file holds an intermediate authority whose missing root would make connections fail. That is so if the
+ * file has no root at all, or if it lacks the root of a coordinator's own authority, which its peers use too.
+ */
+function requireRoot(path: string, { cert, ca, own }: TlsMaterial): void {
+  // OpenSSL's own format can mark any certificate as the end of a chain.
+  if (ca === undefined || ca.includes('BEGIN TRUSTED CERTIFICATE')) return;
+  const trusted = usable(() => certificatesIn(ca));
+  const [leaf] = own?.identity?.role === 'coordinator' ? certificatesIn(cert) : [];
+  const ownTop = leaf && issuersOf(leaf, trusted).at(-1);
+  const top = ownTop ?? trusted.find(isRoot) ?? trusted[0];
+  if (top === undefined || isRoot(top)) return;
+  const issuer = top.issuer.replaceAll('\n', ', ');
+  throw new RpcSetupError(
+    { code: 'tlsRootMissing', path },
+    `The file "${path}" of --tls-ca holds a certificate without its root authority, so TLS can't trust it: add the certificate of its issuer "${issuer}", and any others up to the root.`,
+  );
 }
 
 function usable<T>(create: () => T): T {

@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { UsageError } from '@synod/config';
-import { certificatesIn, keyFileModeProblem } from '@synod/rpc';
+import { certificatesIn, currentCopy, keyFileModeProblem } from '@synod/rpc';
 import type { SigningPlan } from './signing-options.js';
 
 /** The certificate authority (CA) that this coordinator signs with. All fields but `fingerprint` are PEM. */
@@ -21,7 +21,7 @@ export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<A
     const key = createPrivateKey(await readFile(keyFile));
     if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('it is not a P-256 key');
     const all = certificatesIn(await readFile(caFile));
-    const own = all.find((it) => it.ca && it.checkPrivateKey(key));
+    const own = currentCopy(all.filter((it) => it.ca && it.checkPrivateKey(key)));
     if (own === undefined) throw new Error(`it belongs to no authority in ${caFile}`);
     return {
       cert: own.toString(),
