@@ -54,7 +54,7 @@ export class ContainerAttempt implements GuardedWork {
   #record: ContainerRecord | undefined;
   #results: ResultFiles | undefined;
   #container: RunningContainer | undefined;
-  /** When the container started, as Unix time. For a container that was too short to be seen, when it was asked to. */
+  /** When the container started, as Unix time. Until its first process is seen, the time of the start request. */
   #startedAtMs: number | null = null;
   #process: AttemptProcess | null = null;
   #stop: StopOrder | undefined;

@@ -54,8 +54,8 @@ export function openUnlinked(directory: string, content: Buffer): number {
 }
 
 /**
- * The clients use the same exit status for a bad request and for a broken engine. So after a failure the engine is
- * asked about itself, and if it answers, the job is at fault.
+ * `podman` and `docker` exit with the same status for a bad request and for a broken engine. So after a failure this
+ * function checks the engine's health. If the engine answers, the error is reported as the job's fault.
  */
 async function blamingJob<Value>(
   engine: ContainerEngine,

@@ -14,7 +14,7 @@ export const CHECK_INTERVAL_MS = 5_000;
 /** How often an engine that doesn't answer is tried again. */
 export const RETRY_INTERVAL_MS = 1_000;
 
-/** The labels of a container. */
+/** The names of the labels that tie a container to its cluster, worker and attempt. */
 const LABELS = {
   cluster: 'synod.cluster',
   worker: 'synod.worker',

@@ -50,8 +50,9 @@ const LOG_INTERVAL_MS = 5_000;
  * Answers from a majority would not be enough. If two of three members lost their disks, those two would found a new,
  * empty group, although the third still has the real group's data.
  *
- * If the group already exists without this data directory, the result is that of `whenExcluded`, which throws by
- * default. If it returns undefined, all members are asked again, because the group may have lost its last disk since.
+ * If the group already exists but doesn't list this member with its current data directory, `whenExcluded` decides the
+ * result. By default it throws. If `whenExcluded` returns undefined, all members are asked again, because the group may
+ * have lost its last disk in the meantime.
  */
 export async function foundGroup(
   modules: FoundingModules,
@@ -177,7 +178,7 @@ function adoptExistingGroup({ id, first }: FoundingModules, group: WireGroupIden
   return identityOf({ id, first, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
 }
 
-/** The error for a coordinator whose group already exists without its data directory. */
+/** Returns the startup error for a group that exists, but doesn't list this member with its current data directory. */
 function excluded({ id, members }: FoundingModules, group: WireGroupIdentity): Error {
   const own = memberSetFromWire(group.members).members.find(({ nodeId }) => nodeId === id);
   const others = members.filter((member) => member.id !== id).map(({ address }) => address);

@@ -24,6 +24,7 @@ export interface JoinModules {
 
 const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
+/** How long `tryJoinGroup` keeps retrying, at the least. */
 const ROUND_MS = 5_000;
 /** The gRPC statuses that abort the startup when joining fails, because a retry would fail in the same way. */
 const FATAL_STATUSES = new Set([

@@ -24,7 +24,7 @@ export interface PostRequest {
  * purpose: a proxy may return them temporarily while the service behind it is being redeployed.
  */
 const PERMANENT_FAILURE_STATUSES: ReadonlySet<number> = new Set([400, 405, 410, 413, 415, 422]);
-/** A longer `Retry-After` is cut to this, so that one wrong header can't silence a receiver for days. */
+/** The longest wait that `Retry-After` can ask for, so that one wrong header can't delay notifications for days. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
 const MAX_READ_BYTES = 1_024;
 

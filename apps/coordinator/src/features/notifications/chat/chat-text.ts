@@ -51,7 +51,7 @@ function inert(text: string): string {
   return text.replace(ACTIVE_MARKUP, `$&${ZERO_WIDTH_SPACE}`);
 }
 
-// Both functions drop half of a surrogate pair at the cut, because it isn't valid Unicode.
+// If a cut splits a surrogate pair, `keepStart` and `keepEnd` drop the remaining half, which is not valid Unicode.
 function keepStart(text: string, maxCharacters: number): string {
   return text.length <= maxCharacters ? text : `${text.slice(0, maxCharacters - 1).replace(/\p{Cs}$/u, '')}…`;
 }
