@@ -1,0 +1,189 @@
+"""The errors that the client raises."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+
+if TYPE_CHECKING:
+    from synod.models import Attempt, Job
+
+__all__ = [
+    "ClientClosedError",
+    "ConflictError",
+    "InvalidArgumentError",
+    "JobFailedError",
+    "NotFoundError",
+    "OutOfRangeError",
+    "PermissionDeniedError",
+    "ResourceExhaustedError",
+    "SynodError",
+    "UnauthenticatedError",
+    "UnavailableError",
+    "WaitTimeoutError",
+]
+
+
+class FieldViolation(NamedTuple):
+    """An invalid field of a request."""
+
+    field: str
+    description: str
+
+
+class SynodError(Exception):
+    """The base class of this library's errors. All of them can be pickled.
+
+    Attributes:
+        code: A stable name for the kind of error.
+        reason: The coordinator's more specific code, such as `REVISION_MISMATCH`. May be empty.
+        violations: The invalid fields of the request.
+        retry_after: How long the coordinator asks callers to wait before they try again.
+        idempotency_key: Set if the call failed but may have taken effect anyway. Repeat the call
+            with this key to avoid a duplicate job.
+    """
+
+    code: ClassVar[str] = "internal"
+
+    def __init__(
+        self,
+        message: str,
+        *,
+        reason: str = "",
+        violations: Sequence[FieldViolation] = (),
+        retry_after: timedelta | None = None,
+    ) -> None:
+        super().__init__(message)
+        self.reason = reason
+        self.violations = violations
+        self.retry_after = retry_after
+        self.idempotency_key: str | None = None
+
+
+class InvalidArgumentError(SynodError, ValueError):
+    """An argument or a setting is invalid. `violations` names the fields."""
+
+    code = "invalidArgument"
+
+    @classmethod
+    def for_field(cls, field: str, description: str) -> InvalidArgumentError:
+        """Create the error for one invalid field."""
+        return cls(f"{field}: {description}", violations=[FieldViolation(field, description)])
+
+
+class UnavailableError(SynodError):
+    """No coordinator served the call before the client's deadline."""
+
+    code = "unavailable"
+
+
+class NotFoundError(SynodError):
+    """The job, schedule or queue doesn't exist."""
+
+    code = "notFound"
+
+
+class ConflictError(SynodError):
+    """The current state or revision doesn't allow the change. `reason` says why."""
+
+    code = "failedPrecondition"
+
+
+class OutOfRangeError(SynodError):
+    """The events after a cursor are no longer kept."""
+
+    code = "outOfRange"
+
+
+class ResourceExhaustedError(SynodError):
+    """A limit was reached, or the cluster stayed overloaded until the client's deadline."""
+
+    code = "resourceExhausted"
+
+
+class UnauthenticatedError(SynodError):
+    """The token is missing or invalid, or a TLS certificate was not accepted."""
+
+    code = "unauthenticated"
+
+
+class PermissionDeniedError(SynodError):
+    """The caller's role or queues don't allow the call."""
+
+    code = "permissionDenied"
+
+
+class ClientClosedError(SynodError):
+    """The client was used after it had been closed."""
+
+    code = "closed"
+
+
+class WaitTimeoutError(SynodError, TimeoutError):
+    """The job `job_id` did not finish within the `timeout` of a wait. It is not cancelled."""
+
+    code = "waitTimedOut"
+
+    def __init__(self, message: str, *, job_id: str = "") -> None:
+        super().__init__(message)
+        self.job_id = job_id
+
+
+class RemoteTraceback(Exception):  # noqa: N818
+    """The cause of a `JobFailedError`. It makes Python print the worker's traceback too."""
+
+
+class JobFailedError(SynodError):
+    """A job failed, was cancelled or expired.
+
+    Python prints the handler's traceback above this error's own traceback, as its cause.
+
+    Attributes:
+        job: The job's record. `job.state` is the outcome.
+        failed_child: For a workflow or an array, a step or task that failed. The next two
+            attributes then describe that child job.
+        error_type: The name of the exception that the handler raised, such as `KeyError`.
+        traceback: The end of the last attempt's stderr, which holds a handler's traceback.
+    """
+
+    code = "jobFailed"
+
+    def __init__(self, job: Job, failed_child: Job | None = None) -> None:
+        super().__init__(_describe_job(job))
+        self.job = job
+        self.failed_child = failed_child
+        attempt = _failed_attempt(failed_child or job)
+        self.error_type = attempt.error_type if attempt else ""
+        self.traceback = attempt.stderr_tail.decode(errors="replace").rstrip() if attempt else ""
+        if attempt and self.traceback:
+            self.__cause__ = RemoteTraceback(f"on worker {attempt.worker_id}\n{self.traceback}")
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.job, self.failed_child), self.__dict__
+
+
+def _failed_attempt(job: Job) -> Attempt | None:
+    if job.state == "failed" and job.attempts and job.attempts[-1].state != "succeeded":
+        return job.attempts[-1]
+    return None
+
+
+def _describe_job(job: Job) -> str:
+    outcome = "was cancelled" if job.state == "cancelled" else str(job.state)
+    if job.state == "failed" and len(job.attempts) > 1:
+        outcome += f" after {len(job.attempts)} attempts"
+
+    if job.parts and job.state != "cancelled":
+        cause = job.parts.failure
+    elif attempt := _failed_attempt(job):
+        cause = _describe_attempt(attempt)
+    else:
+        cause = job.cancel_reason
+    return f"job {job.job_id} {outcome}: {cause}" if cause else f"job {job.job_id} {outcome}"
+
+
+def _describe_attempt(attempt: Attempt) -> str:
+    ending = attempt.signal if attempt.exit_code is None else f"exit status {attempt.exit_code}"
+    message = attempt.message or ending or attempt.state
+    return f"{attempt.error_type}: {message}" if attempt.error_type else message
