@@ -1,44 +1,55 @@
-// node tools/python.mjs: prints the path of a Python with grpcio-tools, for the tests of the Python client and worker.
-// It tries SYNOD_TEST_PYTHON, python3 in the PATH and in /usr/bin (Debian's package python3-grpc-tools), and the cache.
-// Then it creates a virtual environment in the cache, from pip's configured index. If all that fails, it prints the
-// reason on stderr and exits with status 3.
+// node tools/python.mjs: prints the path of a Python that has sdks/python (editable) and its development tools.
+// It is a virtual environment in the cache, created from SYNOD_TEST_PYTHON or python3 and from pip's configured index.
+// If it can't be created, the script prints the reason on stderr and exits with status 3.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from './lib/workspace.mjs';
 
+export const PYTHON_PACKAGE = join(ROOT, 'sdks/python');
+const REQUIREMENTS = join(PYTHON_PACKAGE, 'requirements-dev.txt');
 const CACHE = join(ROOT, 'node_modules/.cache/synod');
-const PACKAGES = ['grpcio', 'grpcio-tools'];
-const INSTALL_TIMEOUT_MS = 120_000;
+const INSTALL_TIMEOUT_MS = 600_000;
+const PRINT_VERSION = 'import platform, sys; assert sys.version_info >= (3, 10); print(platform.python_version())';
 
-/** Finds a Python interpreter that has the gRPC packages. Returns `{ path }`, or `{ reason }` if none is available. */
+/** Creates or updates the virtual environment. Returns its Python as `{ path }`, or `{ reason }` if that fails. */
 export function findPython() {
-  const given = process.env.SYNOD_TEST_PYTHON;
-  if (given) return hasGrpc(given) ? { path: given } : { reason: `SYNOD_TEST_PYTHON=${given} has no grpcio-tools` };
-  const folder = join(CACHE, 'python');
-  const cached = join(folder, 'bin/python');
-  const found = ['python3', '/usr/bin/python3', cached].find(hasGrpc);
-  if (found) return { path: found };
-  // Remove any incomplete environment that an interrupted run left behind.
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(CACHE, { recursive: true });
+  const base = process.env.SYNOD_TEST_PYTHON || 'python3';
+  const version = spawnSync(base, ['-c', PRINT_VERSION], { encoding: 'utf8' });
+  if (version.status !== 0) return { reason: `${base} is missing or older than 3.10: set SYNOD_TEST_PYTHON` };
+
+  const folder = join(CACHE, `python-${version.stdout.trim()}`);
+  const path = join(folder, 'bin/python');
+  // The stamp is written last, so the next run completes an installation that was interrupted.
+  const stamp = join(folder, 'installed.sha256');
+  const digest = digestOfInputs();
+  if (existsSync(path) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return { path };
+
   const failure =
-    failureOf('python3', ['-m', 'venv', folder]) ??
-    failureOf(cached, ['-m', 'pip', 'install', '--quiet', '--no-compile', '--only-binary', ':all:', ...PACKAGES]);
-  if (failure === undefined && hasGrpc(cached)) return { path: cached };
-  rmSync(folder, { recursive: true, force: true });
-  return { reason: `no Python with grpcio-tools, and installing it failed: ${failure ?? 'it does not run here'}` };
+    failureOf(base, ['-m', 'venv', folder]) ??
+    failureOf(path, ['-m', 'pip', 'install', '--no-compile', '-r', REQUIREMENTS, '--editable', PYTHON_PACKAGE]);
+  if (failure !== undefined) return { reason: `installing the Python packages failed: ${failure}` };
+  writeFileSync(stamp, digest);
+  return { path };
 }
 
-function hasGrpc(python) {
-  const check = ['-c', 'import grpc, grpc_tools.protoc'];
-  return spawnSync(python, check, { stdio: 'ignore', timeout: 60_000 }).status === 0;
+function digestOfInputs() {
+  return createHash('sha256')
+    .update(PYTHON_PACKAGE)
+    .update(readFileSync(REQUIREMENTS))
+    .update(readFileSync(join(PYTHON_PACKAGE, 'pyproject.toml')))
+    .digest('hex');
 }
 
 /** Runs a command. Returns undefined on success, or else the last line of its output. */
 function failureOf(command, args) {
-  const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS });
+  const { status, error, stdout, stderr } = spawnSync(command, args, {
+    encoding: 'utf8',
+    env: { ...process.env, PIP_DISABLE_PIP_VERSION_CHECK: '1' },
+    timeout: INSTALL_TIMEOUT_MS,
+  });
   if (status === 0) return undefined;
   const lastLine = `${stdout ?? ''}${stderr ?? ''}`.trim().split('\n').at(-1);
   return error?.message ?? (lastLine || `${command} ended with status ${status}`);

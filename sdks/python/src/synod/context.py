@@ -1,0 +1,153 @@
+"""What a handler knows about the attempt that it runs."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import math
+import re
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Literal
+
+from synod.serialization import parse_result
+
+if TYPE_CHECKING:
+    from synod.models import JobSpec
+
+CancelReason = Literal["cancelled", "timed_out", "lease_lapsed", "outdated", "stopped"]
+"""Why an attempt is asked to stop before its handler has returned."""
+
+
+class Cancelled(BaseException):
+    """Ends a handler that was asked to stop. Like `asyncio.CancelledError`, it passes through `except Exception`."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class WebhookDelivery:
+    """The request that started a run through its schedule's webhook."""
+
+    body: bytes
+    delivery_id: str = ""
+    event: str = ""
+    content_type: str = ""
+
+
+@dataclass(kw_only=True, eq=False)
+class Context:
+    """A handler's second argument. Its methods may be called from any thread."""
+
+    job_id: str
+    attempt: int = 1
+    """The attempt's number, starting at 1."""
+    fencing_token: int = 1
+    """Increases with each assignment. Systems that the handler writes to can use it to reject older attempts."""
+    params: Mapping[str, str | int | float | bool] = field(default_factory=dict)
+    """The job's parameters by name, in their declared types."""
+    param_texts: Mapping[str, str] = field(default_factory=dict)
+    """The same parameters as `params`, each exactly the text that was given."""
+    result_texts: Mapping[str, str] = field(default_factory=dict)
+    """The same results as `results`, unparsed."""
+    array_index: int | None = None
+    """The zero-based index, if the job is one task of an array job, a `for_each` step or a broadcast."""
+    array_size: int | None = None
+    item: str | None = None
+    """The list item of a `for_each` step's task. A string is passed unchanged, and any other item as JSON."""
+    date: str | None = None
+    """The day that a scheduled job runs for, such as `2026-12-20`."""
+    webhook: WebhookDelivery | None = None
+    gpus: Sequence[int] = ()
+    """The zero-based indexes of the worker's GPUs that are reserved for this attempt."""
+
+    write_log: Callable[[str], object] = field(default=print, repr=False)
+    """Set by the worker: receives each line of the log, without a line break at its end."""
+    load_spec: Callable[[], JobSpec] | None = field(default=None, repr=False)
+    """Set by the worker: converts the job's spec, which most handlers never read."""
+
+    def __post_init__(self) -> None:
+        self._cancel_reason: CancelReason | None = None
+        self._cancel_callbacks: list[Callable[[], object]] = []
+        self._lock = threading.RLock()
+
+    @cached_property
+    def spec(self) -> JobSpec:
+        """The job's spec, with its queue, labels and other options."""
+        return self.load_spec() if self.load_spec else {}
+
+    @cached_property
+    def results(self) -> Mapping[str, Any]:
+        """In a workflow, the results of the earlier successful steps by name. JSON is parsed, and other text is not."""
+        return {name: parse_result(text) for name, text in self.result_texts.items()}
+
+    def log(self, message: object) -> None:
+        """Appends a line to the attempt's log, which `synod job logs` and the console show."""
+        self.write_log(str(message))
+
+    def progress(self, fraction: float, text: str = "") -> None:
+        """Reports how much of the work is done, from 0 to 1."""
+        if math.isnan(fraction):
+            raise ValueError("progress is a number from 0 to 1, not NaN")
+        percent = round(min(1, max(0, fraction)) * 100, 1)
+        one_line = re.sub(r"[\r\n]+", " ", text)
+        self.log(f"[progress {percent:g}%] {one_line}".rstrip())
+
+    @property
+    def cancelled(self) -> bool:
+        """Whether the handler should stop: the job was cancelled or timed out, or the worker is stopping."""
+        return self._cancel_reason is not None
+
+    @property
+    def cancel_reason(self) -> CancelReason | None:
+        return self._cancel_reason
+
+    def raise_if_cancelled(self) -> None:
+        """Raises `Cancelled` if the handler should stop."""
+        if self._cancel_reason is not None:
+            raise Cancelled(self._cancel_reason)
+
+    def wait_cancelled(self, timeout: datetime.timedelta | None = None) -> bool:
+        """Blocks until the handler should stop or `timeout` has passed, and returns `cancelled`.
+
+        Use it instead of `time.sleep`. An `async def` handler doesn't need it, because its task is cancelled.
+        """
+        if timeout is not None and not isinstance(timeout, datetime.timedelta):
+            raise TypeError(f"timeout must be a timedelta, such as timedelta(seconds=5), not {timeout!r}")
+        event = threading.Event()
+        unsubscribe = self.on_cancel(event.set)
+        try:
+            return event.wait(None if timeout is None else timeout.total_seconds())
+        finally:
+            unsubscribe()
+
+    def on_cancel(self, callback: Callable[[], object]) -> Callable[[], None]:
+        """Calls `callback` when the handler should stop, or at once if it already should.
+
+        The callback may run in another thread and must not block. Returns a function that removes the callback.
+        """
+        with self._lock:
+            already_cancelled = self.cancelled
+            if not already_cancelled:
+                self._cancel_callbacks.append(callback)
+        if already_cancelled:
+            callback()
+
+        def unsubscribe() -> None:
+            with self._lock, contextlib.suppress(ValueError):
+                self._cancel_callbacks.remove(callback)
+
+        return unsubscribe
+
+    def request_cancel(self, reason: CancelReason = "cancelled") -> None:
+        """Asks the handler to stop. Workers and tests call this. Only the first reason is recorded."""
+        with self._lock:
+            if self.cancelled:
+                return
+            self._cancel_reason = reason
+            callbacks, self._cancel_callbacks = self._cancel_callbacks, []
+        for callback in callbacks:
+            try:
+                callback()
+            except Exception as error:
+                self.log(f"an on_cancel callback raised {error!r}")
