@@ -1,0 +1,12 @@
+"""The worker, which `python -m synod worker` starts. Nothing in this package is public API.
+
+A worker is a tree of processes:
+
+    supervisor              talks to the cluster, and imports no user code    supervisor.py, cluster/
+      watchdog              one for each child; kills it at the lease's end   watchdog.py
+        child               imports the user's modules and runs handlers      child/
+          other processes   whatever the handlers start
+
+A handler can block every thread of its process by holding the GIL, so the supervisor sends the heartbeats. The
+supervisor can be suspended or killed, so a third process enforces the lease.
+"""

@@ -1,0 +1,124 @@
+"""What the supervisor knows about one attempt."""
+
+import math
+import time
+from typing import Any, Literal
+
+from synod.context import CancelReason
+from synod.worker.attempt_log import AttemptLog
+from synod.worker.cluster.lease import lease_seconds
+from synod.worker.generated import wire
+from synod.worker.messages import Run
+
+StopCause = CancelReason | Literal["evicted"]
+
+_DEFAULT_LOST_AFTER_MS = 10_000
+_DEFAULT_KILL_GRACE_MS = 5_000
+
+
+class Attempt:
+    """Times whose names end in `_at` are seconds of `time.monotonic`."""
+
+    def __init__(self, assignment: wire.Assignment, received_at: float, hello_at: float) -> None:
+        self.assignment = assignment
+        self.received_at = received_at
+        self.hello_at = hello_at
+        """When the worker opened the session in which the assignment arrived."""
+        spec = assignment.spec
+        has_lease = spec.mode != wire.EXECUTION_MODE_AT_LEAST_ONCE
+        self.lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS) if has_lease else math.inf
+        self.started_at_ms: int | None = None
+        self.start_reported = False
+        self.timeout_at = math.inf
+        self.kill_at = math.inf
+        self.stop_cause: StopCause | None = None
+        self.deferred_end: wire.AttemptEnd | None = None
+        """The handler's outcome, if it may be reported only when the handler's process is gone."""
+        self.log: AttemptLog | None = None
+
+    @property
+    def grace_seconds(self) -> float:
+        spec = self.assignment.spec
+        return (spec.kill_grace_ms if spec.HasField("kill_grace_ms") else _DEFAULT_KILL_GRACE_MS) / 1000
+
+    def lease_end(self, renewed_at: float) -> float:
+        return math.inf if self.lease_seconds == math.inf else renewed_at + self.lease_seconds
+
+    def open_log(self) -> AttemptLog:
+        if self.log is None:
+            self.log = AttemptLog()
+        return self.log
+
+    def start(self, key: int) -> Run:
+        """Starts the attempt's clock, and returns the message for its child."""
+        spec = self.assignment.spec
+        self.started_at_ms = time.time_ns() // 1_000_000
+        if spec.start_to_close_timeout_ms:
+            self.timeout_at = time.monotonic() + spec.start_to_close_timeout_ms / 1000
+        task = spec.handler
+        context = _context_arguments(self.assignment)
+        return Run(key, task.handler, task.payload, task.secret_payload, spec.SerializeToString(), context)
+
+    def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:
+        return wire.AttemptReport(
+            job_id=self.assignment.job_id,
+            attempt=self.assignment.attempt,
+            fencing_token=self.assignment.fencing_token,
+            started_at_ms=self.started_at_ms,
+            finished_at_ms=None if end is None else time.time_ns() // 1_000_000,
+            end=end,
+        )
+
+
+def fill_in_array_task(assignment: wire.Assignment, previous: wire.Assignment) -> None:
+    """Copies what the coordinator sends only with the first of several tasks of one array."""
+    assignment.spec.CopyFrom(previous.spec)
+    assignment.inputs.CopyFrom(previous.inputs)
+    part = previous.part
+    assignment.part.MergeFrom(wire.PartInput(parent=part.parent, step=part.step, size=part.size, results=part.results))
+
+
+def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
+    arguments: dict[str, Any] = {
+        "job_id": assignment.job_id,
+        "attempt": assignment.attempt,
+        "fencing_token": assignment.fencing_token,
+    }
+    if assignment.gpus:
+        arguments["gpus"] = tuple(assignment.gpus)
+    if assignment.HasField("part"):
+        part = assignment.part
+        arguments["result_texts"] = dict(part.results)
+        if part.size:
+            arguments["array_index"] = part.index
+            arguments["array_size"] = part.size
+        if part.HasField("item"):
+            arguments["item"] = part.item
+    if assignment.HasField("inputs"):
+        inputs = assignment.inputs
+        arguments["params"] = {parameter.name: _typed_value(parameter) for parameter in inputs.params}
+        arguments["param_texts"] = {parameter.name: parameter.value for parameter in inputs.params}
+        arguments["date"] = inputs.date or None
+        if inputs.HasField("webhook"):
+            arguments["webhook"] = {
+                "body": inputs.webhook.body,
+                "delivery_id": inputs.webhook.delivery_id,
+                "event": inputs.webhook.event,
+                "content_type": inputs.webhook.content_type,
+            }
+    return arguments
+
+
+def _typed_value(parameter: wire.ParameterValue) -> str | int | float | bool:
+    try:
+        match parameter.type:
+            case wire.PARAMETER_TYPE_BOOLEAN:
+                return parameter.value == "true"
+            case wire.PARAMETER_TYPE_INTEGER:
+                return int(parameter.value)
+            case wire.PARAMETER_TYPE_NUMBER:
+                return float(parameter.value)
+    except ValueError:
+        # Python refuses to parse an integer with thousands of digits, so such a value stays text.
+        pass
+    return parameter.value

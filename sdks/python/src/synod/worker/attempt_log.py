@@ -1,0 +1,115 @@
+"""Keeps the output of attempts in memory, for `synod job logs` and the console."""
+
+import asyncio
+import time
+from collections import deque
+from collections.abc import AsyncIterator
+
+from synod.worker.generated import wire
+
+_MAX_STREAM_BYTES = 256 * 1024
+_MAX_TIMES = 4_096
+_TAIL_BYTES = 4_096
+_CHUNK_BYTES = 64 * 1024
+_MAX_RECENT_LOGS = 1_000
+_MAX_RECENT_BYTES = 4 * 1024 * 1024
+
+
+class StreamBuffer:
+    """The most recent bytes of an attempt's stdout or stderr."""
+
+    def __init__(self, stream: int) -> None:
+        self._stream = stream
+        self._data = bytearray()
+        self._end = 0
+        self._times: deque[tuple[int, int]] = deque(maxlen=_MAX_TIMES)
+        """The position and the time in Unix milliseconds of each write."""
+
+    def __len__(self) -> int:
+        return len(self._data)
+
+    def append(self, data: bytes) -> None:
+        self._times.append((self._end, time.time_ns() // 1_000_000))
+        self._end += len(data)
+        self._data += data
+        del self._data[:-_MAX_STREAM_BYTES]
+
+    def tail(self) -> bytes:
+        """The part that the job's record keeps."""
+        return bytes(self._data[-_TAIL_BYTES:])
+
+    def chunk_at(self, position: int) -> wire.GetJobLogsResponse | None:
+        if position >= self._end:
+            return None
+        oldest = self._end - len(self._data)
+        start = max(position, oldest)
+        end = min(self._end, start + _CHUNK_BYTES)
+        return wire.GetJobLogsResponse(
+            stream=self._stream,
+            position=start,
+            data=bytes(self._data[start - oldest : end - oldest]),
+            truncated=start > position,
+            times=self._times_between(start, end),
+        )
+
+    def _times_between(self, start: int, end: int) -> list[wire.LogTime]:
+        times = []
+        for position, time_ms in reversed(self._times):
+            if position < end:
+                times.append(wire.LogTime(position=position, time_ms=time_ms))
+            if position <= start:
+                break
+        return times[::-1]
+
+
+class AttemptLog:
+    def __init__(self) -> None:
+        self.stdout = StreamBuffer(wire.LOG_STREAM_STDOUT)
+        self.stderr = StreamBuffer(wire.LOG_STREAM_STDERR)
+        self._closed = False
+        self._changed = asyncio.Event()
+
+    @property
+    def size_bytes(self) -> int:
+        return len(self.stdout) + len(self.stderr)
+
+    def append(self, data: bytes, *, is_stderr: bool) -> None:
+        (self.stderr if is_stderr else self.stdout).append(data)
+        self._changed.set()
+
+    def close(self) -> None:
+        self._closed = True
+        self._changed.set()
+
+    async def read(self, request: wire.TailLogs) -> AsyncIterator[wire.GetJobLogsResponse]:
+        positions = {self.stdout: request.stdout_position, self.stderr: request.stderr_position}
+        while True:
+            caught_up = True
+            for buffer in positions:
+                if chunk := buffer.chunk_at(positions[buffer]):
+                    caught_up = False
+                    positions[buffer] = chunk.position + len(chunk.data)
+                    chunk.attempt = request.attempt
+                    yield chunk
+            if caught_up:
+                if self._closed or not request.follow:
+                    return
+                self._changed.clear()
+                await self._changed.wait()
+
+
+class RecentLogs:
+    """The logs of the attempts that finished last. Of older attempts, only the tail in the job's record remains."""
+
+    def __init__(self) -> None:
+        self._logs: dict[tuple[str, int], AttemptLog] = {}
+        self._size_bytes = 0
+
+    def add(self, job_id: str, attempt: int, log: AttemptLog) -> None:
+        self._logs[job_id, attempt] = log
+        self._size_bytes += log.size_bytes
+        while len(self._logs) > _MAX_RECENT_LOGS or self._size_bytes > _MAX_RECENT_BYTES:
+            self._size_bytes -= self._logs.pop(next(iter(self._logs))).size_bytes
+
+    def find(self, job_id: str, attempt: int) -> AttemptLog | None:
+        return self._logs.get((job_id, attempt))

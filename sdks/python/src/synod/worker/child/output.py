@@ -1,0 +1,74 @@
+"""Sends what handlers print or log to their attempts' logs."""
+
+import io
+import logging
+import os
+import sys
+from contextlib import suppress
+from contextvars import ContextVar
+from typing import Any
+
+from synod.worker import messages
+from synod.worker.child.link import Link
+
+current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
+"""The attempt that the current thread or task runs."""
+
+_STDOUT_FD = 1
+_STDERR_FD = 2
+_LOG_FORMAT = "%(levelname)s %(name)s: %(message)s"
+
+
+class Output:
+    """Create it before importing the user's modules, which may keep references to `sys.stdout` and `sys.stderr`."""
+
+    def __init__(self, link: Link, *, is_shared: bool) -> None:
+        self._link = link
+        self._is_shared = is_shared
+        sys.stdout = self._stdout = self._open(_STDOUT_FD)
+        sys.stderr = self._stderr = self._open(_STDERR_FD)
+
+    def capture_logging(self, default_level: str) -> None:
+        """Makes the root logger write to stderr, unless the user's modules already have it write to the console."""
+        root = logging.getLogger()
+        if not root.handlers and root.level == logging.WARNING:
+            root.setLevel(default_level)
+        if not any(getattr(handler, "stream", None) in (self._stdout, self._stderr) for handler in root.handlers):
+            handler = logging.StreamHandler(self._stderr)
+            handler.setFormatter(logging.Formatter(_LOG_FORMAT))
+            root.addHandler(handler)
+
+    def write_line(self, key: int, text: str, *, is_stderr: bool = False) -> None:
+        self.flush()
+        self.write(key, f"{text}\n".encode(errors="backslashreplace"), _STDERR_FD if is_stderr else _STDOUT_FD)
+
+    def write(self, key: int | None, data: bytes, fd: int) -> None:
+        for start in range(0, len(data), messages.READ_BYTES):
+            chunk = data[start : start + messages.READ_BYTES]
+            if self._is_shared and key is not None and not self._link.is_inherited:
+                self._link.send(messages.Output(key, chunk, fd == _STDERR_FD))
+                continue
+            while chunk:
+                chunk = chunk[os.write(fd, chunk) :]
+
+    def flush(self) -> None:
+        # A handler may have closed a stream.
+        with suppress(ValueError, OSError):
+            self._stdout.flush()
+            self._stderr.flush()
+
+    def _open(self, fd: int) -> io.TextIOWrapper:
+        # A buffer would mix the output of attempts that share the process.
+        binary = _AttemptWriter(self, fd) if self._is_shared else io.BufferedWriter(io.FileIO(fd, "w", closefd=False))
+        return io.TextIOWrapper(binary, "utf-8", "backslashreplace", line_buffering=True, write_through=True)
+
+
+class _AttemptWriter(io.FileIO):
+    def __init__(self, output: Output, fd: int) -> None:
+        super().__init__(fd, "w", closefd=False)
+        self._output = output
+
+    def write(self, buffer: Any, /) -> int:
+        data = bytes(buffer)
+        self._output.write(current_key.get(), data, self.fileno())
+        return len(data)

@@ -1,0 +1,232 @@
+"""The supervisor's handle on one child and its watchdog."""
+
+import asyncio
+import math
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from synod.worker import messages, outcome, shared_state
+from synod.worker.attempt import Attempt, StopCause
+from synod.worker.cluster.lease import Lease
+from synod.worker.generated import wire
+from synod.worker.outcome import ProcessExit
+from synod.worker.pipe import Pipe
+
+_WATCHDOG = str(Path(__file__).with_name("watchdog.py"))
+
+
+class ChildProcess:
+    """Calls `on_end` once for each attempt, when the attempt's handler has returned or its process is gone."""
+
+    def __init__(
+        self,
+        load: messages.Load,
+        environment: Mapping[str, str],
+        lease: Lease,
+        *,
+        on_ready: Callable[[messages.Ready], None],
+        on_end: Callable[[Attempt, wire.AttemptEnd], None],
+    ) -> None:
+        self.attempts: dict[int, Attempt] = {}
+        """The running attempts, by their keys in the child's messages."""
+        self.has_loaded = False
+        self._is_ending = False
+        self._concurrency = load.concurrency
+        self._lease = lease
+        self._on_ready = on_ready
+        self._on_end = on_end
+        self._last_key = 0
+        self._received = bytearray()
+        self._spawn(environment)
+        self._work.write(messages.encode(load))
+
+    @property
+    def has_room(self) -> bool:
+        return self.has_loaded and not self._is_ending and len(self.attempts) < self._concurrency
+
+    def run(self, attempt: Attempt) -> None:
+        self._last_key += 1
+        self.attempts[self._last_key] = attempt
+        self._shared.deadline = min(self._shared.deadline, attempt.lease_end(self._lease.renewed_at))
+        self._work.write(messages.encode(attempt.start(self._last_key)))
+
+    def update_deadline(self) -> None:
+        """Tells the watchdog when the first of the attempts' leases ends."""
+        ends = (attempt.lease_end(self._lease.renewed_at) for attempt in self.attempts.values())
+        self._shared.deadline = min(ends, default=math.inf)
+
+    def stop(self, key: int, cause: StopCause, *, grace: bool = True) -> None:
+        """Asks a handler to stop. Without `grace`, kills its process."""
+        attempt = self.attempts[key]
+        if attempt.stop_cause is None:
+            attempt.stop_cause = cause
+            attempt.kill_at = time.monotonic() + attempt.grace_seconds
+            self._stops.write(messages.encode(messages.Stop(key, "stopped" if cause == "evicted" else cause)))
+        if not grace:
+            self.kill()
+
+    def enforce_limits(self, now: float) -> None:
+        for key, attempt in self.attempts.items():
+            if now >= attempt.lease_end(self._lease.renewed_at):
+                self.stop(key, "lease_lapsed", grace=False)
+            elif now >= attempt.kill_at:
+                self.kill()
+            elif now >= attempt.timeout_at:
+                self.stop(key, "timed_out")
+
+    def kill(self) -> None:
+        self._is_ending = True
+        with suppress(OSError):
+            self._control.shutdown(socket.SHUT_WR)
+        # A handler may have suspended its whole process group, and the watchdog with it.
+        os.kill(self._watchdog.pid, signal.SIGCONT)
+
+    def close(self) -> None:
+        """Lets an idle child exit normally, and kills any other."""
+        if self.attempts or not self.has_loaded:
+            self.kill()
+        else:
+            self._is_ending = True
+            self._work.write(messages.encode(messages.Exit()))
+
+    async def wait(self) -> ProcessExit:
+        """Waits until the child and its descendants are gone, and ends the attempts that it was running."""
+        report = b""
+        while data := await asyncio.get_running_loop().sock_recv(self._control, 64):
+            report += data
+        was_asked = self._is_ending
+        self._is_ending = True
+        # This matters if the watchdog itself was killed. Its process id can't be reused before it is reaped.
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(self._watchdog.pid, signal.SIGKILL)
+        self._work.read_available()
+        self._read_output()
+        process_exit = ProcessExit(self._watchdog.wait())
+        if report:
+            code, was_killed = report.split()
+            process_exit = ProcessExit(int(code), killed_by_watchdog=was_killed == b"1")
+        for resource in (self._work, self._stops, self._stdout, self._stderr, self._control):
+            resource.close()
+        self._end_remaining(process_exit, was_asked)
+        return process_exit
+
+    def _spawn(self, environment: Mapping[str, str]) -> None:
+        shared_fd = _anonymous_file()
+        os.ftruncate(shared_fd, shared_state.SIZE_BYTES)
+        self._shared = shared_state.SharedState(shared_fd)
+        self._shared.deadline = math.inf
+        control, their_control = _socket_pair()
+        work, their_work = _socket_pair()
+        stops, their_stops = _socket_pair()
+        stdout, their_stdout = os.pipe()
+        stderr, their_stderr = os.pipe()
+        inherited = (shared_fd, their_control, their_work, their_stops)
+        watchdog = [sys.executable, "-I", "-S", _WATCHDOG, str(their_control), str(shared_fd)]
+        child = [sys.executable, "-m", "synod.worker.child", str(their_work), str(their_stops), str(shared_fd)]
+        # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
+        self._watchdog = subprocess.Popen(
+            watchdog + child,
+            stdin=subprocess.DEVNULL,
+            stdout=their_stdout,
+            stderr=their_stderr,
+            pass_fds=inherited,
+            env=environment,
+            start_new_session=True,
+        )
+        for fd in (*inherited, their_stdout, their_stderr):
+            os.close(fd)
+        self._control = socket.socket(fileno=control)
+        self._control.setblocking(False)
+        self._work = Pipe(work, self._receive)
+        self._stops = Pipe(stops)
+        self._stdout = Pipe(stdout, partial(self._process_output, is_stderr=False))
+        self._stderr = Pipe(stderr, partial(self._process_output, is_stderr=True))
+
+    def _receive(self, data: bytes) -> None:
+        self._received += data
+        while (message := messages.take_message(self._received)) is not None:
+            match message:
+                case messages.Finished():
+                    self._finished(message)
+                case messages.Output():
+                    _log(self.attempts.get(message.key), message.data, message.is_stderr)
+                case messages.Ready():
+                    self._read_output()
+                    self.has_loaded = True
+                    self._on_ready(message)
+
+    def _finished(self, finished: messages.Finished) -> None:
+        self._read_output()
+        attempt = self.attempts[finished.key]
+        end = outcome.of_handler(finished, attempt.stop_cause)
+        if finished.left_work_running and len(self.attempts) == 1:
+            attempt.deferred_end = end
+            self.kill()
+            return
+        del self.attempts[finished.key]
+        self.update_deadline()
+        self._on_end(attempt, end)
+
+    def _read_output(self) -> None:
+        self._stdout.read_available()
+        self._stderr.read_available()
+
+    def _process_output(self, data: bytes, *, is_stderr: bool) -> None:
+        owner = next(iter(self.attempts.values())) if len(self.attempts) == 1 else None
+        _log(owner, data, is_stderr)
+
+    def _end_remaining(self, process_exit: ProcessExit, was_asked: bool) -> None:
+        attempts, self.attempts = self.attempts, {}
+        started = {key for key in attempts if key <= self._shared.started_key}
+        for key, attempt in attempts.items():
+            if key not in started:
+                attempt.started_at_ms = None
+            if attempt.deferred_end is not None:
+                end = attempt.deferred_end
+            elif attempt.stop_cause is not None:
+                end = outcome.of_stop(attempt.stop_cause, "the handler had not returned when its process was ended")
+            elif key not in started:
+                end = outcome.lost("the process ended before the handler started")
+            elif was_asked:
+                end = outcome.lost("its process was killed to stop another attempt")
+            elif process_exit.killed_by_watchdog:
+                end = outcome.of_stop("lease_lapsed")
+            elif len(started) == 1:
+                end = outcome.of_crash(process_exit)
+            else:
+                # Nothing shows which of the attempts caused the crash, so none of them is blamed.
+                end = outcome.lost(f"the process that {len(started)} attempts shared {process_exit}")
+            self._on_end(attempt, end)
+
+
+def _log(attempt: Attempt | None, data: bytes, is_stderr: bool) -> None:
+    """Output that belongs to no attempt, such as an import's traceback, becomes the worker's own output."""
+    if attempt is not None:
+        attempt.open_log().append(data, is_stderr=is_stderr)
+        return
+    stream = sys.stderr if is_stderr else sys.stdout
+    with suppress(OSError):
+        stream.buffer.write(data)
+        stream.flush()
+
+
+def _socket_pair() -> tuple[int, int]:
+    ours, theirs = socket.socketpair()
+    return ours.detach(), theirs.detach()
+
+
+def _anonymous_file() -> int:
+    # A container may have no writable directory.
+    if hasattr(os, "memfd_create"):
+        return os.memfd_create("synod")
+    with tempfile.TemporaryFile() as file:
+        return os.dup(file.fileno())

@@ -1,0 +1,44 @@
+"""Runs the command `python -m synod worker`."""
+
+import asyncio
+import logging
+import os
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+
+from synod.worker.errors import WorkerError
+from synod.worker.options import parse_options
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Returns the exit status: 0 after a drain, and 1 after an error. Invalid options exit with 2."""
+    options = parse_options(arguments, os.environ)
+    if os.name != "posix":
+        print("The worker needs Linux. On Windows, run it in WSL or in a container.", file=sys.stderr)
+        return 1
+    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
+    logging.getLogger("synod").setLevel(options.log_level)
+    _raise_open_file_limit()
+
+    # grpc reads these variables when it is imported. The supervisor only spawns, so it needs no fork handlers.
+    child_environment = dict(os.environ)
+    os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
+    os.environ.setdefault("GRPC_VERBOSITY", "NONE")
+    from synod.worker.supervisor import Supervisor
+
+    try:
+        asyncio.run(Supervisor(options, child_environment).run())
+    except WorkerError as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0
+
+
+def _raise_open_file_limit() -> None:
+    """Each child costs the supervisor six descriptors, and the usual soft limit is 1,024."""
+    import resource
+
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    with suppress(ValueError, OSError):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, 65_536)), hard))

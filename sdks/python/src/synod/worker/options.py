@@ -1,0 +1,238 @@
+"""Parses and checks the worker's command line."""
+
+import argparse
+import ipaddress
+import math
+import os
+import re
+import secrets
+import socket
+import ssl
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+_DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
+_MAX_CAPACITY = 10_000
+_SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
+_AMOUNT_PER_UNIT = {"": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
+
+
+@dataclass(frozen=True, kw_only=True)
+class WorkerOptions:
+    modules: list[str]
+    processes: int
+    concurrency: int
+    worker_id: str
+    queues: list[str]
+    labels: dict[str, str]
+    resources: dict[str, float]
+    stop_timeout_seconds: float
+    log_level: str
+    addresses: list[str]
+    token: str | None = field(repr=False)
+    tls_ca: str | None
+    tls_cert: str | None
+    tls_key: str | None
+    insecure: bool
+
+    @property
+    def capacity(self) -> int:
+        return self.processes * self.concurrency
+
+    @property
+    def uses_tls(self) -> bool:
+        return bool(self.tls_ca or self.tls_cert or self.tls_key)
+
+
+def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> WorkerOptions:
+    """Prints a message and exits with status 2 if the options are invalid."""
+    parser = argparse.ArgumentParser(prog="python -m synod")
+    worker = parser.add_subparsers(required=True, metavar="worker").add_parser(
+        "worker",
+        help="run handlers for a cluster",
+        usage="%(prog)s MODULE [MODULE ...] [options]",
+        description="Runs the handlers of the modules in child processes. At SIGTERM or Ctrl-C, the worker lets "
+        "running attempts finish. A second signal asks them to stop, and a third kills them.",
+    )
+    _add_worker_options(worker)
+    _add_connection_options(worker, environment)
+    values = vars(parser.parse_args(arguments))
+    values["labels"] = dict(values["labels"])
+    values["resources"] = dict(values["resources"])
+    options = WorkerOptions(**values)
+    if options.capacity > _MAX_CAPACITY:
+        worker.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
+    if problem := _security_problem(options):
+        worker.error(problem)
+    return options
+
+
+def _add_worker_options(parser: argparse.ArgumentParser) -> None:
+    add = parser.add_argument
+    processors = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    add("modules", nargs="+", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks")
+    add("--processes", type=_count, default=processors, metavar="N", help="child processes (default: one a processor)")
+    add("--concurrency", type=_count, default=1, metavar="N", help="attempts that share a process (default: 1)")
+    add(
+        "--id",
+        dest="worker_id",
+        metavar="ID",
+        default=f"{socket.gethostname()[:54]}-{secrets.token_hex(4)}",
+        help="unique in the cluster (default: the host name and a random suffix)",
+    )
+    add(
+        "--queues",
+        type=_list,
+        action="extend",
+        default=[],
+        metavar="A,B",
+        help="offer only the handlers that are declared with one of these queues",
+    )
+    add("--labels", type=_pairs, action="extend", default=[], metavar="K=V,...", help="labels that jobs can require")
+    add(
+        "--resources",
+        type=_resources,
+        action="extend",
+        default=[],
+        metavar="K=V,...",
+        help="what jobs can reserve, such as cpu=4,memory=8Gi,gpu=1",
+    )
+    add(
+        "--stop-timeout",
+        dest="stop_timeout_seconds",
+        type=_seconds,
+        default=math.inf,
+        metavar="DURATION",
+        help="how long attempts may run on after SIGTERM, such as 30s (default: no limit)",
+    )
+    add(
+        "--log-level",
+        type=str.upper,
+        choices=["DEBUG", "INFO", "WARNING", "ERROR"],
+        default="INFO",
+        help="for the worker, and for handlers unless their modules configure logging (default: INFO)",
+    )
+
+
+def _add_connection_options(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -> None:
+    add = parser.add_argument_group("connection", "Each has a variable too, such as SYNOD_TLS_CA.").add_argument
+    add(
+        "--address",
+        dest="addresses",
+        type=_addresses,
+        metavar="HOST:PORT,...",
+        default=environment.get("SYNOD_ADDRESS") or _DEFAULT_ADDRESSES,
+        help="the coordinators' gRPC addresses (default: those of `synod dev`)",
+    )
+    add(
+        "--token",
+        type=_token,
+        default=environment.get("SYNOD_TOKEN") or None,
+        help="a token with the role worker; other users can see flags, so prefer SYNOD_TOKEN",
+    )
+    add("--tls-ca", metavar="FILE", default=environment.get("SYNOD_TLS_CA"), help="the cluster's CA certificate")
+    add("--tls-cert", metavar="FILE", default=environment.get("SYNOD_TLS_CERT"), help="this worker's certificate")
+    add("--tls-key", metavar="FILE", default=environment.get("SYNOD_TLS_KEY"), help="the key of --tls-cert")
+    add(
+        "--insecure",
+        action="store_true",
+        default=environment.get("SYNOD_INSECURE", "").lower() in ("1", "true", "yes", "on"),
+        help="allow addresses other than loopback without TLS",
+    )
+
+
+def _security_problem(options: WorkerOptions) -> str | None:
+    if options.uses_tls:
+        return _tls_problem(options)
+    for address in options.addresses:
+        if not options.insecure and not _is_loopback(address):
+            return (
+                f"refusing to call {address} without TLS, because others on the network could read and change "
+                "everything: give --tls-ca, or accept the risk with --insecure"
+            )
+    return None
+
+
+def _tls_problem(options: WorkerOptions) -> str | None:
+    """grpc reports an unusable file as a failed connection, which the worker would retry forever."""
+    if bool(options.tls_cert) != bool(options.tls_key):
+        return "give both --tls-cert and --tls-key, or neither"
+    try:
+        context = ssl.create_default_context(cafile=options.tls_ca)
+    except OSError as error:
+        return f"--tls-ca {options.tls_ca} must be a certificate in PEM format: {error.strerror}"
+    try:
+        if options.tls_cert:
+            context.load_cert_chain(options.tls_cert, options.tls_key, password="")
+    except OSError as error:
+        return f"{options.tls_cert} and {options.tls_key} must be a PEM certificate and its key: {error.strerror}"
+    return None
+
+
+def _is_loopback(address: str) -> bool:
+    host = address.rpartition(":")[0].strip("[]")
+    try:
+        return host == "localhost" or ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return False
+
+
+def _module(text: str) -> str:
+    if text.endswith(".py") or not re.fullmatch(r"[\w-]+(\.[\w-]+)*", text):
+        raise argparse.ArgumentTypeError(f"{text!r} is not a module's name: write app.tasks for app/tasks.py")
+    return text
+
+
+def _count(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"give a whole number from 1, not {text!r}")
+    return int(text)
+
+
+def _list(text: str) -> list[str]:
+    items = [item.strip() for item in text.split(",") if item.strip()]
+    if not items:
+        raise argparse.ArgumentTypeError("give at least one value")
+    return list(dict.fromkeys(items))
+
+
+def _pairs(text: str) -> list[tuple[str, str]]:
+    pairs = []
+    for item in _list(text):
+        name, equals, value = item.partition("=")
+        if not name or not equals:
+            raise argparse.ArgumentTypeError(f"write name=value, not {item!r}")
+        pairs.append((name, value))
+    return pairs
+
+
+def _quantity(text: str, units: Mapping[str, float], examples: str) -> float:
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)(\D*)", text)
+    if match is None or match[2] not in units:
+        raise argparse.ArgumentTypeError(f"give a value such as {examples}, not {text!r}")
+    return float(match[1]) * units[match[2]]
+
+
+def _resources(text: str) -> list[tuple[str, float]]:
+    return [(name, _quantity(value, _AMOUNT_PER_UNIT, "2, 0.5 or 8Gi")) for name, value in _pairs(text)]
+
+
+def _seconds(text: str) -> float:
+    return _quantity(text, _SECONDS_PER_UNIT, "500ms, 30s or 2h")
+
+
+def _addresses(text: str) -> list[str]:
+    addresses = _list(text)
+    for address in addresses:
+        match = re.fullmatch(r"(?:[\w.-]+|\[[\w:.%]+\]):(\d+)", address)
+        if match is None or not 0 < int(match[1]) < 65_536:
+            raise argparse.ArgumentTypeError(
+                f"a worker needs a coordinator's gRPC address as host:port, such as 127.0.0.1:7401, not {address!r}"
+            )
+    return addresses
+
+
+def _token(text: str) -> str:
+    if not re.fullmatch(r"[!-~]+", text.strip()):
+        raise argparse.ArgumentTypeError("a token is one word that begins with synod_: copy it again")
+    return text.strip()

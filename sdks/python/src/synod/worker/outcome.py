@@ -1,0 +1,71 @@
+"""Decides which end the worker reports for an attempt."""
+
+import signal
+from dataclasses import dataclass
+
+from synod.worker.attempt import StopCause
+from synod.worker.generated import wire
+from synod.worker.messages import Finished
+
+_LOSS_MESSAGES = {
+    "lease_lapsed": "no coordinator acknowledged a heartbeat in time",
+    "outdated": "the cluster has given the attempt up",
+    "evicted": "drained",
+    "stopped": "the worker stopped",
+}
+
+
+@dataclass(frozen=True)
+class ProcessExit:
+    code: int
+    """The exit status, or the negated number of the fatal signal."""
+    killed_by_watchdog: bool = False
+
+    @property
+    def signal_name(self) -> str:
+        try:
+            return signal.Signals(-self.code).name
+        except ValueError:
+            return f"SIG{-self.code}"
+
+    def __str__(self) -> str:
+        if self.code >= 0:
+            return f"exited with status {self.code}"
+        if self.code == -signal.SIGKILL:
+            return "was killed by SIGKILL, which usually means that it ran out of memory"
+        return f"was killed by {self.signal_name}"
+
+
+def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
+    """A handler that was asked to stop may return half a result. Only a cancelled job keeps that result."""
+    has_failed = finished.error_type is not None
+    if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
+        return of_stop(cause)
+    if has_failed:
+        return wire.AttemptEnd(
+            outcome=wire.ATTEMPT_STATE_FAILED, error_type=finished.error_type, message=finished.error_message
+        )
+    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
+
+
+def of_stop(cause: StopCause, detail: str = "") -> wire.AttemptEnd:
+    if cause == "cancelled":
+        return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_CANCELLED, message=detail)
+    if cause == "timed_out":
+        return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_TIMED_OUT, message=detail)
+    return lost(_LOSS_MESSAGES[cause])
+
+
+def of_crash(process_exit: ProcessExit) -> wire.AttemptEnd:
+    end = wire.AttemptEnd(
+        outcome=wire.ATTEMPT_STATE_FAILED, error_type="ProcessCrashed", message=f"the handler's process {process_exit}"
+    )
+    if process_exit.code >= 0:
+        end.exit_code = process_exit.code
+    else:
+        end.signal = process_exit.signal_name
+    return end
+
+
+def lost(message: str) -> wire.AttemptEnd:
+    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_LOST, message=message)

@@ -1,0 +1,155 @@
+"""Takes each attempt from its assignment to its report."""
+
+import logging
+import math
+import time
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+
+from synod.worker import outcome
+from synod.worker.attempt import Attempt, StopCause, fill_in_array_task
+from synod.worker.attempt_log import AttemptLog, RecentLogs
+from synod.worker.cluster.lease import Lease
+from synod.worker.cluster.outbox import Outbox
+from synod.worker.generated import wire
+from synod.worker.pool import Pool
+
+_logger = logging.getLogger("synod.worker")
+
+_MAX_PREFETCH_WAIT_SECONDS = 0.5
+
+
+class Runner:
+    def __init__(self, pool: Pool, lease: Lease, outbox: Outbox, capacity: int) -> None:
+        self._pool = pool
+        self._lease = lease
+        self._outbox = outbox
+        self._capacity = capacity
+        self._waiting: deque[Attempt] = deque()
+        """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
+        self._recent_logs = RecentLogs()
+        self._cluster_id = ""
+        self._highest_token = 0
+
+    def attempts(self) -> Iterator[Attempt]:
+        yield from self._waiting
+        for child in self._pool.children:
+            yield from child.attempts.values()
+
+    def held(self) -> list[wire.AttemptRef]:
+        """The attempts that have not ended, or whose reports are not acknowledged."""
+        reports = self._outbox.unacknowledged()
+        reports.update({attempt.assignment.fencing_token: attempt.report() for attempt in self.attempts()})
+        return [
+            wire.AttemptRef(job_id=report.job_id, attempt=report.attempt, fencing_token=token)
+            for token, report in sorted(reports.items())
+        ]
+
+    def shortest_lease_seconds(self) -> float:
+        """An attempt without a lease counts as 0, because the cluster may still declare it lost at any time."""
+        leases = (attempt.lease_seconds for attempt in self.attempts())
+        return min((0 if seconds == math.inf else seconds for seconds in leases), default=math.inf)
+
+    def log_of(self, job_id: str, number: int) -> AttemptLog | None:
+        for attempt in self.attempts():
+            if attempt.assignment.job_id == job_id and attempt.assignment.attempt == number:
+                return attempt.open_log()
+        return self._recent_logs.find(job_id, number)
+
+    def welcomed(self, welcome: wire.Welcome) -> None:
+        self.stop(welcome.outdated, "outdated", grace=False)
+        if welcome.cluster_id != self._cluster_id:
+            # The fencing tokens of a newly founded cluster start over.
+            self._cluster_id = welcome.cluster_id
+            self._highest_token = 0
+
+    def assign(self, assignments: Sequence[wire.Assignment]) -> bool:
+        """Returns False if an assignment may be outdated. The worker must then accept no more in this session."""
+        now = time.monotonic()
+        longest_gap = self._lease.longest_gap(now)
+        for index, assignment in enumerate(assignments):
+            if index > 0 and not assignment.HasField("spec"):
+                fill_in_array_task(assignment, assignments[index - 1])
+            if assignment.fencing_token <= self._highest_token:
+                continue
+            attempt = Attempt(assignment, now, self._lease.hello_at)
+            if longest_gap >= attempt.lease_seconds:
+                return False
+            self._highest_token = assignment.fencing_token
+            self._waiting.append(attempt)
+        self.dispatch()
+        return True
+
+    def dispatch(self) -> None:
+        """Hands waiting attempts to children, in the order of their assignment."""
+        while self._waiting and (child := self._pool.least_loaded()):
+            if time.monotonic() >= self._waiting[0].lease_end(self._lease.renewed_at):
+                return
+            child.run(self._waiting.popleft())
+
+    def ended(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        self.dispatch()
+        self._report_end(attempt, end)
+        # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
+        if len(self._waiting) <= self._capacity:
+            self._outbox.flush()
+
+    def stop(self, refs: Sequence[wire.AttemptRef], cause: StopCause, *, grace: bool = True) -> None:
+        tokens = {ref.fencing_token for ref in refs}
+        self._end_waiting(lambda attempt: attempt.assignment.fencing_token in tokens, outcome.of_stop(cause))
+        for child in self._pool.children:
+            for key, attempt in child.attempts.items():
+                if attempt.assignment.fencing_token in tokens:
+                    child.stop(key, cause, grace=grace)
+
+    def give_back_waiting(self) -> None:
+        self._end_waiting(lambda _: True, outcome.of_stop("stopped"))
+
+    def renew_lease(self, sent_at: float) -> None:
+        now = time.monotonic()
+        # A lease that has lapsed must not come back to life.
+        self._enforce_limits(now)
+        self._lease.renew(sent_at, now)
+        for child in self._pool.children:
+            child.update_deadline()
+        self.dispatch()
+
+    def sweep(self) -> None:
+        """Called periodically. An attempt that starts and ends between two calls needs only one report."""
+        self._enforce_limits(time.monotonic())
+        for attempt in self.attempts():
+            if attempt.started_at_ms is not None and not attempt.start_reported:
+                attempt.start_reported = True
+                self._outbox.add(attempt.report())
+        self._outbox.flush()
+
+    def _enforce_limits(self, now: float) -> None:
+        for child in self._pool.children:
+            child.enforce_limits(now)
+        self._end_waiting(
+            lambda attempt: now >= attempt.lease_end(max(self._lease.renewed_at, attempt.hello_at)),
+            outcome.of_stop("lease_lapsed"),
+        )
+        oldest = next((attempt for attempt in self._waiting if attempt.assignment.prefetched), None)
+        if oldest is not None and now - oldest.received_at >= _MAX_PREFETCH_WAIT_SECONDS:
+            # Keeping the later ones would let them overtake the oldest.
+            self._end_waiting(lambda attempt: attempt.assignment.prefetched, outcome.lost("the worker was busy"))
+
+    def _end_waiting(self, is_selected: Callable[[Attempt], bool], end: wire.AttemptEnd) -> None:
+        for attempt in list(filter(is_selected, self._waiting)):
+            self._waiting.remove(attempt)
+            self._report_end(attempt, end)
+
+    def _report_end(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        report = attempt.report(end)
+        if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
+            report.end.error_type = "notStarted"
+        elif end.message:
+            _logger.warning("Attempt %d of job %s ended: %s", report.attempt, report.job_id, end.message)
+        if log := attempt.log:
+            log.close()
+            report.end.stdout_tail = log.stdout.tail()
+            report.end.stderr_tail = log.stderr.tail()
+            self._recent_logs.add(report.job_id, report.attempt, log)
+        if attempt.stop_cause != "outdated":
+            self._outbox.add(report)

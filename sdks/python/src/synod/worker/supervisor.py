@@ -1,0 +1,194 @@
+"""The worker's main process. It connects the cluster to the children, and decides when the worker stops."""
+
+import asyncio
+import importlib.metadata
+import logging
+import signal
+import socket
+import time
+from collections.abc import Mapping
+
+from synod.worker import messages
+from synod.worker.child_process import ChildProcess
+from synod.worker.cluster.connector import Connector
+from synod.worker.cluster.heartbeats import Heartbeats
+from synod.worker.cluster.lease import Lease
+from synod.worker.cluster.log_pusher import LogPusher
+from synod.worker.cluster.outbox import Outbox
+from synod.worker.cluster.session import Session
+from synod.worker.errors import WorkerError
+from synod.worker.generated import wire
+from synod.worker.options import WorkerOptions
+from synod.worker.pool import Pool
+from synod.worker.runner import Runner
+from synod.worker.tasks import race
+
+_logger = logging.getLogger("synod.worker")
+
+_SWEEP_INTERVAL_SECONDS = 0.05
+# How long a drained worker tries to deliver its last reports: normally, and when it was told to hurry.
+_DELIVERY_TIMEOUT_SECONDS = 60
+_HURRIED_DELIVERY_TIMEOUT_SECONDS = 3
+
+
+class Supervisor:
+    def __init__(self, options: WorkerOptions, child_environment: Mapping[str, str]) -> None:
+        self._options = options
+        self._child_environment = child_environment
+        self._incarnation = time.time_ns() // 1_000_000
+        self._lease = Lease()
+        self._outbox = Outbox()
+        self._pool = Pool()
+        self._runner = Runner(self._pool, self._lease, self._outbox, options.capacity)
+        connector = Connector(options)
+        self._session = Session(connector, self._outbox, self)
+        self._log_pusher = LogPusher(connector)
+        self._heartbeats = Heartbeats(
+            connector,
+            options.worker_id,
+            self._incarnation,
+            shortest_lease_seconds=self._runner.shortest_lease_seconds,
+            on_acknowledged=self._runner.renew_lease,
+            on_stranded=self._session.move,
+        )
+        self._queue_by_handler: dict[str, str] = {}
+        self._handlers: list[str] = []
+        self._loaded = asyncio.Event()
+        self._draining = asyncio.Event()
+        self._signals = 0
+        self._pool_error: WorkerError | None = None
+
+    async def run(self) -> None:
+        """Returns when the worker has drained. No child is left, even if this raises `WorkerError`."""
+        for number in (signal.SIGTERM, signal.SIGINT):
+            asyncio.get_running_loop().add_signal_handler(number, self._signalled)
+        try:
+            await race(self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain())
+        finally:
+            await self._pool.close()
+        if self._pool_error:
+            raise self._pool_error
+        _logger.info("The worker has stopped.")
+
+    def hello(self) -> wire.Hello:
+        self._lease.hello_sent(time.monotonic())
+        return wire.Hello(
+            worker_id=self._options.worker_id,
+            incarnation=self._incarnation,
+            labels=self._options.labels,
+            resources=self._options.resources,
+            capacity=self._options.capacity,
+            handlers=self._handlers,
+            runs_parts=True,
+            features=["params", "prefetch", "webhooks"],
+            version=_version(),
+            host=socket.gethostname(),
+            held=self._runner.held(),
+        )
+
+    def welcomed(self, welcome: wire.Welcome, address: str) -> None:
+        _logger.info(
+            "Worker %s is connected to %s and runs %s.", self._options.worker_id, address, ", ".join(self._handlers)
+        )
+        self._runner.welcomed(welcome)
+        self._heartbeats.session_opened(welcome, address)
+
+    def received(self, response: wire.SessionResponse, address: str) -> None:
+        match response.WhichOneof("message"):
+            case "assignments":
+                if not self._runner.assign(response.assignments.assignments):
+                    self._session.renew()
+            case "cancellations":
+                self._runner.stop(response.cancellations.without_grace, "cancelled", grace=False)
+                self._runner.stop(response.cancellations.attempts, "cancelled")
+            case "evictions":
+                self._runner.stop(response.evictions.attempts, "evicted")
+            case "tail_logs":
+                request = response.tail_logs
+                self._log_pusher.push(request, self._runner.log_of(request.job_id, request.attempt), address)
+
+    def session_closed(self) -> None:
+        self._log_pusher.cancel_all()
+
+    async def _run_pool(self) -> None:
+        try:
+            await self._pool.run(self._options.processes, self._spawn)
+        except WorkerError as error:
+            self._pool_error = error
+            self._draining.set()
+            # The other children may finish their attempts. The end of the drain cancels this wait.
+            await asyncio.Future()
+
+    def _spawn(self) -> ChildProcess:
+        load = messages.Load(self._options.modules, self._options.concurrency, self._options.log_level)
+        return ChildProcess(
+            load, self._child_environment, self._lease, on_ready=self._child_ready, on_end=self._runner.ended
+        )
+
+    def _child_ready(self, ready: messages.Ready) -> None:
+        self._queue_by_handler = ready.queue_by_handler
+        if sum(child.has_loaded for child in self._pool.children) == self._options.processes:
+            self._loaded.set()
+        self._runner.dispatch()
+
+    async def _run_session(self) -> None:
+        await self._loaded.wait()
+        self._handlers = _offered_handlers(self._queue_by_handler, self._options)
+        await self._session.run()
+
+    async def _sweep(self) -> None:
+        while True:
+            await asyncio.sleep(_SWEEP_INTERVAL_SECONDS)
+            self._runner.sweep()
+
+    def _signalled(self) -> None:
+        self._signals += 1
+        self._draining.set()
+        if self._signals == 1:
+            _logger.info("Draining: running attempts may finish. Send the signal again to stop them.")
+        elif self._signals == 2:
+            _logger.info("Stopping the running attempts. Send the signal again to kill them.")
+
+    async def _drain(self) -> None:
+        """Returns only if the worker has to stop without a goodbye. Normally, the session ends first."""
+        await self._draining.wait()
+        self._session.drain()
+        started_at = last_busy_at = time.monotonic()
+        while True:
+            now = time.monotonic()
+            is_hurried = self._signals >= 2 or now - started_at >= self._options.stop_timeout_seconds
+            if is_hurried:
+                self._runner.stop(self._runner.held(), "stopped", grace=self._signals < 3)
+            if self._pool_error:
+                self._runner.give_back_waiting()
+            is_idle = not any(self._runner.attempts())
+            self._session.leave_when_idle(is_idle)
+            if not is_idle:
+                last_busy_at = now
+            elif not self._session.is_open and self._outbox.is_empty:
+                return
+            elif now - last_busy_at >= (_HURRIED_DELIVERY_TIMEOUT_SECONDS if is_hurried else _DELIVERY_TIMEOUT_SECONDS):
+                if unreported := len(self._runner.held()):
+                    raise WorkerError(
+                        f"No coordinator took the last {unreported} reports, so those jobs may run again."
+                    )
+                return
+            await asyncio.sleep(_SWEEP_INTERVAL_SECONDS)
+
+
+def _offered_handlers(queue_by_handler: Mapping[str, str], options: WorkerOptions) -> list[str]:
+    if not queue_by_handler:
+        modules = ", ".join(options.modules)
+        raise WorkerError(f'There are no handlers in {modules}. Decorate a function with @synod.handler("name").')
+    declared = sorted(set(queue_by_handler.values()))
+    for queue in options.queues:
+        if queue not in declared:
+            raise WorkerError(f"No handler is declared with the queue {queue}. --queues takes: {', '.join(declared)}.")
+    return sorted(name for name, queue in queue_by_handler.items() if queue in (options.queues or declared))
+
+
+def _version() -> str:
+    try:
+        return importlib.metadata.version("synod")
+    except importlib.metadata.PackageNotFoundError:
+        return "unknown"
