@@ -6,9 +6,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT } from './lib/workspace.mjs';
+import { PYTHON_PACKAGE, ROOT } from './lib/workspace.mjs';
 
-export const PYTHON_PACKAGE = join(ROOT, 'sdks/python');
 const REQUIREMENTS = join(PYTHON_PACKAGE, 'requirements-dev.txt');
 const CACHE = join(ROOT, 'node_modules/.cache/synod');
 const INSTALL_TIMEOUT_MS = 600_000;

@@ -1,5 +1,5 @@
 // npm run sync: updates the projects' package.json dependencies and tsconfig references to match their imports, and
-// sets each package.json's version from libs/base/src/version.ts.
+// sets the version of each package.json and of the Python library from libs/base/src/version.ts.
 //   --check   write nothing; list the differences and exit with status 1 if there are any
 // A project imported by source files becomes a dependency. One imported only by spec files becomes a devDependency.
 // npm packages are only checked here. Add them by hand to the package.json of the project that imports them.
@@ -9,7 +9,7 @@ import { builtinModules } from 'node:module';
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { formatted } from './lib/formatted.mjs';
-import { ROOT, filesUnder, isTestFile, projects, readJson } from './lib/workspace.mjs';
+import { PYTHON_PACKAGE, ROOT, filesUnder, isTestFile, projects, readJson } from './lib/workspace.mjs';
 
 const check = process.argv.includes('--check');
 const SCOPE = '@synod/';
@@ -43,7 +43,10 @@ function importsOf(project) {
  * differed.
  */
 async function put(path, value) {
-  const text = await formatted(path, JSON.stringify(value, null, 2));
+  return putText(path, await formatted(path, JSON.stringify(value, null, 2)));
+}
+
+function putText(path, text) {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;
   problems.push(`${relative(ROOT, path)} ${check ? 'is out of date' : 'updated'}`);
   if (!check) writeFileSync(path, text);
@@ -92,6 +95,9 @@ async function syncReferences(project, imports) {
   const both = [...imports.sources, ...imports.tests].sort();
   await write('tsconfig.spec.json', both, hasSources ? [{ path: './tsconfig.lib.json' }] : []);
 }
+
+const pyproject = join(PYTHON_PACKAGE, 'pyproject.toml');
+putText(pyproject, readFileSync(pyproject, 'utf8').replace(/^version = .*$/m, `version = "${version}"`));
 
 const rootManifest = join(ROOT, 'package.json');
 if (await put(rootManifest, { ...readJson(rootManifest), version })) manifestsChanged = true;

@@ -7,7 +7,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { fail, install, NX, NX_ENV, requireNode } from './lib/ensure.mjs';
 import { whenNpmIsKilled } from './lib/parent.mjs';
-import { projects, readJson, ROOT } from './lib/workspace.mjs';
+import { projects, PYTHON_PACKAGE, readJson, ROOT } from './lib/workspace.mjs';
 import { startReaper } from './test/reaper.cjs';
 import { Results } from './test/results.mjs';
 
@@ -77,7 +77,8 @@ if (!interrupted) {
  * succeeded.
  */
 async function runTargets(targets) {
-  const reports = projects().flatMap(({ root }) => targets.map((target) => join(ROOT, root, `${target}.results.json`)));
+  const folders = [...projects().map(({ root }) => join(ROOT, root)), PYTHON_PACKAGE];
+  const reports = folders.flatMap((folder) => targets.map((target) => join(folder, `${target}.results.json`)));
   for (const report of reports) rmSync(report, { force: true });
 
   const args = ['run-many', '--targets', targets.join(','), '--output-style=stream', ...nxOptions];

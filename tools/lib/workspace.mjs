@@ -6,6 +6,9 @@ import { fileURLToPath } from 'node:url';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../..');
 
+/** The Python library. It is an nx project but no npm package, so `projects` doesn't list it. */
+export const PYTHON_PACKAGE = join(ROOT, 'sdks/python');
+
 /** Whether a path is a spec file or a spec's support file. */
 export const isTestFile = (path) => /\.(spec|spec-support)\.ts$/.test(path);
 

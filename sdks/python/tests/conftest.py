@@ -1,3 +1,4 @@
+import json
 import os
 import shlex
 from pathlib import Path
@@ -12,3 +13,25 @@ os.environ["SYNOD_TEST_COMMAND"] = shlex.join(["node", str(REPOSITORY / "apps/cl
 @pytest.fixture(scope="session")
 def anyio_backend() -> str:
     return "asyncio"
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--jest-report", help="write the results to this file, for the summary of `npm run test:full`")
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    path = config.getoption("--jest-report")
+    if path is None:
+        return
+    statuses = {"passed": "passed", "failed": "failed", "error": "failed", "skipped": "pending", "xfailed": "pending"}
+    tests = [
+        {"fullName": report.nodeid, "status": status, "failureMessages": [error_lines(report.longreprtext)]}
+        for outcome, status in statuses.items()
+        for report in terminalreporter.stats.get(outcome, [])
+    ]
+    Path(path).write_text(json.dumps({"testResults": [{"name": str(config.rootpath), "assertionResults": tests}]}))
+
+
+def error_lines(failure: str) -> str:
+    """Returns the error of a failed test, without the source code that pytest prints around it."""
+    return "\n".join(line for line in failure.splitlines() if line.startswith("E ")) or failure

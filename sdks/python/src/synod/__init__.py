@@ -1,19 +1,72 @@
 """Client and worker for Synod, a highly available job scheduler."""
 
+import importlib
+from typing import TYPE_CHECKING
+
 from synod.context import Cancelled, CancelReason, Context, WebhookDelivery
+from synod.errors import (
+    ClientClosedError,
+    ConflictError,
+    InvalidArgumentError,
+    JobFailedError,
+    NotFoundError,
+    OutOfRangeError,
+    PermissionDeniedError,
+    ResourceExhaustedError,
+    SynodError,
+    UnauthenticatedError,
+    UnavailableError,
+    WaitTimeoutError,
+)
 from synod.handlers import Handler, HandlerDefinition, HandlerJob, handler, remote_handler
 from synod.serialization import InvalidPayload, InvalidResult
 
+if TYPE_CHECKING:
+    from synod import models
+    from synod.client import AsyncClient, AsyncStream, Client, JobId, Stream, Workflow, wait_for_signal
+else:
+    # The client is imported on first use, so that a worker's processes start quickly.
+    def __getattr__(name):
+        if name == "models":
+            return importlib.import_module("synod.models")
+        if name in __all__:
+            return getattr(importlib.import_module("synod.client"), name)
+        raise AttributeError(f"module 'synod' has no attribute {name!r}")
+
+    def __dir__():
+        return sorted({*globals(), *__all__})
+
+
 __all__ = [
+    "AsyncClient",
+    "AsyncStream",
     "CancelReason",
     "Cancelled",
+    "Client",
+    "ClientClosedError",
+    "ConflictError",
     "Context",
     "Handler",
     "HandlerDefinition",
     "HandlerJob",
+    "InvalidArgumentError",
     "InvalidPayload",
     "InvalidResult",
+    "JobFailedError",
+    "JobId",
+    "NotFoundError",
+    "OutOfRangeError",
+    "PermissionDeniedError",
+    "ResourceExhaustedError",
+    "Stream",
+    "SynodError",
+    "UnauthenticatedError",
+    "UnavailableError",
+    "WaitTimeoutError",
     "WebhookDelivery",
+    "Workflow",
     "handler",
+    "models",
     "remote_handler",
+    "wait_for_signal",
 ]

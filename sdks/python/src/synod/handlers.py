@@ -241,11 +241,24 @@ def _parameters_of(name: str, function: Callable[..., Any]) -> list[inspect.Para
         for parameter in signature.parameters.values()
         if parameter.kind in (parameter.POSITIONAL_ONLY, parameter.POSITIONAL_OR_KEYWORD)
     ][:2]
-    try:
-        signature.bind(*positional)
-    except TypeError:
+    others = [parameter for parameter in signature.parameters.values() if parameter not in positional]
+    if any(map(_is_required, others)) or not all(map(_may_be_context, positional[1:])):
         raise TypeError(
-            f"handler {name!r} must take (payload, context), (payload) or nothing, not {signature}: "
+            f"handler {name!r} must take (payload, context: Context), (payload) or nothing, not {signature}: "
             "put several values into one dataclass"
-        ) from None
+        )
     return positional
+
+
+def _is_required(parameter: inspect.Parameter) -> bool:
+    is_variadic = parameter.kind in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD)
+    return parameter.default is parameter.empty and not is_variadic
+
+
+def _may_be_context(parameter: inspect.Parameter) -> bool:
+    """Tells a context from a second value, as in `add(x: int, y: int)`. The annotation may be an unresolved string."""
+    return (
+        parameter.annotation is parameter.empty
+        or "Context" in str(parameter.annotation)
+        or parameter.name.lstrip("_") in ("context", "ctx", "")
+    )

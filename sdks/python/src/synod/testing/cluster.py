@@ -9,13 +9,16 @@ import random
 import shlex
 import shutil
 import socket
+import sys
 import tempfile
-from collections.abc import Sequence
+import uuid
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from typing_extensions import Self
 
+from synod.client import Client
 from synod.testing.process import BackgroundProcess, StartError
 
 # These ports lie below the range from which the system picks the ports of outgoing connections.
@@ -83,6 +86,31 @@ class LocalCluster:
         if token := self.token:
             env["SYNOD_TOKEN"] = token
         return env
+
+    def client(self) -> Client:
+        """Creates a client of this cluster, whatever the environment says."""
+        return Client(self.http_urls, token=self.token or "", tls_ca="", tls_cert="", tls_key="")
+
+    @contextlib.contextmanager
+    def worker(self, *modules: str, args: Sequence[str] = ()) -> Iterator[str]:
+        """Runs a worker for the modules' handlers during a `with` block, and yields its id once it is online.
+
+        The worker can import whatever this process can. It has one process, unless `args` has `--processes`.
+        """
+        worker_id = f"test-{uuid.uuid4().hex[:8]}"
+        process = BackgroundProcess(
+            [sys.executable, "-m", "synod", "worker", *modules, "--processes", "1", *args, "--id", worker_id],
+            {**_neutral_environment(), **self.env, "PYTHONPATH": os.pathsep.join(sys.path)},
+            self.directory / f"{worker_id}.log",
+        )
+        try:
+            with self.client() as client:
+                process.wait_until_ready(
+                    "the worker", lambda: any(worker.worker_id == worker_id for worker in client.workers())
+                )
+            yield worker_id
+        finally:
+            process.stop()
 
     def _start(self, command: Sequence[str]) -> None:
         with contextlib.ExitStack() as cleanup:

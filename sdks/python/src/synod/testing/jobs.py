@@ -1,0 +1,216 @@
+"""The jobs of a test client, kept in memory."""
+
+from __future__ import annotations
+
+import threading
+import traceback
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from datetime import datetime, timezone
+from typing import Any
+
+from synod.client._decode import decode
+from synod.client._encode import encode
+from synod.client._job_id import JobId, ResultDecoder
+from synod.context import Cancelled, Context
+from synod.errors import ConflictError, JobFailedError, NotFoundError
+from synod.handlers import Handler
+from synod.models import Attempt, CancelResult, HasSpec, Job, JobSpec, JobState, ListOptions
+
+_DEFAULT_MAX_ATTEMPTS = 3
+_SUPPORTED_FILTERS = {"states", "queue", "labels", "page_size", "view"}
+_PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
+    "integer": int,
+    "number": float,
+    "boolean": lambda text: text == "true",
+}
+
+
+def needs_cluster(what: str) -> NotImplementedError:
+    return NotImplementedError(f"{what} needs a real cluster: use the pytest fixture synod_client")
+
+
+@dataclass
+class RunningAttempt:
+    """What a test client needs to run an attempt. The client sets `result`."""
+
+    handler: Handler[Any, Any]
+    payload: bytes
+    context: Context
+    result: bytes = b""
+
+
+class InMemoryJobs:
+    """Stores jobs and decides their states. The test clients call the handlers."""
+
+    def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
+        self._handlers = handlers
+        self._jobs: dict[str, Job] = {}
+        self._ids_by_key: dict[str, list[str]] = {}
+        self._running: dict[str, Context] = {}
+        self._lock = threading.RLock()
+
+    def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
+        jobs = list(jobs)
+        specs = [_checked_spec(job) for job in jobs]
+        with self._lock:
+            earlier_ids = self._ids_by_key.get(key or "")
+            if earlier_ids and [self.get(job_id).spec for job_id in earlier_ids] != specs:
+                raise ConflictError(f"the idempotency key {key!r} was used for a different submission")
+            ids = earlier_ids or [self._add(spec) for spec in specs]
+            if key:
+                self._ids_by_key[key] = ids
+        return [
+            JobId(job_id, replayed=bool(earlier_ids), decoder=ResultDecoder.for_job(job))
+            for job_id, job in zip(ids, jobs, strict=True)
+        ]
+
+    def get(self, job_id: str) -> Job:
+        if job_id not in self._jobs:
+            raise NotFoundError(f"there is no job {job_id}", reason="JOB_UNKNOWN")
+        return self._jobs[job_id]
+
+    def matching(self, options: ListOptions) -> list[Job]:
+        """Returns the jobs that pass the filters, newest first."""
+        encode("ListOptions", options)
+        if unsupported := options.keys() - _SUPPORTED_FILTERS:
+            raise needs_cluster(f"listing by {min(unsupported)}")
+        return [job for job in reversed(self._jobs.copy().values()) if _matches(job, options)]
+
+    def cancel(self, job_id: str, reason: str) -> CancelResult:
+        with self._lock:
+            if self.get(job_id).finished_at is not None:
+                return CancelResult(already_final=True)
+            self._update(job_id, cancel_requested=True, cancel_reason=reason)
+            if job_id in self._running:
+                self._running[job_id].request_cancel()
+            else:
+                self._finish(job_id, "cancelled")
+        return CancelResult()
+
+    def to_drain(self) -> Iterator[str]:
+        """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
+        drained: list[str] = []
+        while ids := [job.job_id for job in self._jobs.copy().values() if job.state == "ready" and _is_call(job.spec)]:
+            yield from ids
+            drained += ids
+        for job in map(self.get, drained):
+            if job.state == "failed":
+                raise JobFailedError(job)
+
+    @contextmanager
+    def attempt(self, job_id: str) -> Iterator[RunningAttempt]:
+        """Starts an attempt, and records the result or the exception of the `with` block as its outcome."""
+        log: list[str] = []
+        running = self._start(job_id, log.append)
+        number = running.context.attempt
+        record = Attempt(attempt=number, fencing_token=number, worker_id="test", state="lost", started_at=_now())
+        try:
+            yield running
+            record = replace(record, state="succeeded", result=running.result)
+        except (Exception, Cancelled, SystemExit) as error:
+            record = replace(
+                record,
+                state="cancelled" if running.context.cancelled else "failed",
+                error_type=type(error).__name__,
+                message=str(error),
+                stderr_tail=traceback.format_exc().encode(errors="replace"),
+            )
+        finally:
+            output = "".join(f"{line}\n" for line in log).encode(errors="replace")
+            self._end(job_id, replace(record, stdout_tail=output, finished_at=_now()))
+
+    def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
+        with self._lock:
+            job = self.get(job_id)
+            if not _is_call(job.spec):
+                raise needs_cluster("running a command, a request, a workflow or an array")
+            if job_id in self._running:
+                raise needs_cluster("waiting for one job in two places at once")
+            call = job.spec["handler"]
+            if call["handler"] not in self._handlers:
+                raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
+            self._running[job_id] = _context_of(job, write_log)
+            self._update(job_id, state="running")
+            return RunningAttempt(self._handlers[call["handler"]], call.get("payload", b""), self._running[job_id])
+
+    def _end(self, job_id: str, attempt: Attempt) -> None:
+        with self._lock:
+            del self._running[job_id]
+            job = self.get(job_id)
+            failures = job.failed_attempts + (attempt.state == "failed")
+            self._update(job_id, state="ready", attempts=[*job.attempts, attempt], failed_attempts=failures)
+            if attempt.state == "succeeded":
+                self._finish(job_id, "succeeded")
+            elif job.cancel_requested:
+                self._finish(job_id, "cancelled")
+            elif attempt.state == "failed" and not _is_retried(job.spec, failures, attempt.error_type):
+                self._finish(job_id, "failed")
+                if "on_failure" in job.spec:
+                    follow_up = _checked_spec(job.spec["on_failure"])
+                    follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
+                    self._add(follow_up)
+
+    def _add(self, spec: JobSpec) -> str:
+        job_id = f"j{len(self._jobs) + 1}"
+        self._jobs[job_id] = Job(job_id=job_id, spec=spec, state="ready", revision=1, submitted_at=_now())
+        return job_id
+
+    def _finish(self, job_id: str, state: JobState) -> None:
+        self._update(job_id, state=state, finished_at=_now())
+
+    def _update(self, job_id: str, **changes: Any) -> None:
+        self._jobs[job_id] = replace(self._jobs[job_id], **changes)
+
+
+def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
+    """Converts a job to the API's JSON and back, which applies the checks of the real client."""
+    encoded = encode("JobSpec", job)
+    if "retry" in encoded:
+        encoded["retry"].setdefault("maxAttempts", _DEFAULT_MAX_ATTEMPTS)
+    spec = decode(JobSpec, encoded)
+    spec.setdefault("queue", "default")
+    return spec
+
+
+def _is_call(spec: JobSpec) -> bool:
+    return "handler" in spec and "array" not in spec and not spec.get("broadcast")
+
+
+def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
+    retry = spec.get("retry", {})
+    return failures < retry.get("max_attempts", 1) and error_type not in retry.get("not_retried_errors", ())
+
+
+def _matches(job: Job, options: ListOptions) -> bool:
+    if (states := options.get("states")) and job.state not in states:
+        return False
+    if (queue := options.get("queue")) and job.spec["queue"] != queue:
+        return False
+    return options.get("labels", {}).items() <= job.spec.get("labels", {}).items()
+
+
+def _context_of(job: Job, write_log: Callable[[str], object]) -> Context:
+    texts: dict[str, str] = {}
+    values: dict[str, str | int | float | bool] = {}
+    for parameter in job.spec.get("params", ()):
+        name = parameter["name"]
+        given = job.spec.get("param_values", {}).get(name, parameter.get("default"))
+        if given is not None:
+            texts[name] = str(given)
+            values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
+    number = len(job.attempts) + 1
+    return Context(
+        job_id=job.job_id,
+        attempt=number,
+        fencing_token=number,
+        params=values,
+        param_texts=texts,
+        write_log=write_log,
+        load_spec=lambda: job.spec,
+    )
+
+
+def _now() -> datetime:
+    return datetime.now(timezone.utc)

@@ -1,0 +1,48 @@
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+
+import pytest
+
+from synod import Cancelled, Context
+
+
+def test_progress_is_one_log_line_between_0_and_100_percent() -> None:
+    lines: list[str] = []
+    context = Context(job_id="j1", write_log=lines.append)
+    context.progress(1 / 3, "a\r\nb")
+    context.progress(-1)
+    context.progress(7)
+    assert lines == ["[progress 33.3%] a b", "[progress 0%]", "[progress 100%]"]
+    with pytest.raises(ValueError, match="NaN"):
+        context.progress(float("nan"))
+
+
+def test_a_cancellation_wakes_a_waiting_thread() -> None:
+    context = Context(job_id="j1")
+    assert not context.wait_cancelled(timedelta(0))
+    with ThreadPoolExecutor() as threads:
+        waiting = threads.submit(context.wait_cancelled)
+        context.request_cancel()
+        assert waiting.result()
+
+
+def test_the_first_reason_counts() -> None:
+    context = Context(job_id="j1")
+    context.raise_if_cancelled()
+    context.request_cancel("timed_out")
+    context.request_cancel("stopped")
+    with pytest.raises(Cancelled, match="timed_out"):
+        context.raise_if_cancelled()
+
+
+def test_each_remaining_callback_runs_once_even_if_another_fails() -> None:
+    calls: list[str] = []
+    context = Context(job_id="j1")
+    context.on_cancel(lambda: 1 / 0)
+    context.on_cancel(lambda: calls.append("early"))
+    remove = context.on_cancel(lambda: calls.append("removed"))
+    remove()
+    context.request_cancel()
+    context.request_cancel()
+    context.on_cancel(lambda: calls.append("late"))
+    assert calls == ["early", "late"]

@@ -1,0 +1,143 @@
+import asyncio
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+import synod
+from synod.testing import AsyncTestClient, TestClient, run_handler, run_handler_async
+
+
+@synod.handler("divide", queue="maths")
+def divide(pair: tuple[int, int]) -> float:
+    return pair[0] / pair[1]
+
+
+@synod.handler("echo")
+async def echo(payload: Any) -> Any:
+    return payload
+
+
+@synod.handler("flaky")
+def flaky(failures: int, context: synod.Context) -> int:
+    context.log(f"attempt {context.attempt}")
+    if context.attempt <= failures:
+        raise ConnectionError("try again")
+    return context.attempt
+
+
+@synod.handler("inputs")
+def inputs(payload: None, context: synod.Context) -> dict[str, Any]:
+    return {**context.params, **context.results}
+
+
+@pytest.fixture
+def client() -> TestClient:
+    return TestClient(divide, echo, flaky, inputs)
+
+
+def test_run_handler_passes_values_through_json_and_exceptions_unchanged() -> None:
+    assert run_handler(echo, {1: (2, 3)}) == {"1": [2, 3]}
+    assert run_handler(inputs, None, synod.Context(job_id="j", result_texts={"build": "[1]"})) == {"build": [1]}
+    with pytest.raises(ZeroDivisionError):
+        run_handler(divide, (1, 0))
+
+
+def test_a_failure_has_the_handlers_traceback(client: TestClient) -> None:
+    with pytest.raises(synod.JobFailedError) as raised:
+        client.run(divide.job((1, 0)))
+    assert raised.value.error_type == "ZeroDivisionError"
+    assert "pair[0] / pair[1]" in raised.value.traceback
+
+
+@pytest.mark.parametrize(
+    ("options", "state", "attempts"),
+    [
+        ({}, "failed", 1),
+        ({"retry": {}}, "succeeded", 3),
+        ({"retry": {"max_attempts": 2}}, "failed", 2),
+        ({"retry": {"not_retried_errors": ["ConnectionError"]}}, "failed", 1),
+    ],
+)
+def test_the_retry_policy_is_followed(client: TestClient, options: Any, state: str, attempts: int) -> None:
+    job = client.wait(client.submit(flaky.job(2, **options)))
+    assert (job.state, len(job.attempts)) == (state, attempts)
+    assert job.attempts[-1].stdout_tail == f"attempt {attempts}\n".encode()
+
+
+def test_jobs_can_be_inspected_and_cancelled_until_they_are_drained(client: TestClient) -> None:
+    first, second = client.submit_many(divide.job((n, 2), delay=timedelta(days=1)) for n in (1, 2))
+    client.submit({"exec": {"command": "true"}})
+    assert [job.job_id for job in client.list(queue="maths", states=["ready"])] == [second, first]
+    assert client.get(first).spec["delay"] == timedelta(days=1)
+    client.cancel(second)
+    client.drain()
+    assert [job.state for job in client.list()] == ["ready", "cancelled", "succeeded"]
+    assert client.result(first) == 0.5
+
+
+def test_drain_runs_the_on_failure_job_and_then_reports_the_failure(client: TestClient) -> None:
+    failed = client.submit(divide.job((1, 0), on_failure=echo.job("alarm")))
+    with pytest.raises(synod.JobFailedError):
+        client.drain()
+    assert [job.state for job in client.list(labels={"synod.failed-job": failed})] == ["succeeded"]
+
+
+def test_an_idempotency_key_behaves_as_with_a_cluster(client: TestClient, synod_client: synod.Client) -> None:
+    for each in (client, synod_client):
+        first = each.submit(divide.job((1, 2)), idempotency_key="parity")
+        again = each.submit(divide.job((1, 2)), idempotency_key="parity")
+        assert (again, again.replayed) == (first, True)
+        with pytest.raises(synod.ConflictError):
+            each.submit(divide.job((1, 3)), idempotency_key="parity")
+        each.cancel(first)
+
+
+def test_parameters_have_their_declared_types(client: TestClient) -> None:
+    job = inputs.job(
+        params=[{"name": "n", "type": "integer"}, {"name": "dry", "type": "boolean", "default": False}],
+        param_values={"n": 7},
+    )
+    assert client.run(job) == {"n": 7, "dry": False}
+
+
+def test_what_cannot_run_here_is_refused_at_once(client: TestClient) -> None:
+    with pytest.raises(synod.InvalidArgumentError, match="timedelta"):
+        client.submit(echo.job(1, delay=5))  # type: ignore[call-overload]
+    with pytest.raises(LookupError, match="no handler 'echo'"):
+        TestClient().run(echo.job(1))
+    with pytest.raises(NotImplementedError):
+        client.run(synod.Workflow().step("one", echo.job(1)))
+    with pytest.raises(NotImplementedError):
+        client.schedules.get("nightly")
+    with pytest.raises(NotImplementedError):
+        next(client.events())
+
+
+@pytest.mark.anyio
+async def test_an_async_test_runs_both_kinds_of_handler() -> None:
+    assert await run_handler_async(echo, 1) == 1
+    async with AsyncTestClient(divide, echo) as client:
+        await client.submit(echo.job("a"))
+        assert await client.run(divide.job((1, 2))) == 0.5
+        await client.drain()
+        assert [job.state async for job in client.list()] == ["succeeded", "succeeded"]
+        with pytest.raises(NotImplementedError):
+            await client.workers()
+
+
+@pytest.mark.anyio
+async def test_cancelling_a_job_cancels_its_handlers_task() -> None:
+    started = asyncio.Event()
+
+    @synod.handler("endless")
+    async def endless() -> None:
+        started.set()
+        await asyncio.Event().wait()
+
+    client = AsyncTestClient(endless)
+    job_id = await client.submit(endless.job())
+    waiting = asyncio.create_task(client.wait(job_id))
+    await started.wait()
+    await client.cancel(job_id)
+    assert (await waiting).state == "cancelled"
