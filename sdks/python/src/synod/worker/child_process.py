@@ -39,6 +39,7 @@ class ChildProcess:
         self.attempts: dict[int, Attempt] = {}
         """The running attempts, by their keys in the child's messages."""
         self.has_loaded = False
+        self.load_error: str | None = None
         self._is_ending = False
         self._concurrency = load.concurrency
         self._lease = lease
@@ -159,6 +160,10 @@ class ChildProcess:
                     self._finished(message)
                 case messages.Output():
                     _log(self.attempts.get(message.key), message.data, message.is_stderr)
+                case messages.LoadFailed():
+                    self.load_error = message.traceback
+                    # A thread that the import has started could keep the process alive.
+                    self.kill()
                 case messages.Ready():
                     self._read_output()
                     self.has_loaded = True
@@ -209,7 +214,7 @@ class ChildProcess:
 
 
 def _log(attempt: Attempt | None, data: bytes, is_stderr: bool) -> None:
-    """Output that belongs to no attempt, such as an import's traceback, becomes the worker's own output."""
+    """Output that belongs to no attempt, such as what an import prints, becomes the worker's own output."""
     if attempt is not None:
         attempt.open_log().append(data, is_stderr=is_stderr)
         return

@@ -12,7 +12,7 @@ from synod.context import CancelReason
 
 
 class Load(NamedTuple):
-    """The supervisor's first message. The child answers with `Ready`, or exits."""
+    """The supervisor's first message. The child answers with `Ready`, or with `LoadFailed` before it exits."""
 
     modules: list[str]
     concurrency: int
@@ -21,6 +21,10 @@ class Load(NamedTuple):
 
 class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
+
+
+class LoadFailed(NamedTuple):
+    traceback: str
 
 
 class Run(NamedTuple):
@@ -63,9 +67,9 @@ class Exit(NamedTuple):
     """Asks an idle child to exit normally, so that its `atexit` functions run."""
 
 
-Message = Load | Ready | Run | Stop | Output | Finished | Exit
+Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Exit
 
-_TYPES = (Load, Ready, Run, Stop, Output, Finished, Exit)
+_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Exit)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

@@ -67,5 +67,6 @@ class Pool:
                 continue
             tries_left -= 1
             if tries_left == 0:
-                raise WorkerError(f"Can't load the handlers: the process that imported them {process_exit}.")
+                cause = child.load_error or f"The process that imported them {process_exit}."
+                raise WorkerError(f"Can't load the handlers.\n{cause}")
             await asyncio.sleep(_RELOAD_DELAY_SECONDS)

@@ -34,7 +34,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     # Modules may create clients that bind to the current event loop when they are imported.
     loop = asyncio.new_event_loop()
     asyncio.set_event_loop(loop)
-    handlers = _import_handlers(load.modules)
+    handlers = _import_handlers(load.modules, link)
     output.capture_logging(load.log_level)
     output.flush()
     executor = Executor(handlers, link, output, shared, loop)
@@ -69,14 +69,15 @@ def _leave_signals_to_supervisor() -> None:
     os.register_at_fork(before=block, after_in_parent=unblock, after_in_child=restore_default)
 
 
-def _import_handlers(modules: list[str]) -> dict[str, Handler[Any, Any]]:
+def _import_handlers(modules: list[str], link: Link) -> dict[str, Handler[Any, Any]]:
     try:
         return find_handlers(modules)
     except Exception as error:
         message = errors.traceback_of(error)
         if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):
             message += f"\nStart the worker in the directory that contains it (not {os.getcwd()}), or set PYTHONPATH."
-        sys.exit(message)
+        link.send(messages.LoadFailed(message))
+        sys.exit(1)
 
 
 if __name__ == "__main__":
