@@ -1,68 +1,85 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { LocalCluster } from './harness/cluster.js';
-import { fileOf, SnippetRun, snippetsOf } from './harness/snippets.js';
-import { ROOT, until } from './index.js';
+import { execFile, spawnSync } from 'node:child_process';
+import { cpSync, readdirSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { freeBasePort } from './harness/ports.js';
+import { AppProcess, ROOT } from './harness/processes.js';
+import { SnippetRun } from './harness/snippets.js';
 import { createWorkDirectory } from './harness/work-directory.js';
+import { findPython } from './worker-conformance/commands.js';
 
-const PAGE = 'docs/using/clients.md';
+const PAGE = 'docs/using/python.md';
+const PACKAGE = 'sdks/python';
+/** The tests download packages, which can take much longer than anything that the cluster does. */
+const DOWNLOAD_LIMIT_MS = 600_000;
 
-const lookup = spawnSync(process.execPath, [join(ROOT, 'tools/python.mjs')], { encoding: 'utf8' });
-const hasGrpc = lookup.status === 0;
-/** The path of a Python with grpcio-tools. */
-const PYTHON = lookup.stdout.trim();
-if (!hasGrpc) process.stderr.write(`skipped: the Python client of ${PAGE}: ${lookup.stderr}`);
+const execute = promisify(execFile);
 
-const MOST_LINES = 150;
+const PYTHON = findPython() ?? '';
 
-it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines together at most`, () => {
-  const module = snippetsOf(readFileSync(join(ROOT, PAGE), 'utf8')).find((it) => fileOf(it) === 'synod_python.py');
-  expect(module?.text.trimEnd().split('\n').length).toBeLessThanOrEqual(MOST_LINES);
-});
+/** Builds a source distribution, and a wheel from it. Returns the wheel's path. */
+async function buildWheel(): Promise<string> {
+  const directory = createWorkDirectory('synod-wheel-');
+  await execute(PYTHON, ['-m', 'build', '--outdir', directory, join(ROOT, PACKAGE)]);
+  return join(directory, readdirSync(directory).find((name) => name.endsWith('.whl')) ?? '');
+}
 
-(hasGrpc ? describe : describe.skip)('a client and a worker in Python (needs grpcio-tools; 3 coordinators)', () => {
-  let cluster: LocalCluster;
-  let directory: string;
-  let run: SnippetRun;
-  let env: NodeJS.ProcessEnv;
+/** Commits the package to a new repository, so that uncommitted changes are tested too. Returns its URL for pip. */
+async function createRepository(): Promise<string> {
+  const directory = createWorkDirectory('synod-git-');
+  const git = (...args: string[]) => execute('git', args, { cwd: directory });
+  for (const path of [PACKAGE, '.gitignore']) cpSync(join(ROOT, path), join(directory, path), { recursive: true });
+  await git('init');
+  await git('add', '.');
+  await git('-c', 'user.name=Test', '-c', 'user.email=test@example.com', 'commit', '--no-gpg-sign', '-m', 'Add it');
+  return `git+${pathToFileURL(directory).href}#subdirectory=${PACKAGE}`;
+}
+
+(PYTHON ? describe : describe.skip)(`${PAGE}, in an empty virtual environment (needs Python)`, () => {
+  let dev: AppProcess;
+  let address: string;
+  let run: SnippetRun | undefined;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-    directory = createWorkDirectory('synod-python-');
-    env = {
-      ...process.env,
-      SYNOD_ADDRESS: cluster.addresses.join(','),
-      PROTO: join(ROOT, 'proto'),
-      PYTHONUNBUFFERED: '1',
-    };
-    run = new SnippetRun({ directory, env, prelude: `python3() { ${JSON.stringify(PYTHON)} "$@"; }` });
+    const data = createWorkDirectory('synod-dev-');
+    const basePort = await freeBasePort();
+    const args = ['dev', '--agents', '0', '--data', join(data, '.synod'), '--base-port', String(basePort)];
+    dev = new AppProcess('cli', 'dev', args, join(data, 'dev.log'));
+    await dev.line('ready');
+    address = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`).join(',');
   });
 
-  afterAll(async () => {
-    await run.close();
-    await cluster.stop();
-  });
+  afterEach(() => run?.close());
 
-  it('built from the page alone, they do what it shows', async () => {
-    await expect(run.follow(PAGE)).resolves.toBe(4);
-  });
+  afterAll(() => dev.end('SIGTERM'));
 
-  it('survive the death of the leader: every job succeeds, and none runs twice', async () => {
-    const jobsEver = async () =>
-      Object.values((await cluster.status()).jobsByState).reduce((sum, count) => sum + count, 0);
-    const leader = await cluster.leader();
-    const jobsBefore = await jobsEver();
-    const ask = spawn(PYTHON, ['ask.py'], { cwd: directory, env: { ...env, PYTHONPATH: 'generated' } });
-    let stdout = '';
-    let stderr = '';
-    ask.stdout.on('data', (data: Buffer) => (stdout += data.toString()));
-    ask.stderr.on('data', (data: Buffer) => (stderr += data.toString()));
-    const ended = new Promise<number | null>((resolve) => ask.once('close', resolve));
-    // Wait until the script has submitted a few jobs. Finished jobs count too, because a job may start and finish
-    // between two checks.
-    await until('some jobs', async () => ((await jobsEver()) > jobsBefore + 5 ? true : undefined));
-    await cluster.process(leader).end('SIGKILL');
-    expect({ status: await ended, stdout, stderr }).toEqual({ status: 0, stdout: '2450 1\n', stderr: '' });
-  });
+  it.each([
+    ['a wheel', buildWheel],
+    ['a git URL', createRepository],
+  ])(
+    'installed from %s, the examples do what the page shows, and pass mypy in strict mode',
+    async (_, createSource) => {
+      const directory = createWorkDirectory('synod-python-');
+      run = new SnippetRun({
+        directory,
+        env: {
+          ...process.env,
+          PATH: [dirname(PYTHON), process.env['PATH']].join(delimiter),
+          SYNOD_ADDRESS: address,
+          SYNOD_TEST_COMMAND: `node ${JSON.stringify(join(ROOT, 'apps/cli/bin/synod.cjs'))}`,
+        },
+        placeholders: { SOURCE: await createSource() },
+      });
+      await expect(run.follow(PAGE)).resolves.toBe(5);
+
+      const mypy = ['-m', 'mypy', '--strict', '--python-executable', '.venv/bin/python'];
+      const { stdout } = spawnSync(PYTHON, [...mypy, 'app.py', 'flow.py', 'remote.py'], {
+        cwd: directory,
+        encoding: 'utf8',
+      });
+      expect(stdout).toMatch(/^Success/);
+    },
+    DOWNLOAD_LIMIT_MS,
+  );
 });

@@ -31,7 +31,7 @@ export const FOLLOWED = {
   'pipeline.spec.ts': ['docs/using/pipeline.md'],
   'troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'deployment.spec.ts': ['docs/operating/deployment.md'],
-  'python-clients.spec.ts': ['docs/using/clients.md'],
+  'python-clients.spec.ts': ['docs/using/python.md'],
 } as const;
 
 /** The paths of all user documentation, relative to the repository's root. */

@@ -32,6 +32,17 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
+/** Returns a `--base-port` for `synod dev` with which the gRPC and HTTP ports of three coordinators are free too. */
+export async function freeBasePort(): Promise<number> {
+  for (;;) {
+    const [base = 0] = await freePorts(1);
+    const servers = await Promise.all([1, 2, 3, 101, 102, 103].map((offset) => listen(base + offset)));
+    const held = servers.filter((server) => server !== undefined);
+    await Promise.all(held.map((server) => new Promise((resolve) => server.close(resolve))));
+    if (held.length === servers.length) return base;
+  }
+}
+
 /** Listens on a port. Resolves with undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
