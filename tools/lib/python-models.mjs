@@ -228,8 +228,8 @@ function fieldTable({ name, fields }) {
   const rows = fields.map((field) => {
     const args = [quoted([field.name, kindOf(field)])];
     if (field.map) args.push('is_map=True');
-    if (field.repeated) args.push('is_list=True');
-    if (field.partOf || isMessage(field)) args.push('has_presence=True');
+    else if (field.repeated) args.push('is_list=True');
+    else if (field.partOf || isMessage(field)) args.push('has_presence=True');
     return `        "${fieldName(field)}": Field(${args.join(', ')}),\n`;
   });
   return `    "${name}": {\n${rows.join('')}    },\n`;

@@ -130,7 +130,7 @@ class WaitTimeoutError(SynodError, TimeoutError):
         self.job_id = job_id
 
 
-class RemoteTraceback(Exception):  # noqa: N818
+class RemoteTraceback(Exception):
     """The cause of a `JobFailedError`. It makes Python print the worker's traceback too."""
 
 

@@ -26,6 +26,7 @@ import type {
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
+import { duration } from '../../api/http/query-time.js';
 import { decodeMessage } from '../../api/large-messages/decode-message.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, readableBy } from '../../api/rpc-context.js';
@@ -132,6 +133,7 @@ export function jobRpcs(modules: JobRpcModules) {
         tag: 'jobs',
         summary: 'Get a job with its attempts',
         inPath: ['jobId'],
+        times: { wait: duration('Waits up to this long for the job to finish before responding, such as 10s.') },
         responseField: 'job',
         problems: [404],
       },

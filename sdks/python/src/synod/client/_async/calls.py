@@ -1,0 +1,76 @@
+"""Sends requests to the cluster, with retries and failover."""
+
+import time
+from collections.abc import AsyncIterator
+from dataclasses import replace
+from typing import Any
+
+from synod.client._async_io import AsyncPool, sleep
+from synod.client._failover import Coordinators, Failover
+from synod.client._problems import CONNECTION_ERRORS, json_of
+from synod.client._request import PATIENT_TRY_SECONDS, Request
+from synod.client._settings import Settings
+from synod.errors import ClientClosedError, SynodError
+
+
+class AsyncCalls:
+    """The connections and the failover state that all parts of a client share."""
+
+    def __init__(self, settings: Settings, deadline_seconds: float, connect_deadline_seconds: float) -> None:
+        self.settings = settings
+        self.deadline_seconds = deadline_seconds
+        self.coordinators = Coordinators(settings.urls, connect_deadline_seconds)
+        self.pool = AsyncPool(settings.ssl_context)
+
+    async def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
+        """Try the request until a coordinator serves it, and return the response's JSON."""
+        if deadline_seconds is None:
+            deadline_seconds = self.deadline_seconds
+        ends_at = time.monotonic() + deadline_seconds
+        async with self.pool.turn(deadline_seconds, is_long_poll=request.hold_seconds > 0):
+            failover = Failover(self.coordinators, request, ends_at - time.monotonic())
+            while True:
+                self.check_open()
+                try:
+                    answer = await self._try(request, failover)
+                except (SynodError, *CONNECTION_ERRORS) as failure:
+                    pause_seconds = failover.failed(failure)
+                else:
+                    failover.succeeded()
+                    return answer
+                await sleep(pause_seconds)
+
+    async def send_patiently(self, request: Request) -> dict[str, Any]:
+        """Like `send`, but wait longer for a slow coordinator before the request is repeated."""
+        return await self.send(replace(request, min_try_seconds=min(PATIENT_TRY_SECONDS, self.deadline_seconds / 3)))
+
+    async def send_once(self, request: Request) -> dict[str, Any]:
+        """Send a request that must not take effect twice. A cheap read first finds a coordinator that serves."""
+        await self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
+        return await self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
+
+    async def paginate(self, request: Request, key: str) -> AsyncIterator[dict[str, Any]]:
+        """Yield the items under `key` of every page."""
+        while True:
+            page = await self.send(request)
+            for item in page[key]:
+                yield item
+            if not page["nextPageToken"]:
+                return
+            request = replace(request, query={**request.query, "pageToken": page["nextPageToken"]})
+
+    def check_open(self) -> None:
+        if self.pool.is_closed:
+            raise ClientClosedError("this client is closed: create a new one")
+
+    async def _try(self, request: Request, failover: Failover) -> dict[str, Any]:
+        outgoing = request.build(failover.url, self.settings.token, failover.try_seconds)
+        connection = await self.pool.acquire()
+        try:
+            response = await connection.send(outgoing)
+            await response.aread()
+        except BaseException:
+            await connection.aclose()
+            raise
+        await self.pool.release(connection)
+        return json_of(response, failover.url)

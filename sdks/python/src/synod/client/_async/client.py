@@ -1,0 +1,285 @@
+"""The client's public methods."""
+
+from __future__ import annotations
+
+import builtins
+from collections.abc import AsyncIterator, Iterable, Sequence
+from datetime import timedelta
+from typing import Any, overload
+
+from typing_extensions import Self, TypeVar, Unpack
+
+from synod import models
+from synod.client._async.calls import AsyncCalls
+from synod.client._async.queues import AsyncQueues
+from synod.client._async.schedules import AsyncSchedules
+from synod.client._async.stream import AsyncStream
+from synod.client._async.waits import result_of, timeout_seconds_of, wait_for_job
+from synod.client._decode import decode
+from synod.client._encode import encode, encode_query, json_text, to_seconds
+from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
+from synod.client._request import Request, key_or_random, path_of, submission
+from synod.client._settings import header_value, resolve_settings
+from synod.client._tls import FilePath
+from synod.client._workflow import Workflow
+
+Result = TypeVar("Result", default=Any)
+
+
+class AsyncClient:
+    """Submits, watches and manages jobs.
+
+    ```python
+    async with synod.AsyncClient() as client:
+        resized = await client.run(resize.job(Resize(id=7)))
+        job_id = await client.submit({"exec": {"command": "echo", "args": ["hello"]}})
+    ```
+
+    Create one client and share it. It connects when it is first used, and works from several threads and on both
+    sides of a fork. It uses one coordinator until that fails, and then tries the others. A failed call raises a
+    `SynodError`.
+
+    Args:
+        address: The coordinators, as a list or separated by commas. `host:port` is a gRPC address, as `synod dev`
+            prints it; the client calls the HTTP port, which is 100 higher. Give an http(s) URL for another port or a
+            reverse proxy. Defaults to `SYNOD_ADDRESS`, or else to the ports of `synod dev`.
+        token: An access token. Defaults to `SYNOD_TOKEN`.
+        tls_ca: The PEM file of the cluster's authority, which turns TLS on. Defaults to `SYNOD_TLS_CA`.
+        tls_cert: The PEM file of a client certificate. Defaults to `SYNOD_TLS_CERT`. TLS files are read only once.
+        tls_key: The certificate's private key. Defaults to `SYNOD_TLS_KEY`.
+        insecure: Allows addresses other than loopback without TLS. Defaults to `SYNOD_INSECURE`.
+        deadline: How long a call keeps trying before it raises `UnavailableError`. Waiting for a job, and following
+            events or logs, outlast any outage.
+        connect_deadline: A shorter deadline that applies until the cluster has first been reached, so that a wrong
+            address is noticed soon.
+        submitter: A name such as `billing`, which is stored with the jobs, schedules and signals of this client.
+
+    Attributes:
+        schedules: The methods for schedules.
+        queues: The methods for queues.
+    """
+
+    def __init__(
+        self,
+        address: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        tls_ca: FilePath | None = None,
+        tls_cert: FilePath | None = None,
+        tls_key: FilePath | None = None,
+        insecure: bool | None = None,
+        deadline: timedelta = timedelta(seconds=30),
+        connect_deadline: timedelta = timedelta(seconds=5),
+        submitter: str = "",
+    ) -> None:
+        settings = resolve_settings(
+            address, token=token, tls_ca=tls_ca, tls_cert=tls_cert, tls_key=tls_key, insecure=insecure
+        )
+        self._calls = AsyncCalls(
+            settings, to_seconds(deadline, "deadline"), to_seconds(connect_deadline, "connect_deadline")
+        )
+        self._submitter = header_value(submitter, "submitter")
+        self.schedules = AsyncSchedules(self._calls, submitter)
+        self.queues = AsyncQueues(self._calls)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exc_info: object) -> None:
+        await self.aclose()
+
+    async def aclose(self) -> None:
+        """Close this process's connections. Later calls raise `ClientClosedError`. Jobs are not affected."""
+        await self._calls.pool.aclose()
+
+    async def submit(
+        self,
+        job: TypedJob[Result] | Workflow | models.JobSpec,
+        *,
+        idempotency_key: str | None = None,
+        idempotency_key_lifetime: timedelta | None = None,
+    ) -> JobId[Result]:
+        """Submit a job, and return its id once a majority of the coordinators has it on disk.
+
+        Args:
+            job: A handler's job, a workflow, or a `JobSpec` dict.
+            idempotency_key: Up to 256 ASCII characters. Submitting the same job with the same key returns the first
+                job's id. The default is a random key, so the client's own retries never create a second job.
+            idempotency_key_lifetime: How long the cluster remembers your key: 24 hours by default, at most 7 days.
+        """
+        request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
+        answer = await self._calls.send(request)
+        return JobId(answer["jobId"], replayed=answer["replayed"], decoder=ResultDecoder.for_job(job))
+
+    async def submit_many(
+        self,
+        jobs: Iterable[TypedJob[Result] | Workflow | models.JobSpec],
+        *,
+        idempotency_key: str | None = None,
+        idempotency_key_lifetime: timedelta | None = None,
+    ) -> builtins.list[JobId[Result]]:
+        """Submit up to 10,000 jobs or 4 MiB in one request, all or none. Return their ids in the same order."""
+        jobs = tuple(jobs)
+        if not jobs:
+            return []
+        body = {"jobs": [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]}
+        answer = await self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
+        return [
+            JobId(job_id, replayed=answer["replayed"], decoder=ResultDecoder.for_job(job))
+            for job_id, job in zip(answer["jobIds"], jobs, strict=True)
+        ]
+
+    async def run(
+        self,
+        job: TypedJob[Result] | Workflow | models.JobSpec,
+        *,
+        timeout: timedelta | None = None,
+        idempotency_key: str | None = None,
+    ) -> Result:
+        """Submit a job and return its result. This is `submit` followed by `result`."""
+        # Refuse an invalid timeout before there is a job.
+        timeout_seconds_of(timeout)
+        job_id = await self.submit(job, idempotency_key=idempotency_key)
+        result: Result = await self.result(job_id, timeout=timeout)
+        return result
+
+    @overload
+    async def result(self, job_id: JobId[Result], *, timeout: timedelta | None = None) -> Result: ...
+
+    @overload
+    async def result(self, job_id: str, *, timeout: timedelta | None = None) -> Any: ...
+
+    async def result(self, job_id: str, *, timeout: timedelta | None = None) -> Any:
+        """Wait for a job or a step, and return its result.
+
+        For an id from `submit`, the result has the handler's return type. For a plain string, it is parsed JSON.
+        An array, or a step with `for_each`, gives a list. A workflow gives a dict by step name, with None for a step
+        that was skipped or didn't succeed.
+
+        Raises:
+            JobFailedError: The job failed, was cancelled or expired. The error shows the handler's traceback.
+            WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
+        """
+        return await result_of(self._calls, await self.wait(job_id, timeout=timeout), decoder_of(job_id))
+
+    async def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
+        """Wait until a job has finished, with any outcome, and return its record.
+
+        Raises:
+            WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
+        """
+        return await wait_for_job(self._calls, job_id, timeout_seconds_of(timeout))
+
+    async def get(self, job_id: str) -> models.Job:
+        """Return a job's current record, or raise `NotFoundError`. `ID.name` names a step, and `ID.7` an array task."""
+        return decode(models.Job, await self._calls.send(Request("GET", path_of("jobs", job_id))))
+
+    def list(self, **options: Unpack[models.ListOptions]) -> AsyncIterator[models.Job]:
+        """Iterate over jobs, newest first, as in `list(queue="mail", states=["failed"])`. Pages load as needed."""
+        request = Request("GET", "/v1/jobs", query=encode_query("ListOptions", options))
+        return (decode(models.Job, job) async for job in self._calls.paginate(request, "jobs"))
+
+    async def count(
+        self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
+    ) -> models.JobCounts:
+        """Count the jobs that meet all conditions, in total and by group."""
+        query = {**encode_query("JobFilter", conditions), "groupBy": group_by}
+        return decode(models.JobCounts, await self._calls.send(Request("GET", "/v1/jobs:count", query=query)))
+
+    async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
+        """Cancel a job, without waiting for it to stop. Cancelling a finished job changes nothing."""
+        request = Request("POST", path_of("jobs", job_id, ":cancel"), encode("CancelOptions", options))
+        return decode(models.CancelResult, await self._calls.send(request))
+
+    async def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
+        """Run a finished job again under the same id. A workflow or an array reruns what didn't succeed."""
+        body = encode("RetryOptions", options)
+        if "spec" in body:
+            body["submitter"] = self._submitter
+        request = Request("POST", path_of("jobs", job_id, ":retry"), body)
+        return decode(models.RetryResult, await self._calls.send_once(request))
+
+    async def resubmit(self, job_id: str, *, idempotency_key: str | None = None) -> JobId[Any]:
+        """Submit a copy of a job, without its delay and expiry time, and return the copy's id."""
+        key = key_or_random(idempotency_key)
+        body = {"idempotencyKey": key, "submitter": self._submitter}
+        request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
+        answer = await self._calls.send(request)
+        return JobId(answer["jobId"], replayed=answer["replayed"], decoder=decoder_of(job_id))
+
+    async def change(self, job_id: str, **changes: Unpack[models.ChangeOptions]) -> None:
+        """Change the `priority`, `queue` or `delay` of a job that no worker has yet."""
+        await self._calls.send_patiently(Request("PATCH", path_of("jobs", job_id), encode("ChangeOptions", changes)))
+
+    async def signal(
+        self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
+    ) -> models.SignalResult:
+        """Approve a step that waits for a signal, as in `signal(job_id.step("approve"), {"by": "ann"})`.
+
+        `data` is encoded like a payload, and becomes the step's result. With `reject=True`, the step fails. A signal
+        that comes before the step's turn is kept until then.
+        """
+        key = key_or_random(options.get("idempotency_key"))
+        body = {"sender": self._submitter, **encode("SignalOptions", options), "idempotencyKey": key}
+        if data is not None:
+            body["data"] = json_text(data, "data")
+        request = Request("POST", path_of("jobs", step_id, ":signal"), body, idempotency_key=key)
+        return decode(models.SignalResult, await self._calls.send(request))
+
+    async def explain(self, job_id: str) -> models.Explanation:
+        """Say why a job is not running, and what would let it start."""
+        return decode(models.Explanation, await self._calls.send(Request("GET", path_of("jobs", job_id, "/explain"))))
+
+    async def plan(self, jobs: Iterable[models.JobSpec | models.HasSpec]) -> Sequence[models.PlannedJob]:
+        """Say what would happen to each job or step if it were submitted now, without submitting it."""
+        specs = [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]
+        answer = await self._calls.send_patiently(Request("POST", "/v1/jobs:plan", {"specs": specs}))
+        return [decode(models.PlannedJob, job) for job in answer["jobs"]]
+
+    async def check_fence(self, job_id: str, fencing_token: int) -> models.FenceCheck:
+        """Check whether the attempt with this token may still write, for systems that can't compare tokens."""
+        request = Request("GET", path_of("jobs", job_id, "/fence"), query={"fencingToken": fencing_token})
+        return decode(models.FenceCheck, await self._calls.send(request))
+
+    def logs(self, job_id: str, **options: Unpack[models.LogOptions]) -> AsyncStream[models.LogChunk]:
+        """Stream a job's stdout and stderr as bytes. With `follow=True`, go on until the job has finished.
+
+        ```python
+        async for chunk in client.logs(job_id, follow=True):
+            sys.stdout.buffer.write(chunk.data)
+        ```
+
+        A workflow or an array gives the output of its child jobs, which `chunk.part` names.
+        """
+        request = Request("GET", path_of("jobs", job_id, "/logs"), query=encode_query("LogOptions", options))
+        return AsyncStream(self._calls, request, models.LogChunk, follow=options.get("follow", False))
+
+    async def lines(self, job_id: str, **options: Unpack[models.LinesOptions]) -> models.JobLines:
+        """Return lines of a job's output as text, as in `lines(job_id, tail=20)` or `lines(job_id, search="error")`."""
+        request = Request("GET", path_of("jobs", job_id, "/lines"), query=encode_query("LinesOptions", options))
+        return decode(models.JobLines, await self._calls.send_patiently(request))
+
+    def events(self, **options: Unpack[models.EventOptions]) -> AsyncStream[models.JobEvent]:
+        """Stream changes to jobs, workers, queues and schedules, from now or from after a `cursor`.
+
+        ```python
+        async with client.events(queue="mail", types=["jobFinished"]) as events:
+            async for event in events:
+                print(event.job_id, event.job_state)
+        ```
+
+        No event after the start of the block is missed. The stream raises `OutOfRangeError` if the cluster no longer
+        keeps the events after its cursor.
+        """
+        query = encode_query("EventOptions", options)
+        request = Request("GET", "/v1/events", query=query, starts_now=not options.get("cursor"))
+        return AsyncStream(self._calls, request, models.JobEvent, follow=True)
+
+    async def workers(self, *, include_gone: bool = False) -> Sequence[models.Worker]:
+        """Return the cluster's agents and handler workers."""
+        answer = await self._calls.send(Request("GET", "/v1/workers", query={"includeGone": include_gone}))
+        return [decode(models.Worker, worker) for worker in answer["workers"]]
+
+    async def cluster_status(self) -> models.ClusterStatus:
+        """Return the leader and the state of each coordinator."""
+        return decode(models.ClusterStatus, await self._calls.send_patiently(Request("GET", "/v1/cluster")))

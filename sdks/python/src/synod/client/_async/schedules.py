@@ -1,0 +1,96 @@
+"""The client's methods for schedules."""
+
+from collections.abc import AsyncIterator, Sequence
+from datetime import datetime
+
+from typing_extensions import Unpack
+
+from synod import models
+from synod.client._async.calls import AsyncCalls
+from synod.client._decode import decode
+from synod.client._encode import encode
+from synod.client._request import Request, path_of
+
+
+class AsyncSchedules:
+    """Manages schedules. This is `client.schedules`.
+
+    With `if_revision`, a change raises `ConflictError` unless the schedule still has that revision.
+    """
+
+    def __init__(self, calls: AsyncCalls, submitter: str) -> None:
+        self._calls = calls
+        self._submitter = submitter
+
+    async def set(
+        self,
+        schedule_id: str,
+        *,
+        paused: bool = False,
+        if_revision: int | None = None,
+        **spec: Unpack[models.ScheduleSpec],
+    ) -> models.ScheduleChange:
+        """Create or replace a schedule. Setting the same definition again changes nothing.
+
+        ```python
+        await client.schedules.set("nightly", cron="30 2 * * *", time_zone="Europe/Berlin", job=report.job(7))
+        await client.schedules.set("often", every=timedelta(minutes=5), job=report.job(1))
+        ```
+        """
+        body = {
+            "spec": encode("ScheduleSpec", spec),
+            "paused": paused,
+            "ifRevision": if_revision,
+            "submitter": self._submitter,
+        }
+        request = Request("PUT", path_of("schedules", schedule_id), body)
+        return decode(models.ScheduleChange, await self._calls.send_patiently(request))
+
+    async def get(self, schedule_id: str) -> models.Schedule:
+        """Return a schedule with its recent firings."""
+        return decode(models.Schedule, await self._calls.send(Request("GET", path_of("schedules", schedule_id))))
+
+    async def list(self) -> AsyncIterator[models.Schedule]:
+        """Iterate over all schedules."""
+        async for schedule in self._calls.paginate(Request("GET", "/v1/schedules"), "schedules"):
+            yield decode(models.Schedule, schedule)
+
+    async def delete(self, schedule_id: str, *, if_revision: int | None = None) -> None:
+        """Delete a schedule."""
+        request = Request("DELETE", path_of("schedules", schedule_id), query={"ifRevision": if_revision})
+        await self._calls.send_patiently(request)
+
+    async def pause(self, schedule_id: str, *, reason: str = "", if_revision: int | None = None) -> None:
+        """Stop a schedule from firing by itself."""
+        body = {"reason": reason, "ifRevision": if_revision}
+        send = self._calls.send if if_revision is None else self._calls.send_patiently
+        await send(Request("POST", path_of("schedules", schedule_id, ":pause"), body))
+
+    async def resume(self, schedule_id: str, *, if_revision: int | None = None) -> None:
+        """Let a paused schedule fire again."""
+        request = Request("POST", path_of("schedules", schedule_id, ":resume"), {"ifRevision": if_revision})
+        await self._calls.send_patiently(request)
+
+    async def trigger(self, schedule_id: str, **options: Unpack[models.TriggerOptions]) -> models.TriggerResult:
+        """Fire a schedule now, even if it is paused.
+
+        A try that may have taken effect is repeated only if you give an `idempotency_key`.
+        """
+        key = options.get("idempotency_key")
+        path = path_of("schedules", schedule_id, ":trigger")
+        request = Request("POST", path, encode("TriggerOptions", options), idempotency_key=key)
+        send = self._calls.send if key else self._calls.send_once
+        return decode(models.TriggerResult, await send(request))
+
+    async def backfill(self, schedule_id: str, **options: Unpack[models.BackfillOptions]) -> models.BackfillResult:
+        """Fire a schedule for each of its times in a past period, including both ends.
+
+        Give `from_time` and `to_time` as datetimes, or `from_` and `through` as text, such as `2026-05-31`.
+        """
+        request = Request("POST", path_of("schedules", schedule_id, ":backfill"), encode("BackfillOptions", options))
+        return decode(models.BackfillResult, await self._calls.send_once(request))
+
+    async def preview(self, **options: Unpack[models.PreviewOptions]) -> Sequence[datetime]:
+        """Return the next times of a schedule (`schedule_id`), or of a timing such as `cron="0 9 * * MON"`."""
+        request = Request("POST", "/v1/schedules:preview", encode("PreviewOptions", options))
+        return decode(models.SchedulePreview, await self._calls.send(request)).nominal

@@ -1,0 +1,103 @@
+"""Waits for jobs to finish, and collects their results."""
+
+import math
+import time
+from datetime import timedelta
+from typing import Any
+
+from synod.client._async.calls import AsyncCalls
+from synod.client._async_io import sleep
+from synod.client._decode import decode
+from synod.client._encode import to_seconds
+from synod.client._job_id import ResultDecoder
+from synod.client._request import Request, path_of
+from synod.errors import InvalidArgumentError, JobFailedError, UnavailableError, WaitTimeoutError
+from synod.models import Job
+
+_FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
+
+_LONG_POLL_SECONDS = 2.0
+"""How long a coordinator holds a request for an unfinished job. A longer poll would notice a hung coordinator later."""
+_POLL_PAUSE_SECONDS = 0.2
+"""The pause between requests to a coordinator of version 0.2, which has no long polls."""
+_LAST_READ_SECONDS = 2.0
+"""The deadline of the read that is made when a wait's timeout has passed."""
+
+
+def timeout_seconds_of(timeout: timedelta | None) -> float:
+    return math.inf if timeout is None else to_seconds(timeout, "timeout")
+
+
+async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -> Job:
+    """Return the job once it has finished. Only the timeout limits how long an outage may last."""
+    read = Request("GET", path_of("jobs", job_id))
+    ends_at = time.monotonic() + timeout_seconds
+    message = f"job {job_id} has not finished within {timeout_seconds:g} s, and is not cancelled"
+    can_long_poll = True
+
+    while (seconds_left := ends_at - time.monotonic()) > 0:
+        try:
+            job = await calls.send(_long_poll(read.path, seconds_left) if can_long_poll else read, seconds_left)
+        except InvalidArgumentError as error:
+            if not any(violation.field == "wait" for violation in error.violations):
+                raise
+            can_long_poll = False
+        except UnavailableError:
+            if time.monotonic() < ends_at:
+                raise
+        else:
+            if job.get("state") in _FINAL_STATES:
+                return decode(Job, job)
+            if not can_long_poll:
+                await sleep(min(_POLL_PAUSE_SECONDS, seconds_left))
+
+    # The timeout may have passed before any long poll had its turn, although the job has finished.
+    try:
+        job = await calls.send(read, _LAST_READ_SECONDS)
+    except UnavailableError as error:
+        raise WaitTimeoutError(message, job_id=job_id) from error
+    if job.get("state") not in _FINAL_STATES:
+        raise WaitTimeoutError(message, job_id=job_id)
+    return decode(Job, job)
+
+
+async def result_of(calls: AsyncCalls, job: Job, decoder: ResultDecoder) -> Any:
+    """Return the result of a finished job, or raise `JobFailedError`."""
+    if not job.skipped and job.state != "succeeded":
+        raise JobFailedError(job, await _failed_child(calls, job))
+    return await _collect(calls, job, decoder)
+
+
+def _long_poll(path: str, seconds_left: float) -> Request:
+    hold_seconds = min(_LONG_POLL_SECONDS, seconds_left)
+    return Request("GET", path, query={"wait": f"{math.ceil(hold_seconds * 1000)}ms"}, hold_seconds=hold_seconds)
+
+
+async def _collect(calls: AsyncCalls, job: Job, decoder: ResultDecoder) -> Any:
+    if job.skipped or job.state != "succeeded":
+        return None
+    if job.signal is not None:
+        return decoder.decode(job.signal.data.encode())
+    if job.parts is None:
+        return decoder.decode(job.attempts[-1].result) if job.attempts else None
+
+    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id})
+    children = (decode(Job, child) async for child in calls.paginate(listing, "jobs"))
+    if not job.parts.steps:
+        return [await _collect(calls, child, decoder) async for child in children]
+    results = dict.fromkeys(step.name for step in job.parts.steps)
+    async for child in children:
+        name = child.part or ""
+        results[name] = await _collect(calls, child, decoder.for_step(name))
+    return results
+
+
+async def _failed_child(calls: AsyncCalls, job: Job) -> Job | None:
+    """Find a failed step or task, whose traceback explains why its workflow or array failed."""
+    if job.parts is None or job.state != "failed":
+        return None
+    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id, "states": "failed"})
+    async for item in calls.paginate(listing, "jobs"):
+        child = decode(Job, item)
+        return await _failed_child(calls, child) or child
+    return None

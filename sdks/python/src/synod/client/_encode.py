@@ -1,0 +1,194 @@
+"""Checks what users pass to the client, and converts it to the JSON of the HTTP API."""
+
+import base64
+import difflib
+import math
+from collections.abc import Callable, Iterable, Mapping
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from synod.client._field import Field
+from synod.client._schema import ENUMS, FIELDS
+from synod.errors import InvalidArgumentError
+from synod.models import EPOCH
+from synod.serialization import encode_json
+
+_MILLISECOND = timedelta(milliseconds=1)
+_invalid = InvalidArgumentError.for_field
+
+
+def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
+    """Convert a typed dict of `synod.models` to JSON. A field that is None is left out.
+
+    `path` names the value in the `InvalidArgumentError` for an unknown field or a wrong type.
+    """
+    value = _expand_shorthand(model, value)
+    if not isinstance(value, Mapping):
+        expected = "a job, such as `my_handler.job(payload)` or a dict" if model == "JobSpec" else "a dict"
+        raise _wrong_type(path or "job", expected, value)
+
+    fields = FIELDS[model]
+    encoded = {}
+    for name, item in value.items():
+        item_path = f"{path}.{name}" if path else str(name)
+        if name not in fields:
+            raise _invalid(item_path, f"is not known here: {_suggest(str(name), fields)}")
+        if item is not None:
+            encoded[fields[name].json_name] = _encode_field(fields[name], item, item_path)
+    if model == "JobSpec" and encoded.get("placementKey"):
+        encoded.setdefault("placement", "consistentHash")
+    return encoded
+
+
+def encode_query(model: str, value: object) -> dict[str, Any]:
+    """Like `encode`, but for a query string, where maps, times and durations have their own notation."""
+    encoded = encode(model, value)
+    query: dict[str, Any] = {}
+    for field in FIELDS[model].values():
+        item = encoded.get(field.json_name)
+        if item is None:
+            continue
+        if field.is_map:
+            item = [f"{key}={entry}" for key, entry in item.items()]
+        elif field.kind == "duration":
+            item = f"{item}ms"
+        elif field.kind == "time":
+            item = (EPOCH + item * _MILLISECOND).isoformat(timespec="milliseconds")
+        query[field.json_name.removesuffix("Ms")] = item
+    return query
+
+
+def json_text(value: object, path: str) -> str:
+    """Write a user's value as JSON, by the rules for payloads."""
+    try:
+        return encode_json(value).decode()
+    except ValueError as error:
+        raise _invalid(path, f"can't be written as JSON: {error}") from None
+
+
+def to_milliseconds(value: object, path: str) -> int:
+    """Check and convert a duration. It is rounded up, because zero often means "no limit"."""
+    if not isinstance(value, timedelta):
+        raise _wrong_type(path, "a timedelta, such as timedelta(seconds=5)", value)
+    if value < timedelta(0):
+        raise _invalid(path, "must not be negative")
+    return math.ceil(value / _MILLISECOND)
+
+
+def to_seconds(value: object, path: str) -> float:
+    return to_milliseconds(value, path) / 1000
+
+
+def _expand_shorthand(model: str, value: object) -> object:
+    if model == "JobSpec":
+        return getattr(value, "spec", value)
+    if model == "ArraySpec" and isinstance(value, int):
+        return {"size": value}
+    return value
+
+
+def _suggest(name: str, known: Iterable[str]) -> str:
+    similar = difflib.get_close_matches(name, known, n=1)
+    return f"did you mean `{similar[0]}`?" if similar else f"use one of {', '.join(known)}"
+
+
+def _wrong_type(path: str, expected: str, value: object) -> InvalidArgumentError:
+    return _invalid(path, f"must be {expected}, not {type(value).__name__}")
+
+
+def _encode_field(field: Field, value: object, path: str) -> object:
+    if field.is_map:
+        if not isinstance(value, Mapping):
+            raise _wrong_type(path, "a dict", value)
+        return {
+            _string(key, f"a key of {path}"): _encode_value(field.kind, item, f"{path}.{key}")
+            for key, item in value.items()
+        }
+    if field.is_list:
+        if not isinstance(value, Iterable) or isinstance(value, str | bytes | Mapping):
+            raise _wrong_type(path, "a list", value)
+        return [_encode_value(field.kind, item, f"{path}[{index}]") for index, item in enumerate(value)]
+    return _encode_value(field.kind, value, path)
+
+
+def _encode_value(kind: str, value: object, path: str) -> object:
+    if kind in _SCALARS:
+        return _SCALARS[kind](value, path)
+    if kind in FIELDS:
+        return encode(kind, value, path)
+    if value not in ENUMS[kind]:
+        raise _invalid(path, f"can't be {value!r}: {_suggest(str(value), ENUMS[kind])}")
+    return value
+
+
+def _string(value: object, path: str) -> str:
+    if not isinstance(value, str):
+        raise _wrong_type(path, "a str", value)
+    try:
+        value.encode()
+    except UnicodeEncodeError:
+        raise _invalid(path, "is not valid Unicode: encode binary data as base64") from None
+    return value
+
+
+def _bool(value: object, path: str) -> bool:
+    if not isinstance(value, bool):
+        raise _wrong_type(path, "True or False", value)
+    return value
+
+
+def _bytes(value: object, path: str) -> str:
+    if not isinstance(value, bytes | bytearray):
+        raise _wrong_type(path, "bytes", value)
+    return base64.b64encode(value).decode()
+
+
+def _int32(value: object, path: str) -> int:
+    if not isinstance(value, int) or isinstance(value, bool):
+        raise _wrong_type(path, "an int", value)
+    return int(value)
+
+
+def _int64(value: object, path: str) -> str:
+    return str(_int32(value, path))
+
+
+def _float(value: object, path: str) -> float:
+    if not isinstance(value, int | float) or isinstance(value, bool):
+        raise _wrong_type(path, "a number", value)
+    if not math.isfinite(value):
+        raise _invalid(path, "must be finite")
+    return value
+
+
+def _time(value: object, path: str) -> int:
+    if not isinstance(value, datetime):
+        raise _wrong_type(path, "a datetime", value)
+    if value.utcoffset() is None:
+        raise _invalid(path, "has no time zone: give tzinfo, or call .astimezone() for local time")
+    return (value - EPOCH) // _MILLISECOND
+
+
+def _parameter(value: object, path: str) -> str:
+    if isinstance(value, str):
+        return _string(value, path)
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    if isinstance(value, int | float):
+        return format(_float(value, path))
+    if isinstance(value, date):
+        return value.isoformat()
+    raise _wrong_type(path, "a str, a number, a bool or a date", value)
+
+
+_SCALARS: dict[str, Callable[[object, str], object]] = {
+    "string": _string,
+    "bool": _bool,
+    "bytes": _bytes,
+    "int32": _int32,
+    "int64": _int64,
+    "float": _float,
+    "duration": to_milliseconds,
+    "time": _time,
+    "parameter": _parameter,
+}

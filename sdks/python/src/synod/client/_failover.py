@@ -1,0 +1,163 @@
+"""Decides where and when a failed call is tried again. This module does no I/O."""
+
+import random
+import time
+from collections.abc import Sequence
+
+import httpx
+
+from synod.client._problems import error_of_tls
+from synod.client._request import Request
+from synod.errors import ResourceExhaustedError, SynodError, UnavailableError
+
+# A first try is short, so that a call soon leaves a coordinator that hangs. Later tries get longer, so that a slow
+# cluster isn't flooded with retries.
+_FIRST_TRY_SECONDS = 1.0
+_LONGEST_TRY_SECONDS = 10.0
+_SHORTEST_TRY_SECONDS = 0.05
+
+_FIRST_PAUSE_SECONDS = 0.025
+_LONGEST_PAUSE_SECONDS = 1.0
+
+_REFUSED_REASONS = frozenset({"NO_LEADER", "SHUTTING_DOWN", "DISK_FULL", "CATCHING_UP"})
+"""The reasons with which an unavailable coordinator says that it did nothing."""
+
+
+class Coordinators:
+    """What the calls of one client know about the cluster.
+
+    Threads share this object without a lock, which a fork could leave locked. A race only costs an extra try.
+    """
+
+    def __init__(self, urls: Sequence[str], connect_deadline_seconds: float) -> None:
+        self.urls = urls
+        self.connect_deadline_seconds = connect_deadline_seconds
+        self.preferred = 0
+        self.has_answered = False
+
+
+class Failover:
+    """The retry state of one call. It tries the coordinators in turn, and pauses after each round."""
+
+    def __init__(self, coordinators: Coordinators, request: Request, deadline_seconds: float) -> None:
+        self._coordinators = coordinators
+        self._request = request
+        self._deadline_seconds = deadline_seconds
+        self._index = coordinators.preferred
+        self.restart()
+
+    def restart(self) -> None:
+        """Forget the failures and renew the deadline, as when a stream has made progress."""
+        self._started_at = time.monotonic()
+        self._try_started_at = self._started_at
+        self._try_seconds = max(_FIRST_TRY_SECONDS, self._request.min_try_seconds)
+        self._pause_seconds = _FIRST_PAUSE_SECONDS
+        self._failed_tries = 0
+        self._tls_failures = 0
+        self._last_refusal: SynodError | None = None
+        self._may_have_taken_effect = False
+        self._was_slow = False
+
+    @property
+    def url(self) -> str:
+        """The coordinator for the next try."""
+        return self._coordinators.urls[self._index]
+
+    @property
+    def try_seconds(self) -> float:
+        """The time limit of the next try."""
+        return max(_SHORTEST_TRY_SECONDS, min(self._try_seconds, self._seconds_left()))
+
+    def succeeded(self) -> None:
+        self._coordinators.has_answered = True
+
+    def failed(self, failure: Exception) -> float:
+        """Record a failed try, and return the seconds to pause before the next.
+
+        Raises the call's error if another try can't help, is not safe, or would be too late.
+        """
+        self._record(failure)
+        self._move_on()
+        if self._may_have_taken_effect and not self._request.is_repeatable:
+            raise UnavailableError(
+                f"the call failed, but may have taken effect: check before you repeat it ({_describe(failure)})",
+                reason="OUTCOME_UNKNOWN",
+            ) from None
+        if self._seconds_left() <= 0 or self._is_cluster_absent():
+            raise self._with_key(self._last_refusal or self._unreachable(failure)) from None
+
+        now = time.monotonic()
+        if now - self._try_started_at > self._try_seconds / 2:
+            self._try_seconds = max(self._try_seconds, min(2 * self._try_seconds, _LONGEST_TRY_SECONDS))
+        pause_seconds = max(0, min(self._next_pause(failure), self._seconds_left()))
+        self._try_started_at = now + pause_seconds
+        return pause_seconds
+
+    def _record(self, failure: Exception) -> None:
+        self._failed_tries += 1
+        if isinstance(failure, SynodError):
+            self._coordinators.has_answered = True
+            if not _is_retryable(failure):
+                raise self._with_key(failure)
+            self._last_refusal = failure
+            if isinstance(failure, UnavailableError) and failure.reason not in _REFUSED_REASONS:
+                self._may_have_taken_effect = True
+        elif tls_error := error_of_tls(failure, self.url):
+            # One coordinator's certificate may have expired, so give up only if TLS fails with all of them.
+            self._tls_failures += 1
+            self._last_refusal = self._last_refusal or tls_error
+            if self._tls_failures == self._failed_tries == len(self._coordinators.urls):
+                raise tls_error from None
+        elif not isinstance(failure, httpx.ConnectError | httpx.ConnectTimeout):
+            self._may_have_taken_effect = True
+            self._was_slow |= isinstance(failure, httpx.TimeoutException)
+
+    def _move_on(self) -> None:
+        following = (self._index + 1) % len(self._coordinators.urls)
+        if self._coordinators.preferred == self._index:
+            self._coordinators.preferred = following
+        self._index = following
+
+    def _next_pause(self, failure: Exception) -> float:
+        pause_seconds = 0.0
+        if self._failed_tries % len(self._coordinators.urls) == 0:
+            pause_seconds = self._pause_seconds * random.uniform(0.5, 1)
+            self._pause_seconds = min(2 * self._pause_seconds, _LONGEST_PAUSE_SECONDS)
+        if isinstance(failure, ResourceExhaustedError) and failure.retry_after:
+            return max(pause_seconds, failure.retry_after.total_seconds())
+        return pause_seconds
+
+    def _seconds_left(self) -> float:
+        return self._started_at + self._deadline_seconds - time.monotonic()
+
+    def _is_cluster_absent(self) -> bool:
+        """Whether the addresses seem wrong, because nothing there has ever answered this client."""
+        return (
+            not self._coordinators.has_answered
+            and not self._was_slow
+            and self._failed_tries >= len(self._coordinators.urls)
+            and time.monotonic() - self._started_at >= self._coordinators.connect_deadline_seconds
+        )
+
+    def _unreachable(self, failure: Exception) -> SynodError:
+        return UnavailableError(
+            f"no coordinator could be reached at {', '.join(self._coordinators.urls)} ({_describe(failure)}): "
+            "start the cluster, or check the address and the TLS settings. An address of the form host:port names "
+            "the gRPC port, with HTTP 100 above it. For any other HTTP port, give a URL.",
+            reason="UNREACHABLE",
+        )
+
+    def _with_key(self, error: SynodError) -> SynodError:
+        if self._may_have_taken_effect:
+            error.idempotency_key = self._request.idempotency_key
+        return error
+
+
+def _is_retryable(error: SynodError) -> bool:
+    if isinstance(error, ResourceExhaustedError):
+        return error.retry_after is not None
+    return isinstance(error, UnavailableError)
+
+
+def _describe(failure: Exception) -> str:
+    return str(failure) or type(failure).__name__

@@ -1,0 +1,76 @@
+"""The id of a submitted job, which remembers the type of the job's result."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Generic, Protocol
+
+from typing_extensions import TypeVar
+
+from synod.client._workflow import Workflow
+from synod.models import HasSpec
+from synod.serialization import parse_result
+
+Result_co = TypeVar("Result_co", covariant=True, default=Any)
+
+
+class TypedJob(HasSpec, Protocol[Result_co]):
+    """A job that knows the type of its result, such as a handler's job."""
+
+    def decode_result(self, data: bytes, /) -> Result_co: ...
+
+
+def _decode_untyped(data: bytes) -> Any:
+    return parse_result(data.decode(errors="replace"))
+
+
+@dataclass(frozen=True)
+class ResultDecoder:
+    """Decodes the result of a job, and those of its steps."""
+
+    decode: Callable[[bytes], Any] = _decode_untyped
+    steps: Mapping[str, ResultDecoder] = field(default_factory=dict)
+
+    @classmethod
+    def for_job(cls, job: object) -> ResultDecoder:
+        if isinstance(job, Workflow):
+            return cls(steps={name: cls.for_job(step) for name, step in job.jobs.items()})
+        return cls(getattr(job, "decode_result", _decode_untyped))
+
+    def for_step(self, name: str) -> ResultDecoder:
+        return self.steps.get(name, UNTYPED)
+
+
+UNTYPED = ResultDecoder()
+
+
+class JobId(str, Generic[Result_co]):
+    """A job's id. It is a `str` that also describes the submission, and lets `result` return the handler's type.
+
+    A pickled or copied id is a plain `str`.
+
+    Attributes:
+        replayed: True if the idempotency key had been used before, possibly by an earlier try of the same call.
+            No second job was created.
+    """
+
+    replayed: bool
+    _decoder: ResultDecoder
+
+    def __new__(cls, value: str, *, replayed: bool = False, decoder: ResultDecoder = UNTYPED) -> JobId[Result_co]:
+        job_id = super().__new__(cls, value)
+        job_id.replayed = replayed
+        job_id._decoder = decoder
+        return job_id
+
+    def __reduce__(self) -> tuple[type[str], tuple[str]]:
+        return str, (str(self),)
+
+    def step(self, name: str) -> JobId[Any]:
+        """Return the id of one of this workflow's steps, `ID.name`."""
+        return JobId(f"{self}.{name}", decoder=self._decoder.for_step(name))
+
+
+def decoder_of(job_id: str) -> ResultDecoder:
+    return job_id._decoder if isinstance(job_id, JobId) else UNTYPED

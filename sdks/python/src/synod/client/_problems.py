@@ -1,0 +1,98 @@
+"""Converts error responses and connection failures to the errors of `synod.errors`."""
+
+import re
+import ssl
+from collections.abc import Mapping
+from datetime import timedelta
+from typing import Any
+
+import httpx
+
+from synod import errors
+from synod.client._schema import FIELDS
+
+CONNECTION_ERRORS = (httpx.RequestError, ssl.SSLError)
+"""What a failed connection raises. Under asyncio, httpx lets TLS alerts through unconverted."""
+
+_ERROR_TYPES: dict[int, type[errors.SynodError]] = {
+    400: errors.InvalidArgumentError,
+    401: errors.UnauthenticatedError,
+    403: errors.PermissionDeniedError,
+    404: errors.NotFoundError,
+    408: errors.UnavailableError,
+    409: errors.ConflictError,
+    410: errors.OutOfRangeError,
+    413: errors.InvalidArgumentError,
+    429: errors.ResourceExhaustedError,
+    431: errors.InvalidArgumentError,
+    502: errors.UnavailableError,
+    503: errors.UnavailableError,
+    504: errors.UnavailableError,
+}
+
+_PYTHON_NAMES = {field.json_name: name for fields in FIELDS.values() for name, field in fields.items()}
+_FIELD_NAME = re.compile(r"""(?<![\w"'])[a-z]+[A-Z]\w*""")
+"""Matches a word in camel case, unless it is quoted like a user's value."""
+
+
+def json_of(response: httpx.Response, url: str) -> dict[str, Any]:
+    """Return the body of a successful response that has been read, or raise the response's error."""
+    body = _json_object(response)
+    if body is None or not response.is_success:
+        raise error_of_response(response, url)
+    return body
+
+
+def error_of_response(response: httpx.Response, url: str) -> errors.SynodError:
+    """Create the error for a coordinator's refusal, or for a response from a proxy or another program."""
+    body = _json_object(response)
+    if body is not None and str(body.get("type")).startswith("urn:synod:problem:"):
+        return error_of_problem(body)
+    status = response.status_code
+    # A proxy's 404 must not be taken for a job that doesn't exist.
+    error_type = errors.SynodError if status == 404 else _ERROR_TYPES.get(status, errors.SynodError)
+    return error_type(
+        f"{url} answered {status} {response.reason_phrase}, but not as a coordinator does: check the address",
+        reason="UNEXPECTED_RESPONSE",
+    )
+
+
+def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
+    """Convert a coordinator's RFC 9457 problem. Invalid fields get their Python names."""
+    violations = [
+        errors.FieldViolation(_with_python_names(item["field"]), _with_python_names(item["description"]))
+        for item in problem.get("violations", ())
+    ]
+    retry_after_ms = problem.get("retryAfterMs")
+    return _ERROR_TYPES.get(problem["status"], errors.SynodError)(
+        _with_python_names(problem["detail"]) if violations else problem["detail"],
+        reason=problem["code"],
+        violations=violations,
+        retry_after=None if retry_after_ms is None else timedelta(milliseconds=retry_after_ms),
+    )
+
+
+def error_of_tls(failure: BaseException, url: str) -> errors.SynodError | None:
+    """Return an error if the connection failed because of TLS settings, which waiting doesn't fix."""
+    text = str(failure)
+    if "WRONG_VERSION_NUMBER" in text:
+        advice = "this server doesn't use TLS"
+    elif "CERTIFICATE_VERIFY_FAILED" in text:
+        advice = "check tls_ca, and that the server's certificate names this host"
+    elif re.search(r"ALERT_\w*(CERTIFICATE|UNKNOWN_CA)", text):
+        advice = "give a tls_cert and tls_key that the cluster trusts"
+    else:
+        return None
+    return errors.UnauthenticatedError(f"TLS with {url} failed: {advice} ({text})", reason="TLS_FAILED")
+
+
+def _with_python_names(text: str) -> str:
+    return _FIELD_NAME.sub(lambda match: _PYTHON_NAMES.get(match[0], match[0]), text)
+
+
+def _json_object(response: httpx.Response) -> dict[str, Any] | None:
+    try:
+        body = response.json()
+    except ValueError:
+        return None
+    return body if isinstance(body, dict) else None

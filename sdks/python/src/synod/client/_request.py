@@ -1,0 +1,92 @@
+"""Describes a call of the HTTP API, independently of the coordinator that gets it."""
+
+import json
+import math
+import uuid
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import timedelta
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from synod.client._encode import to_milliseconds
+from synod.client._settings import header_value
+from synod.errors import InvalidArgumentError
+
+PATIENT_TRY_SECONDS = 5.0
+"""The shortest try of a slow call, or of a write whose repetition would get a misleading answer."""
+
+_ANSWER_MARGIN_SECONDS = 0.25
+"""The client waits this much longer than the coordinator, so that it learns why the coordinator gave up."""
+
+_OWN_KEY_LIFETIME = timedelta(hours=1)
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    path: str
+    body: Mapping[str, Any] | None = None
+    query: Mapping[str, Any] = field(default_factory=dict)
+    headers: Mapping[str, str] = field(default_factory=dict)
+    idempotency_key: str | None = None
+    """The key in the headers or the body, to report if the outcome is unknown."""
+    is_repeatable: bool = True
+    """Whether the request may be sent again after a try that may have taken effect."""
+    min_try_seconds: float = 0
+    hold_seconds: float = 0
+    """How long a healthy coordinator may stay silent, as in a long poll."""
+    starts_now: bool = False
+    """Whether the response is a stream that can't resume until the coordinator has sent a first cursor."""
+
+    def build(self, url: str, token: str, try_seconds: float) -> httpx.Request:
+        """Create one try of this request, for the coordinator at `url`."""
+        headers = {"Prefer": f"wait={math.ceil(try_seconds)}", "User-Agent": "synod-python", **self.headers}
+        if token:
+            headers["Authorization"] = f"Bearer {token}"
+        content = None
+        if self.body is not None:
+            headers["Content-Type"] = "application/json"
+            content = json.dumps(_without_none(self.body), separators=(",", ":")).encode()
+        timeout = httpx.Timeout(try_seconds, read=try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS)
+        return httpx.Request(
+            self.method,
+            url + self.path,
+            params=_without_none(self.query) or None,
+            headers=headers,
+            content=content,
+            extensions={"timeout": timeout.as_dict()},
+        )
+
+
+def path_of(collection: str, name: object, suffix: str = "") -> str:
+    """Return the path of a job, schedule or queue, such as `/v1/jobs/j1:cancel`."""
+    if not isinstance(name, str):
+        raise InvalidArgumentError(f"an id or name must be a str, not {type(name).__name__}")
+    if name in ("", ".", ".."):
+        raise InvalidArgumentError(f"{name!r} is not a valid id or name")
+    return f"/v1/{collection}/{quote(name, safe='')}{suffix}"
+
+
+def key_or_random(key: str | None) -> str:
+    return header_value(key, "idempotency_key") if key else str(uuid.uuid4())
+
+
+def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
+    """Create the request that submits a job, or a list of `jobs`. All its tries share one idempotency key."""
+    if not key and lifetime is None:
+        lifetime = _OWN_KEY_LIFETIME
+    key = key_or_random(key)
+    headers = {"Idempotency-Key": key}
+    if lifetime is not None:
+        headers["Idempotency-Key-Lifetime-Ms"] = str(to_milliseconds(lifetime, "idempotency_key_lifetime"))
+    if submitter:
+        headers["Synod-Submitter"] = submitter
+    min_try_seconds = PATIENT_TRY_SECONDS if "jobs" in body else 0
+    return Request("POST", "/v1/jobs", body, headers=headers, idempotency_key=key, min_try_seconds=min_try_seconds)
+
+
+def _without_none(values: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in values.items() if value is not None}

@@ -1,0 +1,96 @@
+"""Resolves a client's arguments and the environment to URLs and credentials."""
+
+import ipaddress
+import os
+import ssl
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from urllib.parse import urlsplit
+
+from synod.client._tls import FilePath, create_context
+from synod.errors import InvalidArgumentError
+
+_DEFAULT_ADDRESS = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
+_HTTP_PORT_OFFSET = 100
+"""Unless it has `--http-listen`, a coordinator serves HTTP this far above its gRPC port."""
+_MAX_PORT = 65_535
+
+
+@dataclass(frozen=True)
+class Settings:
+    urls: Sequence[str]
+    token: str = field(repr=False)
+    ssl_context: ssl.SSLContext
+
+
+def resolve_settings(
+    address: str | Sequence[str] | None,
+    *,
+    token: str | None,
+    tls_ca: FilePath | None,
+    tls_cert: FilePath | None,
+    tls_key: FilePath | None,
+    insecure: bool | None,
+) -> Settings:
+    """Check the arguments. One that is None is taken from its environment variable."""
+    env = os.environ
+    if address is None:
+        address = env.get("SYNOD_ADDRESS", "").strip() or _DEFAULT_ADDRESS
+    if insecure is None:
+        insecure = env.get("SYNOD_INSECURE", "").lower() in ("1", "true", "yes", "on")
+    token = env.get("SYNOD_TOKEN", "") if token is None else token
+    tls_ca = env.get("SYNOD_TLS_CA") if tls_ca is None else tls_ca
+    tls_cert = env.get("SYNOD_TLS_CERT") if tls_cert is None else tls_cert
+    tls_key = env.get("SYNOD_TLS_KEY") if tls_key is None else tls_key
+
+    scheme = "https" if tls_ca or tls_cert or tls_key else "http"
+    addresses = address.split(",") if isinstance(address, str) else address
+    urls = [_url_of(item.strip(), scheme, insecure) for item in addresses if item.strip()]
+    if not urls:
+        raise InvalidArgumentError.for_field("address", "is empty: give at least one host:port")
+
+    if any(url.startswith("https:") for url in urls):
+        ssl_context = create_context(tls_ca, tls_cert, tls_key)
+    else:
+        # httpx always wants a context. An empty one saves loading the system's authorities.
+        ssl_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    return Settings(urls, header_value(token.strip(), "token"), ssl_context)
+
+
+def header_value(value: object, name: str) -> str:
+    """Check that an HTTP header can carry the value unchanged. The error doesn't show the value."""
+    if not isinstance(value, str) or not value.isascii() or not value.isprintable() or value != value.strip():
+        raise InvalidArgumentError.for_field(name, "must be a str of printable ASCII, without spaces at its ends")
+    return value
+
+
+def _url_of(address: str, scheme: str, insecure: bool) -> str:
+    if "@" in address:
+        raise InvalidArgumentError.for_field("address", "must not contain credentials: use `token`")
+    malformed = InvalidArgumentError.for_field("address", f"{address!r} is neither host:port nor an http(s) URL")
+    is_url = "://" in address
+    try:
+        url = urlsplit(address if is_url else f"{scheme}://{address}")
+        port = url.port
+    except ValueError:
+        raise malformed from None
+    if url.scheme not in ("http", "https") or not url.hostname or url.query or url.fragment or " " in address:
+        raise malformed
+    if not is_url:
+        if not port or url.path or port + _HTTP_PORT_OFFSET > _MAX_PORT:
+            raise malformed
+        host = url.netloc.rpartition(":")[0]
+        url = url._replace(netloc=f"{host}:{port + _HTTP_PORT_OFFSET}")
+    if url.scheme == "http" and not insecure and not _is_loopback(url.hostname or ""):
+        raise InvalidArgumentError(
+            f"refusing to call {address} without TLS, because others on the network could read and change "
+            "everything: give tls_ca or an https URL, or accept the risk with insecure=True"
+        )
+    return url.geturl().rstrip("/")
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"

@@ -1,0 +1,96 @@
+"""Builds the spec of a workflow."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Literal, cast
+
+from typing_extensions import Unpack
+
+from synod.client._encode import json_text
+from synod.errors import InvalidArgumentError
+from synod.models import HasSpec, JobSpec, Step, WaitTask, WorkflowOptions, WorkflowTask
+
+
+class Workflow:
+    """A graph of jobs. Submit, run or schedule it like any job.
+
+    ```python
+    flow = (
+        synod.Workflow(labels={"team": "data"})
+        .step("extract", extract.job(source))
+        .step("approve", synod.wait_for_signal(prompt="Load it?"), needs=["extract"])
+        .step("load", {"exec": {"command": "./load.sh"}}, needs=["approve"])
+    )
+    ```
+
+    The options are those of a job, and the environment that the steps' commands inherit. A workflow's result is a
+    dict with the result of each step.
+    """
+
+    def __init__(self, **options: Unpack[WorkflowOptions]) -> None:
+        self._options = options
+        self._steps: dict[str, Step] = {}
+
+    def step(
+        self,
+        name: str,
+        job: JobSpec | HasSpec,
+        *,
+        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished"]] = (),
+        when: str | None = None,
+        for_each: str | Iterable[object] | None = None,
+        always: bool = False,
+    ) -> Workflow:
+        """Add a step to this workflow, and return the workflow.
+
+        Args:
+            name: Up to 64 letters, digits, `_` and `-`.
+            job: What the step runs.
+            needs: The steps that must succeed first, or a dict with the outcome that each must have.
+            when: A condition on earlier results, such as `extract.rows > 0`. If it is false, the step is skipped.
+            for_each: Runs the job once for each item. Give the items, or the path of a list in an earlier result,
+                such as `extract.files`. Items that aren't strings reach the job as JSON.
+            always: Runs the step even after the workflow was cancelled or timed out. The steps that `needs` lists
+                then only have to finish.
+        """
+        if name in self._steps:
+            raise InvalidArgumentError.for_field("name", f"the workflow already has a step {name!r}")
+        step: Step = {"name": name, "job": job}
+        if isinstance(needs, Mapping):
+            step["needs"] = dict(needs)
+        else:
+            names = [needs] if isinstance(needs, str) else needs
+            step["needs"] = dict.fromkeys(names, "finished" if always else "succeeded")
+        if when is not None:
+            step["when"] = when
+        if always:
+            step["always"] = always
+        if isinstance(for_each, str):
+            step["for_each"] = for_each
+        elif for_each is not None:
+            step["items"] = [item if isinstance(item, str) else json_text(item, "for_each") for item in for_each]
+            if not step["items"]:
+                raise InvalidArgumentError.for_field("for_each", f"is empty: leave the step {name!r} out")
+        self._steps[name] = step
+        return self
+
+    @property
+    def jobs(self) -> Mapping[str, JobSpec | HasSpec]:
+        """The job of each step, by the step's name."""
+        return {name: step["job"] for name, step in self._steps.items()}
+
+    @property
+    def spec(self) -> JobSpec:
+        """The workflow as a job spec."""
+        task: dict[str, Any] = {"steps": list(self._steps.values())}
+        spec: dict[str, Any] = {"workflow": task}
+        for name, value in self._options.items():
+            owner = task if name in WorkflowTask.__annotations__ else spec
+            owner[name] = value
+        return cast(JobSpec, spec)
+
+
+def wait_for_signal(**options: Unpack[WaitTask]) -> JobSpec:
+    """Return the job of a step that waits for `Client.signal`. The signal's data becomes the step's result."""
+    return {"wait": options}
