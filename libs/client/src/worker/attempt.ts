@@ -10,13 +10,14 @@ import { AttemptLog } from './attempt-log.js';
 import { typedValue } from './parameters.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
-export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'stopped';
+export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped';
 
 const REASONS: Readonly<Record<EndCause, string>> = {
   cancelled: 'the job was cancelled',
   timedOut: 'the attempt ran out of its time',
   leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
   outdated: 'the attempt is no longer the current one of its job',
+  evicted: 'the worker is being drained',
   stopped: 'the worker stopped',
 };
 

@@ -81,6 +81,8 @@ export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
       return { outcome: 'ATTEMPT_STATE_TIMED_OUT', message: detail };
     case 'leaseLapsed':
       return { outcome: 'ATTEMPT_STATE_LOST', message: 'no coordinator acknowledged a heartbeat in time' };
+    case 'evicted':
+      return { outcome: 'ATTEMPT_STATE_LOST', message: 'drained' };
     case 'outdated':
     case 'stopped':
       return { outcome: 'ATTEMPT_STATE_LOST', message: 'the worker gave it up' };

@@ -137,7 +137,7 @@ export class AttemptRunner {
    * attempt is reported as lost.
    */
   evict(ref: WireAttemptRefInput): void {
-    this.held.get(String(ref.fencingToken))?.askToEnd('stopped', this.modules.clock.monotonicMs());
+    this.held.get(String(ref.fencingToken))?.askToEnd('evicted', this.modules.clock.monotonicMs());
   }
 
   /**
