@@ -173,13 +173,25 @@ class ChildProcess:
         self._read_output()
         attempt = self.attempts[finished.key]
         end = outcome.of_handler(finished, attempt.stop_cause)
-        if finished.left_work_running and len(self.attempts) == 1:
+        if self._needs_kill(attempt, finished):
             attempt.deferred_end = end
+            self._is_ending = True
+        else:
+            del self.attempts[finished.key]
+            self.update_deadline()
+            self._on_end(attempt, end)
+        if self._is_ending and all(other.deferred_end for other in self.attempts.values()):
             self.kill()
-            return
-        del self.attempts[finished.key]
-        self.update_deadline()
-        self._on_end(attempt, end)
+
+    def _needs_kill(self, attempt: Attempt, finished: messages.Finished) -> bool:
+        """Whether a stopped handler may have left work running, so that its end is reported only after a kill.
+
+        In a shared process, the work may belong to other attempts, and a kill costs those that outlast the grace.
+        That price is paid only for processes, and only if the job may run again.
+        """
+        if len(self.attempts) == 1:
+            return finished.threads_remain or finished.processes_remain
+        return finished.processes_remain and attempt.stop_cause != "cancelled"
 
     def _read_output(self) -> None:
         self._stdout.read_available()

@@ -59,8 +59,10 @@ class Finished(NamedTuple):
     error_type: str | None = None
     error_message: str = ""
     saw_stop: bool = False
-    left_work_running: bool = False
-    """Whether a handler that was asked to stop may have left threads or processes behind."""
+    threads_remain: bool = False
+    """Set only with `saw_stop`: whether threads or asyncio tasks exist that handlers have started."""
+    processes_remain: bool = False
+    """Set only with `saw_stop`: whether processes exist that handlers have started."""
 
 
 class Exit(NamedTuple):

@@ -161,16 +161,18 @@ class Executor:
             os._exit(0 if finished.error_type is None else 1)
         del self._contexts[finished.key]
         if context.cancelled:
-            finished = finished._replace(saw_stop=True, left_work_running=self._has_background_work())
+            finished = finished._replace(
+                saw_stop=True, threads_remain=self._threads_remain(), processes_remain=self._processes_remain()
+            )
         self._link.send(finished)
 
-    def _has_background_work(self) -> bool:
-        """Whether tasks, threads or processes exist that handlers have started."""
+    def _threads_remain(self) -> bool:
         if asyncio.all_tasks(self._loop) - self._tasks:
             return True
         new_threads = set(threading.enumerate()) - self._initial_threads
-        if any(not thread.name.startswith(_THREAD_PREFIX) for thread in new_threads):
-            return True
+        return any(not thread.name.startswith(_THREAD_PREFIX) for thread in new_threads)
+
+    def _processes_remain(self) -> bool:
         return not self._initial_processes.issuperset(process_tree.descendants(os.getppid()))
 
 

@@ -70,7 +70,7 @@ class Stream(Generic[Response]):
             raise CallError("the coordinator's message is malformed") from error
 
     async def write(self, message: Message) -> None:
-        with suppress(grpc.aio.AioRpcError, asyncio.InvalidStateError):
+        with suppress(grpc.aio.AioRpcError, grpc.aio.InternalError, asyncio.InvalidStateError):
             await self._call.write(message.SerializeToString())
 
     async def end(self) -> None:

@@ -1,0 +1,103 @@
+import fcntl
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import synod
+from synod.models import Job
+from synod.testing.cluster import LocalCluster, is_setting
+
+HANG_LIMIT = timedelta(minutes=2)
+
+
+def until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + HANG_LIMIT.total_seconds()
+    while not condition():
+        assert time.monotonic() < deadline, "the condition never became true"
+        time.sleep(0.02)
+
+
+class Harness:
+    """Runs workers as users do, in a directory with a copy of tasks.py. pytest captures their output."""
+
+    def __init__(self, cluster: LocalCluster, directory: Path) -> None:
+        self.directory = directory
+        self.client = synod.Client(cluster.http_urls)
+        self._environment = {name: value for name, value in os.environ.items() if not is_setting(name)} | cluster.env
+        self._workers: dict[str, subprocess.Popen[bytes]] = {}
+        self._job_ids: list[str] = []
+        shutil.copy(Path(__file__).with_name("tasks.py"), directory)
+
+    def spawn(self, *arguments: str) -> subprocess.Popen[bytes]:
+        worker_id = f"python-{os.urandom(4).hex()}"
+        command = [sys.executable, "-m", "synod", "worker", "--processes=1", f"--id={worker_id}", *arguments]
+        self._workers[worker_id] = subprocess.Popen(command, cwd=self.directory, env=self._environment)
+        return self._workers[worker_id]
+
+    def start(self, *arguments: str) -> subprocess.Popen[bytes]:
+        """Starts a worker for tasks.py, and waits until the cluster knows it."""
+        worker = self.spawn("tasks", *arguments)
+        worker_id = list(self._workers)[-1]
+        until(lambda: worker.poll() is not None or worker_id in self._registered())
+        assert worker.returncode is None
+        return worker
+
+    def submit(self, job: synod.HandlerJob[Any]) -> str:
+        self._job_ids.append(self.client.submit(job))
+        return self._job_ids[-1]
+
+    def submit_and_await_start(self, job: synod.HandlerJob[Any]) -> str:
+        started = self.directory / "started"
+        started.unlink(missing_ok=True)
+        job_id = self.submit(job)
+        until(started.exists)
+        return job_id
+
+    def wait(self, job_id: str) -> Job:
+        return self.client.wait(job_id, timeout=HANG_LIMIT)
+
+    def outcomes(self, job_id: str) -> list[str]:
+        return [attempt.state for attempt in self.wait(job_id).attempts]
+
+    def run(self, job: synod.HandlerJob[Any]) -> Any:
+        return self.client.result(self.submit(job), timeout=HANG_LIMIT)
+
+    def release(self) -> None:
+        (self.directory / "release").touch()
+
+    def lock_is_free(self) -> bool:
+        with (self.directory / "lock").open() as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                return False
+        return True
+
+    def cli(self, *arguments: str) -> str:
+        command = [*shlex.split(os.environ["SYNOD_TEST_COMMAND"]), *arguments]
+        return subprocess.check_output(command, env=self._environment, stderr=subprocess.STDOUT, text=True)
+
+    def close(self) -> None:
+        for worker in self._workers.values():
+            worker.kill()
+            worker.wait()
+        # For a few seconds, a killed worker could still be assigned the next test's jobs.
+        for worker_id in self._registered().intersection(self._workers):
+            self.cli("worker", "cordon", worker_id)
+        for job_id in self._job_ids:
+            self.client.cancel(job_id)
+        self.client.close()
+
+    def _registered(self) -> set[str]:
+        return {worker.worker_id for worker in self.client.workers()}
+
+
+def exit_status(worker: subprocess.Popen[bytes]) -> int:
+    return worker.wait(HANG_LIMIT.total_seconds())

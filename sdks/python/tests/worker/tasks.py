@@ -1,0 +1,144 @@
+"""The handlers of the worker's tests. They talk to the tests through files in the worker's directory."""
+
+import asyncio
+import ctypes
+import fcntl
+import itertools
+import logging
+import multiprocessing
+import os
+import resource
+import signal
+import subprocess
+import sys
+import time
+from collections import deque
+from pathlib import Path
+
+import synod
+
+logger = logging.getLogger("shop")
+
+
+def append_line(path: str, value: object) -> None:
+    with open(path, "a") as file:
+        file.write(f"{value}\n")
+
+
+def wait_for_release() -> None:
+    while not Path("release").exists():
+        time.sleep(0.01)
+
+
+@synod.handler("pid")
+def pid() -> int:
+    return os.getpid()
+
+
+@synod.handler("length", queue="texts")
+def length(text: str) -> int:
+    return len(text)
+
+
+@synod.handler("own_spec")
+def own_spec(_: None, context: synod.Context) -> str:
+    return repr(context.spec)
+
+
+@synod.handler("record")
+def record(number: int) -> None:
+    append_line("runs", number)
+    if number >= 500:
+        Path("started").touch()
+        wait_for_release()
+
+
+@synod.handler("hold")
+def hold(name: str, context: synod.Context) -> int:
+    """Ignores requests to stop."""
+    print(f"{name} starts")
+    append_line("started", name)
+    wait_for_release()
+    logger.info("%s ends", name)
+    return context.attempt
+
+
+@synod.handler("hold_gil")
+def hold_gil(seconds: int) -> int:
+    # Unlike CDLL, PyDLL doesn't release the GIL. `sleep` returns the seconds that remain.
+    return int(ctypes.PyDLL(None).sleep(seconds))
+
+
+def lock_and_start_daemon() -> bool:
+    """Takes a lock that lasts while this process or its daemon lives. Returns False if the lock is taken."""
+    lock = os.open("lock", os.O_CREAT | os.O_RDWR)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock], start_new_session=True)
+    Path("started").touch()
+    return True
+
+
+@synod.handler("spin")
+def spin(_: None, context: synod.Context) -> bool:
+    """The first attempt loops forever in native code. Later attempts return whether all its processes are gone."""
+    is_alone = lock_and_start_daemon()
+    if context.attempt == 1:
+        deque(itertools.repeat(None), maxlen=0)
+    return is_alone
+
+
+@synod.handler("abandon_daemon")
+async def abandon_daemon() -> None:
+    lock_and_start_daemon()
+    await asyncio.Future()
+
+
+@synod.handler("sleep")
+async def sleep() -> None:
+    Path("started").touch()
+    await asyncio.Future()
+
+
+@synod.handler("crash")
+def crash(how: str, context: synod.Context) -> None:
+    if context.attempt > 1:
+        return
+    lock_and_start_daemon()
+    if how == "segfault":
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+        ctypes.string_at(0)
+    if how == "kill":
+        signal.raise_signal(signal.SIGKILL)
+    os._exit(3)
+
+
+@synod.handler("misbehave")
+def misbehave(how: str) -> str:
+    if how == "exit":
+        sys.exit(2)
+    if how == "unicode":
+        raise ValueError("\udc80" + "\N{COLLISION SYMBOL}" * 5_000)
+    return "x" * 100_000
+
+
+@synod.handler("chatter")
+def chatter(order: dict[str, int], context: synod.Context) -> int:
+    print("printed")
+    logger.info("logged")
+    subprocess.run(["echo", "from a program"], check=True)
+    context.progress(0.5, "half")
+    return order["missing"]
+
+
+@synod.handler("flood")
+def flood() -> None:
+    print("line\n" * 1_000_000 + "last")
+
+
+@synod.handler("use_pool")
+def use_pool(start_method: str) -> list[int]:
+    with multiprocessing.get_context(start_method).Pool(1) as pool:
+        return pool.map(abs, [-1, -2])

@@ -1,0 +1,51 @@
+import pytest
+
+from synod.worker.options import parse_options
+
+from .harness import Harness, exit_status
+
+
+@pytest.mark.parametrize(
+    ("arguments", "advice"),
+    [
+        ("app/tasks.py", "write app.tasks"),
+        ("tasks --processes 0", "whole number from 1"),
+        ("tasks --processes 2 --concurrency 6000", "at most 10000"),
+        ("tasks --labels zone", "name=value"),
+        ("tasks --resources memory=much", "8Gi"),
+        ("tasks --stop-timeout 30", "30s"),
+        ("tasks --address http://localhost:7501", "gRPC address"),
+        ("tasks --address synod.invalid:7401", "--insecure"),
+        ("tasks --token \N{HORIZONTAL ELLIPSIS}", "copy it again"),
+        ("tasks --tls-cert worker.pem", "--tls-key"),
+        ("tasks --tls-ca missing.pem", "No such file"),
+    ],
+)
+def test_invalid_options_say_what_to_do(arguments: str, advice: str, capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        parse_options(["worker", *arguments.split()], {})
+    assert advice in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("arguments", "advice"),
+    [
+        ("missing.tasks", "PYTHONPATH"),
+        ("broken", 'broken.py", line 1'),
+        ("json", "@synod.handler"),
+        ("tasks --queues text", "default, texts"),
+        ("tasks --id=", "refused the worker"),
+    ],
+)
+def test_a_worker_that_cannot_start_says_why_once(
+    harness: Harness, arguments: str, advice: str, capfd: pytest.CaptureFixture[str]
+) -> None:
+    (harness.directory / "broken.py").write_text("1 / 0")
+    assert exit_status(harness.spawn(*arguments.split(), "--processes=2")) == 1
+    assert capfd.readouterr().err.count(advice) == 1
+
+
+def test_the_cluster_sees_the_options(harness: Harness) -> None:
+    harness.start("--processes=2", "--concurrency=3", "--queues=texts", "--labels=zone=a")
+    [worker] = [worker for worker in harness.client.workers() if worker.labels.get("zone") == "a"]
+    assert (worker.capacity, worker.handlers) == (6, ["length"])

@@ -1,0 +1,55 @@
+import pytest
+
+from . import tasks
+from .harness import Harness
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_job_logs_shows_prints_logging_progress_and_the_traceback(harness: Harness, concurrency: int) -> None:
+    harness.start(f"--concurrency={concurrency}")
+    job = harness.wait(harness.submit(tasks.chatter.job({})))
+
+    logs = harness.cli("job", "logs", job.job_id)
+
+    for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", 'return order["missing"]']:
+        assert logs.count(text) == 1
+    assert "executor.py" not in logs
+    assert job.attempts[0].message == "KeyError: 'missing'"
+
+
+def test_a_modules_own_logging_setup_is_kept(harness: Harness) -> None:
+    (harness.directory / "settings.py").write_text(
+        "import logging; logging.basicConfig(level=20, format='> %(message)s')"
+    )
+    harness.start("settings")
+    harness.release()
+    assert harness.wait(harness.submit(tasks.hold.job("a"))).attempts[0].stderr_tail == b"> a ends\n"
+
+
+def test_output_can_be_followed_while_the_handler_runs(harness: Harness) -> None:
+    harness.start()
+    job_id = harness.submit_and_await_start(tasks.hold.job("a"))
+    output = b""
+    for chunk in harness.client.logs(job_id, follow=True):
+        output += chunk.data
+        if output == b"a starts\n":
+            harness.release()
+    assert output == b"a starts\nINFO shop: a ends\n"
+
+
+def test_attempts_that_share_a_process_have_separate_logs(harness: Harness) -> None:
+    harness.start("--concurrency=2")
+    job_ids = {name: harness.submit_and_await_start(tasks.hold.job(name)) for name in "ab"}
+    harness.release()
+    for name, job_id in job_ids.items():
+        [attempt] = harness.wait(job_id).attempts
+        assert (attempt.stdout_tail + attempt.stderr_tail).decode() == f"{name} starts\nINFO shop: {name} ends\n"
+
+
+def test_the_end_of_a_large_output_is_kept(harness: Harness) -> None:
+    harness.start()
+    chunks = list(harness.client.logs(harness.wait(harness.submit(tasks.flood.job())).job_id))
+    output = b"".join(chunk.data for chunk in chunks)
+    assert chunks[0].truncated
+    assert len(output) == 256 * 1024
+    assert output.endswith(b"line\nlast\n")
