@@ -1,0 +1,135 @@
+import { readJsonResult, workflow } from '@synod/client';
+import type { Job } from '@synod/client';
+import { RESULT_MAX_BYTES } from '@synod/wire';
+import { untilPasses } from '../../harness/until.js';
+import { handlerJob } from '../fixture.js';
+import type { ConformanceCase } from '../fixture.js';
+
+function resultOf(job: Job): unknown {
+  expect(job).toMatchObject({ state: 'succeeded' });
+  return readJsonResult(job.attempts.at(-1)?.result ?? new Uint8Array());
+}
+
+const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
+
+/** What a handler receives, and what becomes of its result, its error and its log. */
+export const RESULT_CASES = {
+  payload: {
+    claim: 'a payload comes back unchanged as the result',
+    async check(fixture) {
+      for (const payload of [{ text: 'größe "🙂"\n', list: [1, 2.5, null, true] }, '17', 0, false, []]) {
+        expect(resultOf(await fixture.run(handlerJob('echo', payload)))).toEqual(payload);
+      }
+    },
+  },
+
+  identity: {
+    claim: 'a handler knows its job, attempt and fencing token',
+    async check(fixture) {
+      const job = await fixture.run(handlerJob('describe', {}));
+      expect(resultOf(job)).toEqual({
+        jobId: job.jobId,
+        attempt: 1,
+        fencingToken: job.attempts[0]?.fencingToken,
+        results: {},
+        arrayIndex: null,
+        arraySize: null,
+        item: null,
+        params: {},
+        date: null,
+      });
+    },
+  },
+
+  error: {
+    claim: 'an error fails the attempt with its type and message, even a very long message',
+    async check(fixture) {
+      for (const message of ['out of paper', 'out of paper 🙂'.repeat(2_000)]) {
+        const { state, attempts } = await fixture.run(handlerJob('fail', { message }));
+        expect({ state, attempts }).toMatchObject({ state: 'failed', attempts: [{ errorType: 'ConformanceError' }] });
+        expect(attempts[0]?.message).toContain('out of paper');
+        expect(textOf(attempts[0]?.stderrTail)).toContain('out of paper');
+      }
+    },
+  },
+
+  largeResult: {
+    claim: 'a result above the limit fails its attempt, and one at the limit does not',
+    async check(fixture) {
+      const longest = 'x'.repeat(RESULT_MAX_BYTES - '""'.length);
+      expect((await fixture.run(handlerJob('echo', `${longest}x`))).state).toBe('failed');
+      expect(resultOf(await fixture.run(handlerJob('echo', longest)))).toBe(longest);
+    },
+  },
+
+  logs: {
+    claim: 'log and progress can be read while the attempt runs, and stay in its record',
+    async check(fixture) {
+      const expected = 'holding\n[progress 50%] halfway\n';
+      const { jobId, hold } = await fixture.startHeld();
+      await untilPasses('the log of the running attempt', async () => {
+        let log = '';
+        for await (const { data } of fixture.client.logs(jobId)) log += textOf(data);
+        expect(log).toBe(expected);
+      });
+      hold.release();
+      expect(textOf((await fixture.finished(jobId)).attempts[0]?.stdoutTail)).toBe(expected);
+    },
+  },
+
+  steps: {
+    claim: 'a step gets the results of earlier steps, and a task of a forEach step gets its item',
+    async check(fixture) {
+      const found = { files: ['a.csv', 'b.csv', 'c.csv'] };
+      const flow = workflow()
+        .step('find', handlerJob('echo', found))
+        .step('next', handlerJob('describe', {}), { needs: ['find'] })
+        .step('each', handlerJob('describe', {}), { forEach: 'find.files' });
+      const { jobId } = await fixture.run(flow.job());
+      const results = { find: found };
+      expect(resultOf(await fixture.client.get(`${jobId}.next`))).toMatchObject({ results, arrayIndex: null });
+      for (const [arrayIndex, item] of found.files.entries()) {
+        const task = await fixture.client.get(`${jobId}.each.${arrayIndex}`);
+        expect(resultOf(task)).toMatchObject({ results, arrayIndex, arraySize: 3, item });
+      }
+    },
+  },
+
+  array: {
+    claim: 'each task of an array gets its index and the parameters, also when its assignment omits the spec',
+    async check(fixture) {
+      const arraySize = 20;
+      const params = [{ name: 'region', default: 'eu' }];
+      const { jobId } = await fixture.run(handlerJob('describe', {}, { array: arraySize, params }));
+      for (let arrayIndex = 0; arrayIndex < arraySize; arrayIndex += 1) {
+        const task = await fixture.client.get(`${jobId}.${arrayIndex}`);
+        expect(resultOf(task)).toMatchObject({ attempt: 1, arrayIndex, arraySize, params: { region: 'eu' } });
+      }
+      const assignments = fixture.relay.messages.flatMap(({ response }) => response?.assignments?.assignments ?? []);
+      expect(assignments.map(({ spec }) => spec)).toContain(null);
+    },
+  },
+
+  parameters: {
+    claim: "parameters arrive in their declared types, with the run's date",
+    async check(fixture) {
+      const { schedules } = fixture.client;
+      await schedules.set(fixture.workerId, {
+        params: [
+          { name: 'zipCode' },
+          { name: 'rows', type: 'integer' },
+          { name: 'share', type: 'number' },
+          { name: 'dryRun', type: 'boolean' },
+          { name: 'since', type: 'date' },
+        ],
+        job: handlerJob('describe', {}),
+      });
+      const inputs = {
+        params: { zipCode: '007', rows: -12, share: 0.25, dryRun: false, since: '2024-01-31' },
+        date: '2024-02-29',
+      };
+      const { jobId = '' } = await schedules.trigger(fixture.workerId, inputs);
+      expect(resultOf(await fixture.finished(jobId))).toMatchObject(inputs);
+    },
+  },
+} satisfies Record<string, ConformanceCase>;

@@ -1,0 +1,20 @@
+"""The handler `hold` as a plain function, which polls for its cancellation."""
+
+import select
+import socket
+from typing import Any
+
+import synod
+
+POLL_SECONDS = 0.02
+
+
+@synod.handler("hold")
+def hold(payload: dict[str, Any], context: synod.Context) -> None:
+    context.log("holding")
+    context.progress(0.5, "halfway")
+    with socket.create_connection(("127.0.0.1", payload["port"])) as connection:
+        connection.sendall(f"{context.attempt}\n".encode())
+        while not select.select([connection], [], [], POLL_SECONDS)[0]:
+            if not payload["stubborn"]:
+                context.raise_if_cancelled()

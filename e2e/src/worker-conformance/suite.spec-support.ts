@@ -1,0 +1,33 @@
+import { LEASE_CASES } from './cases/leases.spec-support.js';
+import { RESULT_CASES } from './cases/results.spec-support.js';
+import { SESSION_CASES } from './cases/sessions.spec-support.js';
+import { STOPPING_CASES } from './cases/stopping.spec-support.js';
+import { runCase, startTestbed } from './fixture.js';
+import type { ConformanceCase, Testbed } from './fixture.js';
+
+const GROUPS: Record<string, Record<string, ConformanceCase>> = {
+  results: RESULT_CASES,
+  stopping: STOPPING_CASES,
+  sessions: SESSION_CASES,
+  leases: LEASE_CASES,
+};
+
+/**
+ * Declares the tests of the conformance suite for one worker. `prepare` runs once, and returns the shell command that
+ * starts the worker. docs/internals/worker-conformance.md describes what that program has to do.
+ */
+export function workerConformance(prepare: () => string): void {
+  let testbed: Testbed;
+  let command: string;
+
+  beforeAll(async () => {
+    testbed = await startTestbed();
+    command = prepare();
+  });
+
+  afterAll(() => testbed.cluster.stop());
+
+  describe.each(Object.entries(GROUPS))('%s:', (_group, cases) => {
+    for (const testCase of Object.values(cases)) it(testCase.claim, () => runCase(testbed, command, testCase));
+  });
+}

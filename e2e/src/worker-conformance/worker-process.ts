@@ -1,0 +1,67 @@
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import type { SynodClient } from '@synod/client';
+import { killOnExit } from '../harness/leftovers.js';
+import { ownEnv, ROOT } from '../harness/processes.js';
+import { until } from '../harness/until.js';
+
+export interface WorkerProcessOptions {
+  /** A shell command that starts the worker. It runs in the repository's root. */
+  readonly command: string;
+  readonly workerId: string;
+  readonly addresses: readonly string[];
+  /** The file to which the worker's output is appended. */
+  readonly logFile: string;
+}
+
+/** A handler worker in any language, which runs in a process group of its own. */
+export class WorkerProcess {
+  private readonly child: ChildProcess;
+
+  constructor(private readonly options: WorkerProcessOptions) {
+    const log = openSync(options.logFile, 'a');
+    this.child = spawn('sh', ['-c', `exec env ${options.command}`], {
+      cwd: ROOT,
+      env: { ...ownEnv(), SYNOD_ADDRESS: options.addresses.join(','), WORKER_ID: options.workerId },
+      stdio: ['ignore', log, log],
+      detached: true,
+    });
+    closeSync(log);
+    killOnExit(this.child);
+  }
+
+  /** The exit code or the fatal signal. Undefined while the process runs. */
+  private get status(): number | NodeJS.Signals | undefined {
+    return this.child.exitCode ?? this.child.signalCode ?? undefined;
+  }
+
+  /** Waits until the cluster knows the worker. Throws with the worker's output if the process exits first. */
+  async untilRegistered(client: SynodClient): Promise<void> {
+    const { command, workerId, logFile } = this.options;
+    await until(`a worker to register with the id in WORKER_ID (${workerId})`, async () => {
+      return this.status ?? (await client.worker(workerId));
+    });
+    if (this.status === undefined) return;
+    throw new Error(
+      `\`${command}\` exited with ${this.status} before it registered:\n${readFileSync(logFile, 'utf8')}`,
+    );
+  }
+
+  /** Waits for the process to exit, and returns its exit code or the fatal signal. */
+  untilExited(): Promise<number | NodeJS.Signals> {
+    return until('the worker to exit', () => this.status);
+  }
+
+  /** Sends a signal to the worker's main process. */
+  signal(signal: NodeJS.Signals): void {
+    this.child.kill(signal);
+  }
+
+  /** Kills the whole process group, unless the worker has exited. */
+  async kill(): Promise<void> {
+    if (this.child.pid === undefined || this.status !== undefined) return;
+    process.kill(-this.child.pid, 'SIGKILL');
+    await this.untilExited();
+  }
+}
