@@ -44,6 +44,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'scripts, prefetching, exact values in conditions, clean-up steps, and retrying only what failed in a workflow',
   },
+  { level: 11, starts: 'prefetching of handler jobs' },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -103,6 +104,9 @@ export const STAGING_LEVEL = 9;
 
 /** The first feature level after version 0.2. It corrects how workflows and arrays are decided, and adds scripts. */
 export const WORKFLOW_CORRECTIONS_LEVEL = 10;
+
+/** The feature level from which handler jobs may be prefetched, like commands. */
+export const HANDLER_PREFETCH_LEVEL = 11;
 
 function needsWorkflowsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
@@ -213,4 +217,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 10;
+export const MAX_FEATURE_LEVEL = 11;

@@ -15,7 +15,7 @@ function full({ level = 10, features = ['prefetch'] } = {}): Driver {
   const driver = new Driver();
   driver.raiseLevel(level);
   const labels = { ...featureLabels(features), ...offerLabels({ cpu: 8 }), [CHILD_JOBS_LABEL]: '' };
-  driver.open(aWorker('w1', { capacity: 1, labels }));
+  driver.open(aWorker('w1', { capacity: 1, labels, handlers: ['resize'] }));
   driver.assign(driver.submitOne(), 'w1');
   return driver;
 }
@@ -56,6 +56,15 @@ describe('a full worker', () => {
     expect(neededFeatureLevel({ type: 'assignJobs', assignments })).toBe(10);
     expect(driver.machine.mayPrefetch(jobId)).toBe(false);
     expect(prefetch(driver, jobId)).toBe('refused');
+  });
+
+  it.each([
+    [10, 'workerFull'],
+    [11, 'assigned'],
+  ])('prefetches a handler job only from feature level 11 (level %d: %s)', (level, outcome) => {
+    const driver = full({ level });
+    const jobId = driver.submitOne({ task: { kind: 'handler', handler: 'resize', payload: '' } });
+    expect(prefetch(driver, jobId)).toBe(outcome);
   });
 
   it.each<Partial<JobSpec>>([

@@ -1,4 +1,4 @@
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import { HANDLER_PREFETCH_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { WorkerDescription } from '../workers/worker.js';
@@ -23,14 +23,18 @@ export function mayPrefetch(state: JobsState, job: JobEntry): boolean {
   if (state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return false;
   // A job that was given back gets free capacity the next time, so no job is passed from one full worker to another.
   if (job.lastAttemptNumber > 0) return false;
-  return hasPlainSpec(job) && hasPlainQueue(state, job) && hasPlainParent(state, job);
+  return hasPlainTask(state, job) && hasPlainSpec(job) && hasPlainQueue(state, job) && hasPlainParent(state, job);
+}
+
+function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry): boolean {
+  return task.kind === 'exec' || (task.kind === 'handler' && featureLevel >= HANDLER_PREFETCH_LEVEL);
 }
 
 function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
   // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
   const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
   const holdsNothing = spec.resources === undefined && spec.limitKey === undefined;
-  return spec.task.kind === 'exec' && survivesLoss && holdsNothing && expiryMs === undefined;
+  return survivesLoss && holdsNothing && expiryMs === undefined;
 }
 
 function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
