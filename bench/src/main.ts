@@ -23,7 +23,7 @@ const OPTIONS = defineOptions({
     }),
     jobs: option.integer({
       summary: 'Jobs per round; for sustained, the total',
-      defaultText: '10000; sustained 1000000',
+      defaultText: '10000; sustained 1000000; python 2000',
       min: 400,
       max: 10_000_000,
       unit: 'jobs',
@@ -60,6 +60,13 @@ const OPTIONS = defineOptions({
       min: 10,
       max: 1_000_000,
       unit: 'commands',
+    }),
+    processes: option.integer({
+      summary: 'python: processes that run handlers, in each system',
+      default: 2,
+      min: 1,
+      max: 256,
+      unit: 'processes',
     }),
     kills: option.integer({
       summary: 'failover: kills of the leader',

@@ -16,6 +16,7 @@ import { measureSustained } from './life/sustained.js';
 import { measureLog } from './log/log.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
+import { measurePython } from './python/python.js';
 import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
 import { measureSnapshot } from './snapshot.js';
@@ -30,6 +31,7 @@ export interface BenchOptions {
   readonly plainSeconds: number;
   readonly loneJobs: number;
   readonly commands: number;
+  readonly processes: number;
   readonly kills: number;
   readonly pauses: number;
   readonly minutes: number;
@@ -79,6 +81,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'Synod beside BullMQ, graphile-worker and pg-boss, with one copy and with three; commands beside xargs',
     byDefault: false,
     measure: measurePeers,
+  },
+  python: {
+    summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",
+    byDefault: false,
+    measure: measurePython,
   },
   log: {
     summary: 'the replicated log beside etcd: confirmed writes of one size, in turn',

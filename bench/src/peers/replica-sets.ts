@@ -33,7 +33,8 @@ export async function startRedis(
   return servers;
 }
 
-function redisServer({ path, libraries }: ServerProgram, flags: readonly string[]): Promise<PeerServer> {
+/** Starts a Redis server that flushes each write before it answers, unless `flags` say otherwise. */
+export function redisServer({ path, libraries }: ServerProgram, flags: readonly string[]): Promise<PeerServer> {
   return PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
     path,
     '--bind',
