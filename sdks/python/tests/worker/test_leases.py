@@ -65,7 +65,7 @@ def test_each_of_2000_jobs_runs_once_although_the_leader_is_killed(tmp_path: Pat
         assert leader
         # Ids are hashed to coordinators. These three cover all of them, so one session is with the leader.
         for worker_id in ["a", "b", "g"]:
-            harness.spawn("tasks", f"--id={worker_id}")
+            harness.spawn("tasks", f"--id={worker_id}", "--concurrency=10")
         until(lambda: len(client.workers()) == 3 and (tmp_path / "started").exists())
 
         harness.release()
