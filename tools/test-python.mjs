@@ -1,8 +1,10 @@
 // node tools/test-python.mjs [PYTEST ARGUMENTS]: checks sdks/python with ruff, mypy and pytest.
 // With arguments, only pytest runs. Without a usable Python the checks are skipped, or fail if CI=true.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { PYTHON_PACKAGE } from './lib/workspace.mjs';
 import { findPython } from './python.mjs';
 
@@ -11,14 +13,21 @@ const STATIC_CHECKS = [['ruff', 'format', '--check'], ['ruff', 'check'], ['mypy'
 
 const { path, reason } = findPython();
 if (path === undefined) reportMissingPython();
-else runChecks(process.argv.slice(2));
+else await runChecks(process.argv.slice(2));
 
-function runChecks(pytestArguments) {
+async function runChecks(pytestArguments) {
   const pytest = ['pytest', `--jest-report=${REPORT}`, ...pytestArguments];
   for (const check of pytestArguments.length > 0 ? [pytest] : [...STATIC_CHECKS, pytest]) {
-    const { status } = spawnSync(path, ['-m', ...check], { cwd: PYTHON_PACKAGE, stdio: 'inherit' });
-    if (status !== 0) process.exitCode = 1;
+    if (!(await runModule(check))) process.exitCode = 1;
   }
+}
+
+/** Returns whether the module succeeded. Its output is passed on in whole lines, because nx starts a line per write. */
+async function runModule(args) {
+  const python = spawn(path, ['-m', ...args], { cwd: PYTHON_PACKAGE, stdio: ['inherit', 'pipe', 'inherit'] });
+  createInterface({ input: python.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
+  const [status] = await once(python, 'close');
+  return status === 0;
 }
 
 function reportMissingPython() {

@@ -1,3 +1,5 @@
+from __future__ import annotations
+
 import datetime
 import enum
 import uuid
@@ -18,7 +20,7 @@ class Colour(enum.Enum):
 @dataclass
 class Tree:
     colour: Colour
-    children: list["Tree"] = field(default_factory=list)
+    children: list[Tree] = field(default_factory=list)
 
 
 class Size(TypedDict):
