@@ -1,6 +1,8 @@
 // npm run codegen: generates TypeScript from proto/**/*.proto. The output is committed to git.
 //   libs/wire/src/generated/     wire types, converters and the schema
 //   libs/client/src/generated/   the client's public API types
+//   sdks/python/src/synod/       the Python client's models, and client/_sync from client/_async
+//                                and the worker's protobuf messages in worker/generated
 //   --out DIR                    write these folders under DIR instead of the repository (for tools/src/codegen.spec.ts)
 // `descriptor.ts` holds the schema as data, so that no .proto file is read at run time. Pass it to proto-loader's
 // `fromJSON` together with `loaderOptions`, which are the options that the types were generated with.
@@ -14,6 +16,8 @@ import { addedFieldsModule } from './lib/added-fields.mjs';
 import { clientTypesModule } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
 import { formatted } from './lib/formatted.mjs';
+import { writePythonClient } from './lib/python-client.mjs';
+import { writePythonProtocol } from './lib/python-protocol.mjs';
 import { ROOT, filesUnder } from './lib/workspace.mjs';
 
 const PROTO_DIR = join(ROOT, 'proto');
@@ -150,6 +154,9 @@ try {
 const clientTypes = clientTypesModule(schema({ alternateCommentMode: true }));
 mkdirSync(dirname(clientTypesFile), { recursive: true });
 writeFileSync(clientTypesFile, await formatted(clientTypesFile, clientTypes));
+
+writePythonClient(schema({ alternateCommentMode: true }), outRoot);
+writePythonProtocol(schema({ keepCase: true }), outRoot);
 
 const outputs = [wireDir, clientTypesFile].map((path) => relative(ROOT, path));
 process.stdout.write(`${protoFiles.length} .proto files -> ${outputs.join(', ')}\n`);

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const ROOT = join(__dirname, '../..');
+const PYTHON_PACKAGE = 'sdks/python/src/synod';
 
-/** Maps the path of every TypeScript file under a folder to its contents. */
+/** Maps the path of every source file under a folder to its contents. */
 function contents(folder: string): ReadonlyMap<string, string> {
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => /\.(ts|pyi?)$/.test(path));
   return new Map(paths.sort().map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
 }
 
@@ -18,11 +19,20 @@ describe('generated wire and client types', () => {
   it('are what `npm run codegen` makes of proto/ today', () => {
     execFileSync(process.execPath, [join(ROOT, 'tools/codegen.mjs'), '--out', folder], { stdio: 'pipe' });
 
-    for (const generated of ['libs/wire/src/generated', 'libs/client/src/generated']) {
+    for (const generated of [
+      'libs/wire/src/generated',
+      'libs/client/src/generated',
+      `${PYTHON_PACKAGE}/client/_sync`,
+    ]) {
       const fresh = contents(join(folder, generated));
       const committed = contents(join(ROOT, generated));
       expect([...committed.keys()]).toEqual([...fresh.keys()]);
       expect([...fresh].filter(([path, text]) => committed.get(path) !== text).map(([path]) => path)).toEqual([]);
     }
+
+    // The other generated Python modules lie among handwritten ones.
+    const python = contents(join(ROOT, PYTHON_PACKAGE));
+    const stale = [...contents(join(folder, PYTHON_PACKAGE))].filter(([path, text]) => python.get(path) !== text);
+    expect(stale.map(([path]) => path)).toEqual([]);
   });
 });

@@ -176,6 +176,8 @@ def _describe_job(job: Job) -> str:
 
     if job.parts and job.state != "cancelled":
         cause = job.parts.failure
+    elif job.signal and job.signal.rejected:
+        cause = f"rejected: {job.signal.reason}" if job.signal.reason else "rejected"
     elif attempt := _failed_attempt(job):
         cause = _describe_attempt(attempt)
     else:

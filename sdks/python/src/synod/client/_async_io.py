@@ -62,8 +62,7 @@ class AsyncPool:
             await semaphore.acquire()
         if scope.cancelled_caught:
             raise UnavailableError(
-                "the deadline passed while the call waited for this client's earlier calls: "
-                "check the cluster, or make fewer calls at once, as with submit_many",
+                "the deadline passed while the call waited for this client's earlier calls",
                 reason="CLIENT_BUSY",
             )
         try:

@@ -1,5 +1,6 @@
 """Decides where and when a failed call is tried again. This module does no I/O."""
 
+import math
 import random
 import time
 from collections.abc import Sequence
@@ -7,7 +8,7 @@ from collections.abc import Sequence
 import httpx
 
 from synod.client._problems import error_of_tls
-from synod.client._request import Request
+from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.errors import ResourceExhaustedError, SynodError, UnavailableError
 
 # A first try is short, so that a call soon leaves a coordinator that hangs. Later tries get longer, so that a slow
@@ -19,7 +20,7 @@ _SHORTEST_TRY_SECONDS = 0.05
 _FIRST_PAUSE_SECONDS = 0.025
 _LONGEST_PAUSE_SECONDS = 1.0
 
-_REFUSED_REASONS = frozenset({"NO_LEADER", "SHUTTING_DOWN", "DISK_FULL", "CATCHING_UP"})
+_REFUSED_REASONS = frozenset({"NO_LEADER", "STARTING", "SHUTTING_DOWN", "DISK_FULL", "CATCHING_UP"})
 """The reasons with which an unavailable coordinator says that it did nothing."""
 
 
@@ -34,6 +35,8 @@ class Coordinators:
         self.connect_deadline_seconds = connect_deadline_seconds
         self.preferred = 0
         self.has_answered = False
+        self.last_success_at = -math.inf
+        self.first_try_seconds = _FIRST_TRY_SECONDS
 
 
 class Failover:
@@ -50,7 +53,7 @@ class Failover:
         """Forget the failures and renew the deadline, as when a stream has made progress."""
         self._started_at = time.monotonic()
         self._try_started_at = self._started_at
-        self._try_seconds = max(_FIRST_TRY_SECONDS, self._request.min_try_seconds)
+        self._try_seconds = max(self._coordinators.first_try_seconds, self._request.min_try_seconds)
         self._pause_seconds = _FIRST_PAUSE_SECONDS
         self._failed_tries = 0
         self._tls_failures = 0
@@ -69,7 +72,14 @@ class Failover:
         return max(_SHORTEST_TRY_SECONDS, min(self._try_seconds, self._seconds_left()))
 
     def succeeded(self) -> None:
-        self._coordinators.has_answered = True
+        """Record a successful try. After a slow answer, later calls start with a longer try."""
+        coordinators = self._coordinators
+        coordinators.has_answered = True
+        coordinators.last_success_at = time.monotonic()
+        if not self._request.hold_seconds and not self._request.min_try_seconds:
+            answer_seconds = coordinators.last_success_at - self._try_started_at
+            enough_seconds = max(_FIRST_TRY_SECONDS, 4 * answer_seconds, 0.9 * coordinators.first_try_seconds)
+            coordinators.first_try_seconds = min(enough_seconds, PATIENT_TRY_SECONDS)
 
     def failed(self, failure: Exception) -> float:
         """Record a failed try, and return the seconds to pause before the next.

@@ -3,6 +3,7 @@
 # fmt: off
 """Sends requests to the cluster, with retries and failover."""
 
+import math
 import time
 from collections.abc import Iterator
 from dataclasses import replace
@@ -26,11 +27,18 @@ class Calls:
         self.pool = Pool(settings.ssl_context)
 
     def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
-        """Try the request until a coordinator serves it, and return the response's JSON."""
-        if deadline_seconds is None:
-            deadline_seconds = self.deadline_seconds
-        ends_at = time.monotonic() + deadline_seconds
-        with self.pool.turn(deadline_seconds, is_long_poll=request.hold_seconds > 0):
+        """Try the request until a coordinator serves it, and return the response's JSON.
+
+        `deadline_seconds` limits the whole call. The client's default deadline doesn't count the time spent waiting
+        behind calls that succeed, so that a large burst of calls doesn't fail on a healthy cluster.
+        """
+        started_at = time.monotonic()
+        turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
+        with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
+            if deadline_seconds is None:
+                ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
+            else:
+                ends_at = started_at + deadline_seconds
             failover = Failover(self.coordinators, request, ends_at - time.monotonic())
             while True:
                 self.check_open()

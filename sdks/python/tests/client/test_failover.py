@@ -1,0 +1,158 @@
+import json
+import os
+import signal
+import socket
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from datetime import timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from itertools import islice
+from pathlib import Path
+
+import httpx
+import pytest
+
+from synod import errors
+from synod.client import Client
+from synod.models import JobSpec
+from synod.testing.cluster import LocalCluster
+
+LATER: JobSpec = {"exec": {"command": "true"}, "delay": timedelta(hours=1)}
+
+
+@contextmanager
+def serve(handler: type[BaseHTTPRequestHandler]) -> Iterator[str]:
+    with HTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
+
+
+@pytest.fixture
+def lossy_url(synod_cluster: LocalCluster) -> Iterator[str]:
+    """A proxy that forwards every request, but hangs up instead of answering a POST."""
+
+    class Proxy(BaseHTTPRequestHandler):
+        def forward(self) -> httpx.Response:
+            return httpx.request(
+                self.command,
+                synod_cluster.http_urls[0] + self.path,
+                headers={name: value for name, value in self.headers.items() if name not in ("Host", "Prefer")},
+                content=self.rfile.read(int(self.headers.get("Content-Length", 0))),
+                timeout=None,
+                trust_env=False,
+            )
+
+        def do_POST(self) -> None:
+            self.forward()
+
+        def do_GET(self) -> None:
+            response = self.forward()
+            self.send_response(response.status_code)
+            self.end_headers()
+            self.wfile.write(response.content)
+
+    with serve(Proxy) as url:
+        yield url
+
+
+def test_a_lost_answer_creates_no_second_job(synod_cluster: LocalCluster, lossy_url: str, name: str) -> None:
+    with Client([lossy_url, *synod_cluster.addresses]) as client:
+        job_id = client.submit({**LATER, "queue": name})
+        assert [job.job_id for job in client.list(queue=name)] == [job_id]
+
+
+def test_a_submission_in_doubt_reports_its_key(client: Client, lossy_url: str, name: str) -> None:
+    job: JobSpec = {**LATER, "queue": name}
+    with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:
+        lossy.submit(job)
+    job_id = client.submit(job, idempotency_key=caught.value.idempotency_key)
+    assert [job.job_id for job in client.list(queue=name)] == [job_id]
+
+
+def test_a_call_without_a_key_is_not_repeated(client: Client, lossy_url: str, name: str) -> None:
+    client.schedules.set(name, cron="@yearly", paused=True, overlap="allowAll", job={"exec": {"command": "true"}})
+    with Client(lossy_url) as lossy, pytest.raises(errors.UnavailableError) as caught:
+        lossy.schedules.trigger(name)
+    assert caught.value.reason == "OUTCOME_UNKNOWN"
+    assert client.count(schedule=name).total == 1
+
+
+def test_a_coordinator_without_long_polls_is_polled() -> None:
+    answers = iter(["ready", "running"])
+    refusal = {
+        "type": "urn:synod:problem:invalid-request",
+        "status": 400,
+        "code": "INVALID_REQUEST",
+        "detail": "wait: is not known here",
+        "violations": [{"field": "wait", "description": "is not known here"}],
+    }
+
+    class OlderCoordinator(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            is_long_poll = "wait=" in self.path
+            self.send_response(400 if is_long_poll else 200)
+            self.end_headers()
+            self.wfile.write(json.dumps(refusal if is_long_poll else {"state": next(answers, "succeeded")}).encode())
+
+    with serve(OlderCoordinator) as url, Client(url) as client:
+        assert client.wait("j1").state == "succeeded"
+
+
+def test_a_silent_coordinator_is_left(synod_cluster: LocalCluster) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        url = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        with Client([url, *synod_cluster.addresses]) as client:
+            assert client.get(client.submit(LATER)).state == "waiting"
+
+
+def test_a_wrong_address_fails_even_calls_without_a_deadline() -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{unused.getsockname()[1]}"
+        client = Client(url, connect_deadline=timedelta(0))
+        with pytest.raises(errors.UnavailableError, match=url) as caught:
+            client.submit(LATER)
+        assert caught.value.idempotency_key is None
+        with pytest.raises(errors.UnavailableError):
+            client.wait("j1")
+        with pytest.raises(errors.UnavailableError):
+            next(client.events())
+
+
+def test_calls_waits_and_streams_survive_the_leader_being_killed(tmp_path: Path) -> None:
+    gate = tmp_path / "gate"
+    script = f"echo before; until [ -e {gate} ]; do sleep 0.1; done; echo after"
+    with LocalCluster(coordinators=3) as cluster:
+        with Client(cluster.addresses) as client:
+            leader = client.cluster_status().leader_id
+        position = int(leader.removeprefix("c")) - 1
+        leader_first = cluster.addresses[position:] + cluster.addresses[:position]
+
+        with (
+            ThreadPoolExecutor(9) as threads,
+            Client(leader_first, deadline=timedelta(minutes=2)) as client,
+            client.events(queue="load", types=["jobSubmitted"]) as events,
+        ):
+            running = client.submit(
+                {"exec": {"command": "sh", "args": ["-c", script]}, "lost_after": timedelta(minutes=2)}
+            )
+            wait = threads.submit(client.wait, running)
+            logs = client.logs(running, follow=True)
+            assert next(logs).data == b"before\n"
+
+            submissions = threads.map(lambda _: client.submit({**LATER, "queue": "load"}), range(300))
+            seen = [event.job_id for event in islice(events, 50)]
+            os.kill(cluster.pids[leader], signal.SIGKILL)
+            ids = sorted(submissions)
+            seen += [event.job_id for event in islice(events, 250)]
+            gate.touch()
+
+            assert sorted(job.job_id for job in client.list(queue="load")) == ids
+            assert sorted(seen) == ids
+            assert b"".join(chunk.data for chunk in logs) == b"after\n"
+            assert wait.result().state == "succeeded"

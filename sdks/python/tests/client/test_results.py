@@ -1,0 +1,101 @@
+"""Results of handlers and workflows. A real worker runs the handlers in this module."""
+
+import sys
+import traceback
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from typing_extensions import assert_type
+
+import synod
+from synod import errors
+from synod.client import AsyncClient, Client, Workflow, wait_for_signal
+from synod.testing.cluster import LocalCluster
+from synod.testing.process import BackgroundProcess
+
+
+@dataclass
+class Box:
+    size: int
+
+
+@synod.handler("client-grow")
+def grow(payload: Box, context: synod.Context) -> Box:
+    return Box(payload.size + 1)
+
+
+@synod.handler("client-look-up")
+def look_up(payload: dict[str, int], context: synod.Context) -> int:
+    return payload["n"]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _worker(synod_cluster: LocalCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    module = Path(__file__)
+    worker = BackgroundProcess(
+        [sys.executable, "-m", "synod", "worker", module.stem, "--processes=1", "--id=results"],
+        {**synod_cluster.env, "PYTHONPATH": str(module.parent)},
+        tmp_path_factory.mktemp("worker") / "log",
+    )
+    with Client(synod_cluster.addresses) as client:
+        worker.wait_until_ready("the worker", lambda: any(found.worker_id == "results" for found in client.workers()))
+    yield
+    worker.stop()
+
+
+def test_results_have_the_handlers_type(client: Client) -> None:
+    assert assert_type(client.run(grow.job(Box(1))), Box) == Box(2)
+    ids = client.submit_many(grow.job(Box(size)) for size in (1, 2))
+    assert assert_type(client.result(ids[1]), Box) == Box(3)
+    assert assert_type(client.result(str(ids[0])), Any) == {"size": 2}
+
+
+@pytest.mark.anyio
+async def test_results_have_the_handlers_type_with_asyncio(synod_cluster: LocalCluster) -> None:
+    async with AsyncClient(synod_cluster.addresses) as client:
+        assert assert_type(await client.run(grow.job(Box(1))), Box) == Box(2)
+
+
+@pytest.mark.parametrize("job", [look_up.job({}), Workflow().step("each", look_up.job({}), for_each=[1, 2])])
+def test_a_failure_shows_the_handlers_traceback(client: Client, job: Any) -> None:
+    with pytest.raises(errors.JobFailedError) as caught:
+        client.run(job)
+    assert caught.value.error_type == "KeyError"
+    assert 'return payload["n"]' in "".join(traceback.format_exception(caught.value))
+
+
+def test_a_workflow_gives_the_result_of_each_step(client: Client) -> None:
+    flow = (
+        Workflow(labels={"team": "data"}, env={"WORD": "hello"})
+        .step("first", grow.job(Box(1)))
+        .step("approve", wait_for_signal(prompt="Go on?"), needs=["first"])
+        .step("each", grow.job(Box(5)), needs=["approve"], for_each=["a", Box(1)])
+        .step("never", grow.job(Box(1)), needs=["first"], when="first.size > 9")
+        .step("say", {"exec": {"command": "printenv", "args": ["WORD"]}}, needs=["each"], always=True)
+    )
+    job_id = client.submit(flow)
+    assert client.result(job_id.step("first")) == Box(2)
+    client.signal(job_id.step("approve"), Box(7))
+    assert client.result(job_id) == {
+        "first": Box(2),
+        "approve": {"size": 7},
+        "each": [Box(6), Box(6)],
+        "never": None,
+        "say": None,
+    }
+    assert client.result(job_id.step("never")) is None
+    assert [(chunk.part, chunk.data) for chunk in client.logs(job_id)] == [("say", b"hello\n")]
+
+
+def test_an_array_gives_a_list_of_all_results(client: Client) -> None:
+    assert client.run(grow.job(Box(1), array=120).spec) == [{"size": 2}] * 120
+
+
+def test_a_rejected_step_fails_with_the_reason(client: Client) -> None:
+    step = client.submit(Workflow().step("approve", wait_for_signal())).step("approve")
+    client.signal(step, reject=True, reason="too risky")
+    with pytest.raises(errors.JobFailedError, match="too risky"):
+        client.result(step)

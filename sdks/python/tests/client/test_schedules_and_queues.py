@@ -1,0 +1,59 @@
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+from synod import errors
+from synod.client import Client
+from synod.models import ScheduleSpec
+
+
+def new_year(year: int) -> datetime:
+    return datetime(year, 1, 1, tzinfo=timezone.utc)
+
+
+def test_the_life_of_a_schedule(client: Client, name: str) -> None:
+    schedules = client.schedules
+    spec: ScheduleSpec = {
+        "cron": "0 0 1 1 *",
+        "time_zone": "UTC",
+        "overlap": "allowAll",
+        "params": [{"name": "dry", "type": "boolean", "default": False}],
+        "job": {"exec": {"command": "true"}},
+    }
+    created = schedules.set(name, **spec)
+    assert schedules.set(name, **schedules.get(name).spec).change == "unchanged"
+    assert name in [schedule.schedule_id for schedule in schedules.list()]
+    assert schedules.preview(schedule_id=name, after=new_year(2090), count=2) == [new_year(2091), new_year(2092)]
+
+    schedules.pause(name, reason="holiday")
+    assert schedules.get(name).pause_reason == "holiday"
+    schedules.resume(name)
+    assert not schedules.get(name).paused
+
+    fired = schedules.trigger(name, params={"dry": True})
+    assert client.wait(fired.job_id).spec["param_values"] == {"dry": "true"}
+    assert [schedules.trigger(name, idempotency_key=name).replayed for _ in range(2)] == [False, True]
+    assert schedules.backfill(name, from_time=new_year(2020), to_time=new_year(2021)).fired == 2
+
+    with pytest.raises(errors.ConflictError):
+        schedules.delete(name, if_revision=created.revision + 1000)
+    schedules.delete(name)
+    with pytest.raises(errors.NotFoundError):
+        schedules.get(name)
+
+
+def test_the_life_of_a_queue(client: Client, name: str) -> None:
+    queues = client.queues
+    queues.set(name, max_running=2, rate={"tokens": 100, "per": timedelta(seconds=1)})
+    assert queues.get(name).settings["rate"]["per"] == timedelta(seconds=1)
+    assert name in [queue.queue for queue in queues.list()]
+
+    queues.pause(name)
+    job_id = client.submit({"queue": name, "exec": {"command": "false"}})
+    assert client.explain(job_id).hindrances[0].code == "queuePaused"
+    queues.resume(name)
+    assert client.wait(job_id).state == "failed"
+    assert queues.redrive(name).redriven == 1
+
+    queues.reset(name)
+    assert queues.get(name).settings == {}

@@ -1,0 +1,148 @@
+import asyncio
+import os
+import shlex
+import socket
+import subprocess
+import sys
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from synod import errors
+from synod.client import AsyncClient, Client
+from synod.models import JobSpec
+from synod.testing.cluster import LocalCluster
+from synod.testing.process import BackgroundProcess
+
+COORDINATOR = Path(__file__).resolve().parents[4] / "dist/apps/coordinator/main.cjs"
+LATER: JobSpec = {"exec": {"command": "true"}, "delay": timedelta(hours=1)}
+
+
+def free_grpc_port() -> int:
+    """Find a free port whose HTTP port is free too, below the range of outgoing connections."""
+    for port in range(11_000 + os.getpid() % 500, 11_900):
+        try:
+            with socket.create_server(("127.0.0.1", port)), socket.create_server(("127.0.0.1", port + 100)):
+                return port
+        except OSError:
+            continue
+    raise AssertionError("no free port")
+
+
+def is_listening(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+@pytest.fixture(scope="module")
+def tls_env(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
+    """Run a coordinator that requires client certificates, and give the variables with which `ann` reaches it."""
+    folder = tmp_path_factory.mktemp("tls")
+    for args in (
+        "init --out ca",
+        "issue --ca ca --role coordinator --name c1 --host 127.0.0.1 --out c1",
+        "issue --ca ca --role client --name ann --out ann",
+    ):
+        subprocess.run([*shlex.split(os.environ["SYNOD_TEST_COMMAND"]), "tls", *args.split()], cwd=folder, check=True)
+
+    def files_of(name: str) -> dict[str, str]:
+        return {
+            "SYNOD_TLS_CA": str(folder / "ca/ca.pem"),
+            "SYNOD_TLS_CERT": str(folder / name / f"{name}.pem"),
+            "SYNOD_TLS_KEY": str(folder / name / f"{name}.key"),
+        }
+
+    port = free_grpc_port()
+    address = f"127.0.0.1:{port}"
+    options = ["--id=c1", f"--listen={address}", f"--initial-members=c1={address}", f"--data={folder}/data"]
+    coordinator = BackgroundProcess(
+        ["node", str(COORDINATOR), "--access=open", *options],
+        {"PATH": os.environ["PATH"], **files_of("c1")},
+        folder / "log",
+    )
+    coordinator.wait_until_ready("the coordinator", lambda: is_listening(port + 100))
+    yield {"SYNOD_ADDRESS": address, **files_of("ann")}
+    coordinator.stop()
+
+
+def test_a_client_certificate_identifies_the_caller(tls_env: dict[str, str]) -> None:
+    with (
+        Client(
+            tls_env["SYNOD_ADDRESS"],
+            tls_ca=Path(tls_env["SYNOD_TLS_CA"]),
+            tls_cert=tls_env["SYNOD_TLS_CERT"],
+            tls_key=tls_env["SYNOD_TLS_KEY"],
+        ) as client,
+        client.events(types=["jobSubmitted"]) as events,
+    ):
+        job_id = client.submit(LATER)
+        assert "ann" in client.get(job_id).principal
+        assert next(events).job_id == job_id
+
+
+def test_tls_connections_survive_a_fork(tls_env: dict[str, str]) -> None:
+    subprocess.run([sys.executable, Path(__file__).with_name("forking_program.py")], env=tls_env, check=True)
+
+
+def test_a_server_of_an_unknown_authority_is_refused(tls_env: dict[str, str]) -> None:
+    address, cert, key = tls_env["SYNOD_ADDRESS"], tls_env["SYNOD_TLS_CERT"], tls_env["SYNOD_TLS_KEY"]
+    with pytest.raises(errors.UnauthenticatedError, match="tls_ca"):
+        Client(address, tls_cert=cert, tls_key=key).submit(LATER)
+    with pytest.raises(errors.UnauthenticatedError, match="tls_ca"):
+        asyncio.run(AsyncClient(address, tls_cert=cert, tls_key=key).submit(LATER))
+
+
+def test_a_missing_client_certificate_is_reported(tls_env: dict[str, str]) -> None:
+    address, ca = tls_env["SYNOD_ADDRESS"], tls_env["SYNOD_TLS_CA"]
+    with pytest.raises(errors.UnauthenticatedError):
+        Client(address, tls_ca=ca).get("j1")
+    with pytest.raises(errors.UnauthenticatedError):
+        asyncio.run(AsyncClient(address, tls_ca=ca).get("j1"))
+
+
+def test_tokens_are_sent_with_calls_and_streams(monkeypatch: pytest.MonkeyPatch) -> None:
+    with LocalCluster(agents=0, args=["--access", "tokens"]) as cluster:
+        with Client(cluster.addresses) as anonymous:
+            with pytest.raises(errors.UnauthenticatedError):
+                anonymous.submit(LATER)
+            with pytest.raises(errors.UnauthenticatedError):
+                next(anonymous.events())
+
+        monkeypatch.setenv("SYNOD_TOKEN", cluster.env["SYNOD_TOKEN"])
+        with Client(cluster.addresses) as admin, admin.events(types=["jobSubmitted"]) as events:
+            job_id = admin.submit(LATER)
+            assert next(events).job_id == job_id
+
+        created = httpx.post(
+            f"{cluster.http_urls[0]}/v1/tokens",
+            json={"role": "reader", "name": "dashboard"},
+            headers={"Authorization": f"Bearer {cluster.token}"},
+            timeout=None,
+            trust_env=False,
+        )
+        with Client(cluster.addresses, token=created.json()["token"]) as reader:
+            assert reader.get(job_id).state == "waiting"
+            with pytest.raises(errors.PermissionDeniedError):
+                reader.cancel(job_id)
+
+
+@pytest.mark.parametrize(
+    ("settings", "hint"),
+    [
+        ({"address": "coordinator.invalid:7401"}, "without TLS"),
+        ({"address": "localhost"}, "host:port"),
+        ({"address": "grpc://localhost:1"}, "host:port"),
+        ({"address": []}, "empty"),
+        ({"token": "a\nb"}, "token"),
+        ({"tls_ca": "missing.pem"}, "missing.pem"),
+        ({"tls_cert": "ann.pem"}, "tls_key"),
+        ({"deadline": 5}, "timedelta"),
+    ],
+)
+def test_bad_settings_are_refused_before_any_connection(settings: dict[str, Any], hint: str) -> None:
+    with pytest.raises(errors.InvalidArgumentError, match=hint):
+        Client(**settings)
