@@ -25,6 +25,7 @@ from synod.worker.tasks import race
 
 _logger = logging.getLogger("synod.worker")
 
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 _SWEEP_INTERVAL_SECONDS = 0.05
 # How long a drained worker tries to deliver its last reports: normally, and when it was told to hurry.
 _DELIVERY_TIMEOUT_SECONDS = 60
@@ -60,12 +61,17 @@ class Supervisor:
 
     async def run(self) -> None:
         """Returns when the worker has drained. No child is left, even if this raises `WorkerError`."""
-        for number in (signal.SIGTERM, signal.SIGINT):
-            asyncio.get_running_loop().add_signal_handler(number, self._signalled)
+        loop = asyncio.get_running_loop()
+        for number in _STOP_SIGNALS:
+            loop.add_signal_handler(number, self._signalled)
         try:
             await race(self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain())
         finally:
             await self._pool.close()
+            # One more Ctrl-C during the exit would only print a traceback.
+            for number in _STOP_SIGNALS:
+                loop.remove_signal_handler(number)
+                signal.signal(number, signal.SIG_IGN)
         if self._pool_error:
             raise self._pool_error
         _logger.info("The worker has stopped.")
