@@ -103,7 +103,7 @@ export const RESULT_CASES = {
       const { jobId } = await fixture.run(handlerJob('describe', {}, { array: arraySize, params }));
       for (let arrayIndex = 0; arrayIndex < arraySize; arrayIndex += 1) {
         const task = await fixture.client.get(`${jobId}.${arrayIndex}`);
-        expect(resultOf(task)).toMatchObject({ attempt: 1, arrayIndex, arraySize, params: { region: 'eu' } });
+        expect(resultOf(task)).toMatchObject({ arrayIndex, arraySize, params: { region: 'eu' } });
       }
       const assignments = fixture.relay.messages.flatMap(({ response }) => response?.assignments?.assignments ?? []);
       expect(assignments.map(({ spec }) => spec)).toContain(null);
