@@ -20,7 +20,7 @@ const WORKLOADS: readonly Workload[] = ['batches', 'plain'];
 /** Plain submissions are slower, so a turn makes only this share of `jobs`. */
 const PLAIN_SHARE = 0.25;
 const WARM_UP_MS = 5_000;
-const WARM_UP_JOBS = 200;
+const WARM_UP_JOBS = 50;
 
 /** Compares Synod's Python library with Celery and RQ, on jobs whose handler does nothing. */
 export function measurePython({ rounds, jobs = 2_000, processes }: PythonOptions): Promise<Row[]> {
