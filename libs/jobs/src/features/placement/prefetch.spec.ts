@@ -67,6 +67,16 @@ describe('a full worker', () => {
     expect(prefetch(driver, jobId)).toBe(outcome);
   });
 
+  it('prefetches 64 jobs whatever its capacity if it runs only handlers', () => {
+    const driver = new Driver();
+    driver.raiseLevel();
+    const labels = featureLabels(['prefetch']);
+    driver.open(aWorker('w1', { capacity: 1, labels, runsExec: false, handlers: ['resize'] }));
+    const task = { kind: 'handler', handler: 'resize', payload: '' } as const;
+    for (let count = 0; count < 70; count += 1) prefetch(driver, driver.submitOne({ task }));
+    expect(driver.machine.worker('w1')).toMatchObject({ activeAttempts: 1, surplusAttempts: 64 });
+  });
+
   it.each<Partial<JobSpec>>([
     { mode: 'atMostOnce' },
     { maxLostAttempts: 1 },

@@ -13,8 +13,10 @@ const PREFETCHED_PER_CAPACITY = 4;
 export const MAX_PREFETCHED = 64;
 
 /** Returns how many attempts the worker may have beyond its capacity. */
-export function prefetchLimit(worker: Pick<WorkerDescription, 'capacity' | 'labels'>): number {
+export function prefetchLimit(worker: Pick<WorkerDescription, 'capacity' | 'labels' | 'runsExec'>): number {
   if (!supportsFeature(worker.labels, 'prefetch')) return 0;
+  // A handler can finish dozens of jobs in the time that the log takes for one report and one assignment.
+  if (!worker.runsExec) return MAX_PREFETCHED;
   return Math.min(MAX_PREFETCHED, PREFETCHED_PER_CAPACITY * worker.capacity);
 }
 
