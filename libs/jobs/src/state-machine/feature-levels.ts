@@ -44,7 +44,11 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'scripts, prefetching, exact values in conditions, clean-up steps, and retrying only what failed in a workflow',
   },
-  { level: 11, starts: 'prefetching of handler jobs' },
+  {
+    level: 11,
+    starts:
+      'prefetching of handler jobs, fair share, rates per key, caps on queues, holding workers, unique jobs and snoozing',
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -107,6 +111,15 @@ export const WORKFLOW_CORRECTIONS_LEVEL = 10;
 
 /** The feature level from which handler jobs may be prefetched, like commands. */
 export const HANDLER_PREFETCH_LEVEL = 11;
+
+/** The feature level that lets many teams share a cluster: fair share, room for large jobs, unique jobs and snoozing. */
+export const SHARING_LEVEL = 11;
+
+function needsSharingLevel(command: Command): boolean {
+  if (command.type !== 'setQueue') return false;
+  const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = command.settings;
+  return (weight ?? fair ?? ratePerKey ?? maxUnfinished ?? maxPriority) !== undefined;
+}
 
 function needsWorkflowsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
@@ -183,6 +196,7 @@ function usesInputs(command: Command): boolean {
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if (needsSharingLevel(command)) return SHARING_LEVEL;
   if ('apply' in command && command.apply !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'retryJob' && (command.failedItemsOnly ?? command.item ?? command.corrected) !== undefined) {
     return WORKFLOW_CORRECTIONS_LEVEL;

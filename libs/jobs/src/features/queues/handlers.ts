@@ -4,7 +4,7 @@ import { queuesOfSpec } from '../workflows/step-graph.js';
 import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { Placement } from '../placement/placement.js';
-import type { QueueSettings } from './queue.js';
+import type { QueueSettings, RateLimit } from './queue.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { QueueEntry } from './queue-entry.js';
@@ -100,8 +100,23 @@ function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply
 /** Copies only the known fields, because a decoded object may have extra properties. */
 function copyOf(settings: QueueSettings): QueueSettings {
   const { maxRunning, maxRunningPerKey, rate, placement, lostAfterMs } = settings;
-  const limit = rate === undefined ? undefined : { tokens: rate.tokens, perMs: rate.perMs, burst: rate.burst };
-  return { maxRunning, maxRunningPerKey, rate: limit, placement: placement && copyOfPlacement(placement), lostAfterMs };
+  const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = settings;
+  return {
+    maxRunning,
+    maxRunningPerKey,
+    rate: rate && copyOfRate(rate),
+    placement: placement && copyOfPlacement(placement),
+    lostAfterMs,
+    ...(weight !== undefined && { weight }),
+    ...(fair && { fair }),
+    ...(ratePerKey && { ratePerKey: copyOfRate(ratePerKey) }),
+    ...(maxUnfinished !== undefined && { maxUnfinished }),
+    ...(maxPriority !== undefined && { maxPriority }),
+  };
+}
+
+function copyOfRate({ tokens, perMs, burst }: RateLimit): RateLimit {
+  return { tokens, perMs, burst };
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { JobState } from '../jobs/job.js';
 import { placement } from '../placement/placement.js';
-import { count, orUndefined } from '../../record-declarations/cells.js';
+import { added, count, integer, only, orUndefined } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
@@ -34,6 +34,19 @@ export const queueSettings = record({
    * `lostAfterMs` overrides this value. 0 means that the cluster's default applies.
    */
   lostAfterMs: count,
+  /**
+   * The queue's claim on shared workers, relative to other queues: 1 to 1,000, default 1. Weights decide the order
+   * only once some queue has one. Available since feature level 11, like the fields below.
+   */
+  weight: added(count),
+  /** If true, the queue's limit keys take turns. */
+  fair: added(only(true)),
+  /** A rate limit that applies to each limit key separately. Jobs without a key are not limited. */
+  ratePerKey: added(rateLimit),
+  /** The number of unfinished jobs at which the queue refuses submissions. */
+  maxUnfinished: added(count),
+  /** The highest priority with which the queue's jobs compete against other queues, and against other keys. */
+  maxPriority: added(integer),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
