@@ -258,6 +258,7 @@ function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): Wo
   if (guard.supports('results')) features.push('scripts');
   if (guard.supports('webhooks')) features.push('webhooks');
   if (guard.supports('files')) features.push('files', 'fetch');
+  if (guard.supports('snoozing')) features.push('snoozing');
   const runsContainers = containers !== undefined && containers.problem === undefined;
   if (runsContainers && guard.supports('containers')) features.push('containers');
   return features;

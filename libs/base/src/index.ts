@@ -31,5 +31,6 @@ export type {
   Random,
   Timers,
 } from './ports.js';
+export { readRetryAfterMs } from './retry-after.js';
 export { SlidingWindow } from './sliding-window.js';
 export { VERSION } from './version.js';

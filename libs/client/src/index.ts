@@ -184,3 +184,4 @@ export type { AccessClient } from './access.js';
 export type { SignalOptions } from './signals.js';
 export { waitForSignal, workflow } from './workflow.js';
 export type { StepOptions, WorkflowOptions, Workflow } from './workflow.js';
+export { Snoozed } from './worker/snooze.js';

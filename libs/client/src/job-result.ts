@@ -12,7 +12,8 @@ export class JobFailedError extends SynodClientError {
     const last = attempts.at(-1);
     const cause = state === 'failed' && last !== undefined && last.state !== 'succeeded' ? causeOf(last) : undefined;
     const why = state === 'cancelled' ? cancelReason : (job.parts?.failure ?? cause?.text ?? cancelReason);
-    const tries = state === 'failed' && attempts.length > 1 ? ` after ${attempts.length} attempts` : '';
+    const tryCount = attempts.filter((attempt) => attempt.state !== 'snoozed').length;
+    const tries = state === 'failed' && tryCount > 1 ? ` after ${tryCount} attempts` : '';
     const facts = { reason: '', addresses: [], violations: [], retryAfterMs: undefined, idempotencyKey: undefined };
     super(
       { code: 'jobFailed', ...facts },

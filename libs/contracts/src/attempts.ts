@@ -20,6 +20,7 @@ import { isImageDigest } from './image-reference.js';
 import { fencingTokenFromString, fencingTokenToWire, integerFromWire, unsignedFromWire } from './integers.js';
 import { jobSpecToWire, readJobSpec } from './job-spec.js';
 import {
+  DELAY_MAX_MS,
   ERROR_TYPE_MAX_CHARACTERS,
   MESSAGE_MAX_CHARACTERS,
   OUTPUT_TAIL_MAX_BYTES,
@@ -108,7 +109,7 @@ function optionalTime(
 function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): AttemptEnd {
   const outcome = attemptOutcomes.fromWire(wire.outcome);
   if (outcome === undefined) violations.add(prefix, 'end.outcome', `is not how an attempt can end: ${wire.outcome}`);
-  return {
+  const end: AttemptEnd = {
     outcome: outcome ?? 'failed',
     exitCode: wire.exitCode,
     signal: violations.text(prefix, 'end.signal', wire.signal, SIGNAL_RULE),
@@ -119,6 +120,9 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
     // Keep the spread last: on Node 20, each property after a leading spread takes about a microsecond.
     ...(wire.errorType === '' ? {} : { errorType: wire.errorType.slice(0, ERROR_TYPE_MAX_CHARACTERS) }),
   };
+  if (wire.snoozeMs === undefined || outcome !== 'failed') return end;
+  // A snooze that is too long is shortened, because refusing the report would lose the attempt's outcome.
+  return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
 }
 
 function truncateTail(tail: Buffer): Buffer {

@@ -3,6 +3,7 @@ import type { WireStatusRange } from '@synod/wire';
 import {
   HTTP_HEADER_MAX_CHARACTERS,
   HTTP_HEADERS_MAX,
+  HTTP_SNOOZES_MAX,
   PAYLOAD_MAX_BYTES,
   REDIRECTS_MAX,
   REQUEST_TIMEOUT_DEFAULT_MS,
@@ -10,7 +11,7 @@ import {
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
 import { httpUrl } from './http-url.js';
-import { base64, integer, messageReader } from './reader.js';
+import { base64, integer, messageReader, orNone } from './reader.js';
 import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
@@ -50,6 +51,7 @@ const readFields = messageReader<HttpTask>('HttpTask', {
   maxRedirects: integer({ min: 0, max: REDIRECTS_MAX }),
   secrets: secretFiles(headerNameProblem),
   secretHeaders: secretNames(headerNameProblem),
+  maxSnoozes: orNone(integer({ min: 0, max: HTTP_SNOOZES_MAX })),
 });
 
 export function readHttpTask(wire: object, prefix: string, violations: Violations): HttpTask {

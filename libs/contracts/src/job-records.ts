@@ -23,6 +23,7 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
     attempts: record.attempts.map(attemptToWire),
   };
   if (record.failedAttempts !== undefined) wire.failedAttempts = record.failedAttempts;
+  if (record.snoozedAttempts !== undefined) wire.snoozedAttempts = record.snoozedAttempts;
   if (record.waitReason !== undefined) wire.waitReason = waitReasons.toWire[record.waitReason];
   if (record.waitsUntilMs !== undefined) wire.waitsUntilMs = record.waitsUntilMs;
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;

@@ -192,6 +192,10 @@ function checkTogether(spec: JobSpec, prefix: string, violations: Violations): v
   if (spec.retry !== undefined && spec.retry.maxAttempts > 1 && spec.mode === 'atMostOnce') {
     violations.add(prefix, 'retry', 'asks to run the job again, which mode AT_MOST_ONCE forbids: keep one of the two');
   }
+  if (spec.task.kind === 'http' && spec.task.maxSnoozes !== undefined && spec.mode === 'atMostOnce') {
+    const problem = 'asks to send the request again, which mode AT_MOST_ONCE forbids: keep one of the two';
+    violations.add(prefix, 'http.max_snoozes', problem);
+  }
   if ((placement === 'consistentHash' || placement === 'boundedHash') && spec.placementKey === '') {
     const policy = placement === 'boundedHash' ? 'BOUNDED_HASH' : 'CONSISTENT_HASH';
     violations.add(prefix, 'placement_key', `is needed for ${policy}: give the key by which jobs stay together`);

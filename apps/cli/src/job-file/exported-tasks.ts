@@ -89,7 +89,7 @@ function sizeText(bytes: number): string {
 
 /** Serializes an HTTP task as a plain URL, or as a mapping if it has other settings. */
 function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], ...others }: HttpTaskSpec): unknown {
-  const { requestTimeoutMs, maxRedirects, secrets, secretHeaders, secretBody } = others;
+  const { requestTimeoutMs, maxRedirects, maxSnoozes, secrets, secretHeaders, secretBody } = others;
   const fields = {
     ...(method === 'GET' ? {} : { method }),
     ...filled({ headers, secrets, secretHeaders, secretBody }),
@@ -97,6 +97,7 @@ function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], .
     ...(expectedStatuses.length === 0 ? {} : { expectStatus: expectedStatuses.map(statusText) }),
     ...(requestTimeoutMs === undefined ? {} : { requestTimeout: formatDuration(requestTimeoutMs) }),
     ...(maxRedirects === undefined ? {} : { maxRedirects }),
+    ...(maxSnoozes === undefined ? {} : { maxSnoozes }),
   };
   return Object.keys(fields).length === 0 ? url : { url, ...fields };
 }

@@ -53,6 +53,7 @@ const HTTP_KEYS: readonly string[] = [
   'expectStatus',
   'requestTimeout',
   'maxRedirects',
+  'maxSnoozes',
   'secrets',
   'secretHeaders',
   'secretBody',
@@ -194,7 +195,7 @@ export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
   if (!isFields(http)) throw malformed(place, 'has an http that is neither a URL nor a mapping');
   const at = place.at('http');
   refuseUnknown(http, HTTP_KEYS, at);
-  const { url, method, headers, body, expectStatus, requestTimeout, maxRedirects } = http;
+  const { url, method, headers, body, expectStatus, requestTimeout, maxRedirects, maxSnoozes } = http;
   return {
     url: scalar(url, at.at('url')),
     ...(method === undefined ? {} : { method: scalar(method, at.at('method')).toUpperCase() }),
@@ -203,6 +204,7 @@ export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
     ...(expectStatus === undefined ? {} : { expectedStatuses: statusesOf(expectStatus, at.at('expectStatus')) }),
     ...(requestTimeout === undefined ? {} : { requestTimeoutMs: duration(requestTimeout, at.at('requestTimeout')) }),
     ...(maxRedirects === undefined ? {} : { maxRedirects: wholeNumber(maxRedirects, at.at('maxRedirects')) }),
+    ...(maxSnoozes === undefined ? {} : { maxSnoozes: wholeNumber(maxSnoozes, at.at('maxSnoozes')) }),
     ...secretFields(http, at, 'secretHeaders', 'secretBody'),
   };
 }

@@ -1,6 +1,6 @@
 import type { HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
 import { option, UsageError } from '@synod/config';
-import { REDIRECTS_MAX, TIMEOUT_MAX_MS } from '@synod/wire';
+import { HTTP_SNOOZES_MAX, REDIRECTS_MAX, TIMEOUT_MAX_MS } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked, InvalidValue } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
@@ -19,12 +19,14 @@ export interface HttpFlags extends SecretFlags {
   readonly expectStatus?: readonly StatusRange[];
   readonly requestTimeout?: number;
   readonly maxRedirects?: number;
+  readonly maxSnoozes?: number;
 }
 
 const GROUP = 'HTTP request:';
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 const requestTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 const maxRedirects = option.integer({ summary: '', min: 0, max: REDIRECTS_MAX, unit: 'redirects' });
+const maxSnoozes = option.integer({ summary: '', min: 0, max: HTTP_SNOOZES_MAX, unit: 'snoozes' });
 /** Flags that require `--http`. They are refused without it, instead of being silently ignored. */
 const OTHERS = {
   method: '--method',
@@ -34,6 +36,7 @@ const OTHERS = {
   expectStatus: '--expect-status',
   requestTimeout: '--request-timeout',
   maxRedirects: '--max-redirects',
+  maxSnoozes: '--max-snoozes',
   secretHeader: '--secret-header',
   secretBody: '--secret-body',
 } as const;
@@ -59,6 +62,11 @@ export function addHttpFlags(command: Command): Command {
     '--max-redirects <number>',
     'maximum redirects to follow, up to 20 (default 0)',
     checked('--max-redirects', maxRedirects),
+  );
+  add(
+    '--max-snoozes <number>',
+    'times to wait out a 429 with Retry-After without using a try (default 0)',
+    checked('--max-snoozes', maxSnoozes),
   );
   return command;
 }
@@ -112,6 +120,7 @@ export async function httpFields(session: CliSession, flags: HttpFlags): Promise
     ...(expectStatus === undefined ? {} : { expectedStatuses: expectStatus }),
     ...(timeoutMs === undefined ? {} : { requestTimeoutMs: timeoutMs }),
     ...(redirects === undefined ? {} : { maxRedirects: redirects }),
+    ...(flags.maxSnoozes === undefined ? {} : { maxSnoozes: flags.maxSnoozes }),
   };
 }
 

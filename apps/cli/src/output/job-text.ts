@@ -77,15 +77,9 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ['finished', localTime(job.finishedAtMs)],
     ['took', duration(job.submittedAtMs, job.finishedAtMs)],
   ];
-  if (job.waitReason !== undefined && job.waitReason !== 'signal') {
-    const isTimed = job.waitReason !== 'overlap';
-    const why = !isTimed
-      ? 'earlier jobs of its schedule'
-      : job.waitReason === 'backOff'
-        ? `next try, after ${job.failedAttempts} failed`
-        : 'its time';
-    lines.push(['waits for', isTimed ? `${why}, until ${localTime(job.waitsUntilMs)}` : why]);
-  }
+  const wait = waitText(job);
+  if (wait !== undefined) lines.push(['waits for', wait]);
+  if (job.snoozedAttempts !== undefined) lines.push(['snoozes', String(job.snoozedAttempts)]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
@@ -144,6 +138,18 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
     ['file', file],
   ];
   return lines.filter(([, value]) => value !== '');
+}
+
+/** Says what a job waits for. A wait for a signal has lines of its own. */
+function waitText({ waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
+  if (waitReason === undefined || waitReason === 'signal') return undefined;
+  if (waitReason === 'overlap') return 'earlier jobs of its schedule';
+  const texts = {
+    delay: 'its time',
+    backOff: `next try, after ${failedAttempts} failed`,
+    snooze: 'the end of its snooze',
+  };
+  return `${texts[waitReason]}, until ${localTime(waitsUntilMs)}`;
 }
 
 function attemptText(attempt: Attempt, paint: Paint): string {

@@ -37,6 +37,7 @@ export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails):
     message: ending.message,
     result: ending.result ?? '',
     ...(errorType === undefined ? {} : { errorType }),
+    ...(ending.snoozeMs === undefined ? {} : { snoozeMs: ending.snoozeMs }),
     stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,
     stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };

@@ -104,5 +104,6 @@ const NO_PROCESS = { command: '', args: [], env: {}, cwd: '', stdin: '', user: '
 
 function requestOf(task: HttpTask, rules: HttpRules): RequestOrder {
   const { method, url, headers, body, expectedStatuses, requestTimeoutMs, maxRedirects } = task;
-  return { method, url, headers, body, expectedStatuses, requestTimeoutMs, maxRedirects, rules };
+  const request = { method, url, headers, body, expectedStatuses, requestTimeoutMs, maxRedirects, rules };
+  return task.maxSnoozes === undefined ? request : { maySnooze: true, ...request };
 }

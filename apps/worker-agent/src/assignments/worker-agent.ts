@@ -416,7 +416,7 @@ export class WorkerAgent {
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
-    if (task.kind === 'http') return !guard.supports('http');
+    if (task.kind === 'http') return !guard.supports(task.maxSnoozes === undefined ? 'http' : 'snoozing');
     if (task.kind === 'exec' && task.image !== undefined && !guard.supports('containers')) return true;
     if (needsPreparation(task) && !guard.supports('files')) return true;
     if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;

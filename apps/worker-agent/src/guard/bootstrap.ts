@@ -70,7 +70,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
         log,
       }),
       leases,
-      requests: httpRequester({ timers: hostTimers, directory }),
+      requests: httpRequester({ clock: hostClock, timers: hostTimers, directory }),
       containers: { env, limits, clock: hostClock, timers: hostTimers, log },
       exit,
       // Load gRPC only on demand. This process contacts a coordinator itself only after its worker agent has died.

@@ -18,7 +18,16 @@ export const MAX_LINE_BYTES = 16 * 1024 * 1024;
  * Optional capabilities of the guard (the process that runs the jobs), which an older guard may lack. The guard lists
  * its capabilities in its `welcome` message.
  */
-export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results', 'webhooks', 'files', 'containers'] as const;
+export const GUARD_FEATURES = [
+  'http',
+  'limits',
+  'secrets',
+  'results',
+  'webhooks',
+  'files',
+  'containers',
+  'snoozing',
+] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Restricts which networks HTTP tasks may reach. */
@@ -45,6 +54,8 @@ export interface RequestOrder {
   readonly expectedStatuses: readonly { readonly from: number; readonly to: number }[];
   readonly requestTimeoutMs: number;
   readonly maxRedirects: number;
+  /** Whether a 429 response with `Retry-After` asks for a snooze. The cluster limits the number of snoozes. */
+  readonly maySnooze?: true;
   /** The agent's restrictions on which networks the request may reach. */
   readonly rules: HttpRules;
 }
@@ -156,6 +167,8 @@ export interface AttemptEnding {
    * The attempt's result, in base64: the HTTP response, or what the command wrote to the file named by `$SYNOD_RESULT`.
    */
   readonly result?: string;
+  /** Set if a request failed, and the job should run again after this time without using up a try. */
+  readonly snoozeMs?: number;
   /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */
   readonly errorType?: HostFault;
   /** Set if that problem is the container engine's. Jobs without an image are then not affected. */

@@ -19,6 +19,8 @@ export interface RequestOutcome {
   readonly message: string;
   /** The response as base64-encoded JSON. Empty if there was no response. */
   readonly result: string;
+  /** Set if the request failed, and the job should run again after this time without using up a try. */
+  readonly snoozeMs?: number;
 }
 
 /** Sends HTTP requests. When `signal` aborts, the connection closes at once and the returned outcome is ignored. */
@@ -115,7 +117,7 @@ export class GuardedRequest implements GuardedWork {
     return this.modules.timers.after(timeoutMs, () => this.stop({ outcome: 'timedOut', message, immediate: true }));
   }
 
-  #ended(how: Pick<AttemptEnding, 'outcome' | 'message'> & { readonly result: string }): AttemptEnding {
+  #ended(how: Pick<AttemptEnding, 'outcome' | 'message' | 'snoozeMs'> & { readonly result: string }): AttemptEnding {
     return {
       outcome: how.outcome,
       message: how.message,
@@ -124,6 +126,7 @@ export class GuardedRequest implements GuardedWork {
       startedAtMs: this.#process?.startedAtMs ?? null,
       finishedAtMs: this.modules.clock.wallMs(),
       ...(how.result === '' ? {} : { result: how.result }),
+      ...(how.snoozeMs === undefined ? {} : { snoozeMs: how.snoozeMs }),
     };
   }
 }

@@ -68,7 +68,8 @@ afterAll(() => {
   other.stop();
 });
 
-const requester = httpRequester({ timers: systemTimers, directory: dataDirectory(tmpdir()) });
+const clock = { wallMs: () => Date.parse('2026-11-06T08:00:00Z') };
+const requester = httpRequester({ clock, timers: systemTimers, directory: dataDirectory(tmpdir()) });
 
 function send(url: string, changes: Partial<RequestOrder> = {}): Promise<RequestOutcome> {
   const rules = { privateRedirects: false, forbidPrivate: false };
@@ -270,5 +271,49 @@ describe('a response', () => {
   ])('%s that is cut off is an error', async (_kind, head, body) => {
     const message = 'the connection was closed before the answer was complete';
     expect(await answered(head, body)).toMatchObject({ outcome: 'failed', message, result: '' });
+  });
+});
+
+describe('a request that may snooze', () => {
+  function answered(
+    status: number,
+    headers: Record<string, string>,
+    changes: Partial<RequestOrder> = { maySnooze: true },
+  ) {
+    service.answers.set('/limited', (response) => {
+      response.sendDate = false;
+      response.writeHead(status, headers).end();
+    });
+    return send(`${service.origin}/limited`, changes);
+  }
+
+  test.each([
+    ['120', 120_000],
+    ['1.5', 1_500],
+    ['0', 1_000],
+    ['99999999999999999999', 86_400_000],
+    ['Fri, 06 Nov 2026 08:00:30 GMT', 30_000],
+    ['Friday, 06-Nov-26 08:00:30 GMT', 30_000],
+    ['Fri Nov  6 08:00:30 2026', 30_000],
+    ['Fri, 06 Nov 2026 07:00:00 GMT', 1_000],
+    ['-1', undefined],
+    ['in 5', undefined],
+    ['', undefined],
+  ])('turns Retry-After %j into %s ms', async (value, expected) => {
+    const { outcome, snoozeMs } = await answered(429, { 'retry-after': value });
+    expect({ outcome, snoozeMs }).toEqual({ outcome: 'failed', snoozeMs: expected });
+  });
+
+  test('compares a date with the clock of the server', async () => {
+    const headers = { date: 'Fri, 06 Nov 2026 10:00:00 GMT', 'retry-after': 'Fri, 06 Nov 2026 10:00:07 GMT' };
+    expect(await answered(429, headers)).toMatchObject({ snoozeMs: 7_000 });
+  });
+
+  test.each<[string, number, Partial<RequestOrder>]>([
+    ['the job did not opt in', 429, {}],
+    ['the status is another', 503, { maySnooze: true }],
+    ['429 is expected', 429, { maySnooze: true, expectedStatuses: [{ from: 429, to: 429 }] }],
+  ])('does not snooze if %s', async (_, status, changes) => {
+    expect(await answered(status, { 'retry-after': '5' }, changes)).not.toHaveProperty('snoozeMs');
   });
 });

@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import type { Timers } from '@synod/base';
+import type { Clock, Timers } from '@synod/base';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import type { RequestOrder, StartOrder } from '../guard/guard-protocol.js';
@@ -10,6 +10,7 @@ import { exchange, type Answer } from './exchange.js';
 import { reasonOf } from './failure-reason.js';
 import { privateAccessAfter, redirectTarget } from './redirects.js';
 import { encodeResult } from './result.js';
+import { snoozeMsOf } from './snooze.js';
 
 /** Headers that are dropped on a redirect to another origin: the host name, credentials and job data. */
 const ORIGIN_HEADERS = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
@@ -23,7 +24,11 @@ const BODY_HEADERS = /^content-/;
  * Creates the function that runs `http` jobs. It sends their requests directly from this process, without starting a
  * child process.
  */
-export function httpRequester(modules: { readonly timers: Timers; readonly directory: DataDirectory }): Requester {
+export function httpRequester(modules: {
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly timers: Timers;
+  readonly directory: DataDirectory;
+}): Requester {
   return {
     prepare({ key }) {
       mkdirSync(attemptDirectory(modules.directory, key).root, { recursive: true, mode: 0o700 });
@@ -35,7 +40,7 @@ export function httpRequester(modules: { readonly timers: Timers; readonly direc
       let secrets: AttemptSecrets | undefined;
       try {
         secrets = await readSecrets(order);
-        return await follow(order, secrets, AbortSignal.any([signal, limit.signal]));
+        return await follow(order, secrets, AbortSignal.any([signal, limit.signal]), modules.clock);
       } catch (error) {
         const message = limit.signal.aborted
           ? `no complete answer in ${requestTimeoutMs} ms`
@@ -52,6 +57,7 @@ async function follow(
   order: StartOrder & { readonly request: RequestOrder },
   { values, hidden }: AttemptSecrets,
   signal: AbortSignal,
+  clock: Pick<Clock, 'wallMs'>,
 ): Promise<RequestOutcome> {
   const { request } = order;
   const { rules } = request;
@@ -73,7 +79,11 @@ async function follow(
     });
     const mayFollow = redirects < request.maxRedirects;
     const target = mayFollow ? redirectTarget(answer.status, answer.headers['location'], url) : undefined;
-    if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
+    if (target === undefined) {
+      const ended = outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
+      const snoozeMs = request.maySnooze && ended.outcome === 'failed' ? snoozeMsOf(answer, clock.wallMs()) : undefined;
+      return snoozeMs === undefined ? ended : { ...ended, snoozeMs };
+    }
     const isOwn = target.origin === url.origin;
     mayReachPrivate = privateAccessAfter({ url, from: answer.from, target }, rules);
     if (!isOwn) headers = withoutValues(without(headers, ORIGIN_HEADERS), hidden);

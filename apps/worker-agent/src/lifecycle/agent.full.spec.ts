@@ -53,7 +53,15 @@ describe('an agent and its coordinator', () => {
   test('scripts are offered and run, within --allow-commands', async () => {
     const only = await startCoordinator();
     const { agent, session } = await startUsable([only], ['--capacity=1', '--allow-commands=/bin/bash']);
-    expect(session.hello?.features).toEqual(['params', 'prefetch', 'scripts', 'webhooks', 'files', 'fetch']);
+    expect(session.hello?.features).toEqual([
+      'params',
+      'prefetch',
+      'scripts',
+      'webhooks',
+      'files',
+      'fetch',
+      'snoozing',
+    ]);
     const script = '#!/bin/bash\n[[ -n $SYNOD_JOB_ID ]] && cat';
     session.assign('plain', 1, '', { exec: { script: 'true' } });
     session.assign('preloaded', 2, '', { exec: { script, env: { LD_PRELOAD: 'none.so' } } });

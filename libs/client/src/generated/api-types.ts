@@ -11,6 +11,7 @@ export type AccessMode = 'open' | 'tokens';
 
 /**
  * The state of an attempt.
+ * - `snoozed`: The attempt put its job back to run again later. It counts neither as a failure nor as a loss.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type AttemptState =
@@ -22,6 +23,7 @@ export type AttemptState =
   | 'timedOut'
   | 'cancelled'
   | 'lost'
+  | 'snoozed'
   | 'unknown';
 
 /** The kind of object that an audit record is about. */
@@ -436,6 +438,13 @@ export interface HttpTaskSpec {
   readonly secretHeaders?: readonly string[];
   /** Marks `body` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
   readonly secretBody?: boolean;
+  /**
+   * How many times a response with status 429 and a Retry-After header may snooze the job, up to 10,000. The job
+   * then waits as long as the header says, from 1 second to 24 hours, without using up a try. By default (0), and
+   * beyond this number, such a response fails the attempt. The job waits for an agent that supports snoozing.
+   * Needs feature level 11.
+   */
+  readonly maxSnoozes?: number;
 }
 
 /** Selects the jobs to list. A job must match all of the given conditions. */
@@ -999,6 +1008,8 @@ export interface Attempt {
   readonly errorType: string;
   /** The digest of the container image that the attempt ran in, such as `sha256:9b2a…`. Empty without a container. */
   readonly imageDigest: string;
+  /** How long the attempt asked its job to snooze, in milliseconds. Unset if it didn't ask. */
+  readonly snoozeMs: number | undefined;
 }
 
 /** An entry in the audit log: who did what, and from where. */
@@ -1367,7 +1378,7 @@ export interface Job {
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */
-  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | undefined;
+  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
    * (`waitReason` `overlap`), since that wait has no known end. For a `wait` step, it is when the step times out,
@@ -1422,6 +1433,8 @@ export interface Job {
   readonly date?: string | undefined;
   /** The signal that a `wait` step was given. If the step's turn has not come yet, the signal is kept until then. */
   readonly signal?: Signal | undefined;
+  /** The number of snoozed attempts since the job was last retried manually. Unset if there were none. */
+  readonly snoozedAttempts: number | undefined;
 }
 
 /** The number of jobs that match a filter. */

@@ -22,6 +22,7 @@ import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../wait.js';
 import { AttemptRunner } from '../worker/runner.js';
 import { handlersByName, type WorkerHandlers } from '../worker/handlers.js';
+import { snoozeOutcome } from './test-snooze.js';
 
 /** The default for a retry policy that doesn't set `maxAttempts`. */
 const DEFAULT_MAX_ATTEMPTS = 3;
@@ -177,9 +178,15 @@ export class TestJobs {
     const { outcome, ...rest } = end;
     Object.assign(attempt, { ...rest, state: outcome, startedAtMs, finishedAtMs });
     this.runner.acknowledged(String(fencingToken));
+    const snoozes = job.snoozedAttempts ?? 0;
+    if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, snoozes));
+    if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
+      job.snoozedAttempts = snoozes + 1;
+      return this.start(jobId);
+    }
     if (outcome === 'ATTEMPT_STATE_SUCCEEDED') this.finish(jobId, 'JOB_STATE_SUCCEEDED');
     else if (outcome === 'ATTEMPT_STATE_CANCELLED') this.finish(jobId, 'JOB_STATE_CANCELLED');
-    else if (isTriedAgain(spec, attempt)) this.start(jobId);
+    else if (isTriedAgain(spec, attempt, job.attempts.length - snoozes)) this.start(jobId);
     else this.finish(jobId, 'JOB_STATE_FAILED');
   }
 
@@ -196,8 +203,8 @@ export class TestJobs {
   }
 }
 
-function isTriedAgain({ retry }: WireJobSpec, { attempt = 0, state, errorType = '' }: WireAttemptInput): boolean {
-  if (!retry || attempt >= (retry.maxAttempts || DEFAULT_MAX_ATTEMPTS)) return false;
+function isTriedAgain({ retry }: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {
+  if (!retry || tries >= (retry.maxAttempts || DEFAULT_MAX_ATTEMPTS)) return false;
   return !retry.notRetriedErrors.includes(state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
 }
 

@@ -8,6 +8,7 @@ import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
 import { AttemptLog } from './attempt-log.js';
 import { typedValue } from './parameters.js';
+import { checkedSnoozeMs, Snoozed } from './snooze.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
 export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped';
@@ -74,6 +75,12 @@ export interface HandlerContext {
   readonly log: (text: string) => void;
   /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
   readonly progress: (fraction: number, text?: string) => void;
+  /**
+   * Ends the attempt, and runs the job again after `delayMs` (at most 366 days) without using up a try. It throws
+   * {@link Snoozed} to leave the handler. The job snoozes even if the handler catches that error. A job in the mode
+   * `atMostOnce` fails instead.
+   */
+  readonly snooze: (delayMs: number) => never;
 }
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -99,6 +106,8 @@ export class HeldAttempt implements HandlerContext {
   /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
   endAskedAtMs = 0;
   ended = false;
+  /** Set once the handler has called `snooze`. */
+  snoozeMs: number | undefined;
   readonly startedAtMs: number;
   readonly startedMonotonicMs: number;
   private controller: AbortController | undefined;
@@ -182,13 +191,21 @@ export class HeldAttempt implements HandlerContext {
     return this.controller.signal;
   }
 
-  // Handlers destructure `log` and `progress` from their context, so the functions must not depend on `this`.
+  // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
   get log(): HandlerContext['log'] {
     return (text) => this.readableLog().append(text, this.clock.wallMs());
   }
 
   get progress(): HandlerContext['progress'] {
     return (fraction, text) => this.log(progressLine(fraction, text));
+  }
+
+  get snooze(): HandlerContext['snooze'] {
+    return (delayMs) => {
+      // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
+      this.snoozeMs ??= checkedSnoozeMs(delayMs);
+      throw new Snoozed(this.snoozeMs);
+    };
   }
 
   /** Returns the attempt's log, and creates it on first use. */

@@ -2,6 +2,7 @@ import { types } from 'node:util';
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
 import type { EndCause, HeldAttempt } from './attempt.js';
+import { endOfSnooze } from './snooze.js';
 
 const encoder = new TextEncoder();
 
@@ -20,6 +21,7 @@ function failed(message: string): WireAttemptEndInput {
 
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
@@ -38,6 +40,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 
 /** Builds the outcome of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   if (!isError(error)) return failed(String(error));
   return {
@@ -48,6 +51,11 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
     // The stack goes to stderr, as it would for a process that dies of an uncaught error.
     stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
   };
+}
+
+/** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
+function endAfterSnooze(snoozeMs: number, cause: EndCause | undefined): WireAttemptEndInput {
+  return cause === undefined || cause === 'evicted' ? endOfSnooze(snoozeMs) : endOfCause(cause);
 }
 
 /** Whether the value is an Error. Unlike `instanceof`, this also recognizes errors created in another VM context. */

@@ -23,6 +23,7 @@ function context(payload: string | Uint8Array): HandlerContext {
     gpus: [],
     log: () => undefined,
     progress: () => undefined,
+    snooze: jest.fn<never, [number]>(),
   };
 }
 

@@ -133,4 +133,8 @@ class CheckedContext<Payload> implements TypedContext<Payload> {
   get progress(): HandlerContext['progress'] {
     return this.context.progress;
   }
+
+  get snooze(): HandlerContext['snooze'] {
+    return this.context.snooze;
+  }
 }

@@ -5,6 +5,7 @@ import { isParent } from '../features/workflows/children-entry.js';
 import { isSimpleCondition } from '../features/workflows/conditions.js';
 import { ON_REQUEST_TIMING } from '../features/schedules/schedule.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
+import { usesSnooze } from '../features/jobs/uses-snooze.js';
 
 /**
  * A numbered set of new state machine behaviours. A log command enables the level, so all replicas switch to the new
@@ -116,6 +117,7 @@ export const HANDLER_PREFETCH_LEVEL = 11;
 export const SHARING_LEVEL = 11;
 
 function needsSharingLevel(command: Command): boolean {
+  if (usesSnooze(command)) return true;
   if (command.type !== 'setQueue') return false;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = command.settings;
   return (weight ?? fair ?? ratePerKey ?? maxUnfinished ?? maxPriority) !== undefined;

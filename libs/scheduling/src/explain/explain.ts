@@ -90,6 +90,7 @@ function pendingReasonsOf(
 function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts, firing } = job;
   if (waitReason === 'overlap') return overlapping(view, jobId, firing?.scheduleId ?? '');
+  if (waitReason === 'snooze') return snoozing(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';
   const message =
     code === 'delay'
@@ -98,6 +99,16 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
         ? `it waits after ${lostAttempts} lost attempts, the longer the more there are`
         : `it waits after ${failedAttempts} failed attempt${failedAttempts === 1 ? '' : 's'}, as its retry policy says`;
   return { code, message, remedy: `synod job retry ${jobId}`, untilMs: waitsUntilMs };
+}
+
+function snoozing({ jobId, spec, waitsUntilMs }: JobRecord): PendingReason {
+  const why = spec.task.kind === 'http' ? 'the server answered 429 with Retry-After' : 'its handler asked to run later';
+  return {
+    code: 'snooze',
+    message: `it is snoozed: ${why}`,
+    remedy: `synod job retry ${jobId}`,
+    untilMs: waitsUntilMs,
+  };
 }
 
 function overlapping(view: JobsView, jobId: string, scheduleId: string): PendingReason {
@@ -120,7 +131,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
-const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap', 'signal']);
+const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'snooze', 'overlap', 'signal']);
 
 function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);

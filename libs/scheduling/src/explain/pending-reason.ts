@@ -3,6 +3,7 @@ export interface PendingReason {
   readonly code:
     | 'delay'
     | 'backOff'
+    | 'snooze'
     | 'overlap'
     | 'signal'
     | 'queuePaused'

@@ -591,6 +591,7 @@ export interface ReadJob {
   readonly durationMs: number | undefined;
   readonly date: string | undefined;
   readonly signal: ReadSignal | undefined;
+  readonly snoozedAttempts: number | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -623,6 +624,7 @@ export function readJob(wire: WireJob): ReadJob {
     durationMs: wire.durationMs === undefined ? undefined : Number(wire.durationMs),
     date: wire.date,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
+    snoozedAttempts: wire.snoozedAttempts,
   };
 }
 
@@ -835,6 +837,7 @@ export interface ReadHttpTask {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly secretHeaders?: readonly (string)[];
   readonly secretBody?: boolean;
+  readonly maxSnoozes?: number;
 }
 
 export function readHttpTask(wire: WireHttpTask): ReadHttpTask {
@@ -847,6 +850,7 @@ export function readHttpTask(wire: WireHttpTask): ReadHttpTask {
   if (isFilled(wire.secrets)) read.secrets = wire.secrets;
   if (wire.secretHeaders.length > 0) read.secretHeaders = wire.secretHeaders;
   if (wire.secretBody) read.secretBody = wire.secretBody;
+  if (wire.maxSnoozes) read.maxSnoozes = wire.maxSnoozes;
   return read;
 }
 
@@ -999,6 +1003,7 @@ export interface ReadAttempt {
   readonly stderrTail: Uint8Array;
   readonly errorType: string;
   readonly imageDigest: string;
+  readonly snoozeMs: number | undefined;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1019,6 +1024,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     stderrTail: wire.stderrTail,
     errorType: wire.errorType,
     imageDigest: wire.imageDigest,
+    snoozeMs: wire.snoozeMs === undefined ? undefined : Number(wire.snoozeMs),
   };
 }
 
@@ -2387,6 +2393,7 @@ export interface GivenHttpTask {
   readonly secrets?: Readonly<Record<string, string>> | undefined;
   readonly secretHeaders?: readonly (string)[] | undefined;
   readonly secretBody?: boolean | undefined;
+  readonly maxSnoozes?: number | undefined;
 }
 
 export function writeHttpTask(given: GivenHttpTask): WireHttpTaskInput {
@@ -2401,6 +2408,7 @@ export function writeHttpTask(given: GivenHttpTask): WireHttpTaskInput {
     secrets: given.secrets,
     secretHeaders: given.secretHeaders,
     secretBody: given.secretBody,
+    maxSnoozes: given.maxSnoozes,
   };
 }
 
@@ -2926,6 +2934,7 @@ export interface GivenJob {
   readonly durationMs?: number | string | undefined;
   readonly date?: string | undefined;
   readonly signal?: GivenSignal | null | undefined;
+  readonly snoozedAttempts?: number | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -2958,6 +2967,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     durationMs: given.durationMs,
     date: given.date,
     signal: given.signal && writeSignal(given.signal),
+    snoozedAttempts: given.snoozedAttempts,
   };
 }
 
@@ -2979,6 +2989,7 @@ export interface GivenAttempt {
   readonly stderrTail?: Uint8Array | string | undefined;
   readonly errorType?: string | undefined;
   readonly imageDigest?: string | undefined;
+  readonly snoozeMs?: number | string | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -2999,6 +3010,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     stderrTail: bytes(given.stderrTail),
     errorType: given.errorType,
     imageDigest: given.imageDigest,
+    snoozeMs: given.snoozeMs,
   };
 }
 
@@ -3118,6 +3130,7 @@ export interface GivenAttemptEnd {
   readonly stdoutTail?: Uint8Array | string | undefined;
   readonly stderrTail?: Uint8Array | string | undefined;
   readonly errorType?: string | undefined;
+  readonly snoozeMs?: number | string | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -3130,6 +3143,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     stdoutTail: bytes(given.stdoutTail),
     stderrTail: bytes(given.stderrTail),
     errorType: given.errorType,
+    snoozeMs: given.snoozeMs,
   };
 }
 

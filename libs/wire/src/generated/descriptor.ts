@@ -1284,6 +1284,10 @@ const schema: unknown = {
                 "secretBody": {
                   "type": "bool",
                   "id": 10
+                },
+                "maxSnoozes": {
+                  "type": "uint32",
+                  "id": 110
                 }
               }
             },
@@ -1764,7 +1768,8 @@ const schema: unknown = {
                 "WAIT_REASON_DELAY": 1,
                 "WAIT_REASON_BACK_OFF": 2,
                 "WAIT_REASON_OVERLAP": 3,
-                "WAIT_REASON_SIGNAL": 4
+                "WAIT_REASON_SIGNAL": 4,
+                "WAIT_REASON_SNOOZE": 110
               }
             },
             "JobState": {
@@ -1790,7 +1795,8 @@ const schema: unknown = {
                 "ATTEMPT_STATE_FAILED": 5,
                 "ATTEMPT_STATE_TIMED_OUT": 6,
                 "ATTEMPT_STATE_CANCELLED": 7,
-                "ATTEMPT_STATE_LOST": 8
+                "ATTEMPT_STATE_LOST": 8,
+                "ATTEMPT_STATE_SNOOZED": 110
               }
             },
             "Attempt": {
@@ -1808,6 +1814,11 @@ const schema: unknown = {
                 "_exitCode": {
                   "oneof": [
                     "exitCode"
+                  ]
+                },
+                "_snoozeMs": {
+                  "oneof": [
+                    "snoozeMs"
                   ]
                 }
               },
@@ -1884,6 +1895,13 @@ const schema: unknown = {
                 "imageDigest": {
                   "type": "string",
                   "id": 16
+                },
+                "snoozeMs": {
+                  "type": "uint64",
+                  "id": 110,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -1937,6 +1955,11 @@ const schema: unknown = {
                 "_date": {
                   "oneof": [
                     "date"
+                  ]
+                },
+                "_snoozedAttempts": {
+                  "oneof": [
+                    "snoozedAttempts"
                   ]
                 }
               },
@@ -2083,6 +2106,13 @@ const schema: unknown = {
                 "signal": {
                   "type": "Signal",
                   "id": 80
+                },
+                "snoozedAttempts": {
+                  "type": "uint32",
+                  "id": 110,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3707,6 +3737,11 @@ const schema: unknown = {
                   "oneof": [
                     "exitCode"
                   ]
+                },
+                "_snoozeMs": {
+                  "oneof": [
+                    "snoozeMs"
+                  ]
                 }
               },
               "fields": {
@@ -3744,6 +3779,13 @@ const schema: unknown = {
                 "errorType": {
                   "type": "string",
                   "id": 8
+                },
+                "snoozeMs": {
+                  "type": "uint64",
+                  "id": 110,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

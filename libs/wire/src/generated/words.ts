@@ -75,6 +75,7 @@ export const ENUM_NAMES = {
     backOff: 'WAIT_REASON_BACK_OFF',
     overlap: 'WAIT_REASON_OVERLAP',
     signal: 'WAIT_REASON_SIGNAL',
+    snooze: 'WAIT_REASON_SNOOZE',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',
@@ -95,6 +96,7 @@ export const ENUM_NAMES = {
     timedOut: 'ATTEMPT_STATE_TIMED_OUT',
     cancelled: 'ATTEMPT_STATE_CANCELLED',
     lost: 'ATTEMPT_STATE_LOST',
+    snoozed: 'ATTEMPT_STATE_SNOOZED',
   },
   PartState: {
     waiting: 'PART_STATE_WAITING',

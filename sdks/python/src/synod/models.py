@@ -155,15 +155,18 @@ WebhookVerification: TypeAlias = Literal["token", "github", "standard"]
 - `standard`: The request is signed as the Standard Webhooks specification says."""
 
 
-AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost"]
-"""The state of an attempt."""
+AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"]
+"""The state of an attempt.
+- `snoozed`: The attempt put its job back to run again later. It counts neither as a failure nor as a
+loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
-- `signal`: The job is a `wait` step that waits for its signal."""
+- `signal`: The job is a `wait` step that waits for its signal.
+- `snooze`: The job's last attempt asked to run again later."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -468,6 +471,11 @@ class HttpTask(TypedDict, total=False):
     instead of the value."""
     secret_body: bool
     """Marks `body` as secret. Anyone who reads the job sees `[synod:secret]` instead."""
+    max_snoozes: int
+    """How many times a response with status 429 and a Retry-After header may snooze the job, up to 10,000.
+    The job then waits as long as the header says, from 1 second to 24 hours, without using up a try. By
+    default (0), and beyond this number, such a response fails the attempt. The job waits for an agent
+    that supports snoozing. Needs feature level 11."""
 
 
 class StatusRange(TypedDict, total=False):
@@ -1201,6 +1209,8 @@ class Job:
     signal: Signal | None = None
     """The signal that a `wait` step was given. If the step's turn has not come yet, the signal is kept
     until then."""
+    snoozed_attempts: int | None = None
+    """The number of snoozed attempts since the job was last retried manually. Unset if there were none."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1242,6 +1252,8 @@ class Attempt:
     image_digest: str = ""
     """The digest of the container image that the attempt ran in, such as `sha256:9b2a…`. Empty without a
     container."""
+    snooze: dt.timedelta | None = None
+    """How long the attempt asked its job to snooze. Unset if it didn't ask."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

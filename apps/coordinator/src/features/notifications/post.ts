@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import { VERSION } from '@synod/base';
+import { readRetryAfterMs, VERSION } from '@synod/base';
 import { DELIVERED, TIMEOUT_MS } from './outcome.js';
 import type { Outcome } from './outcome.js';
 
@@ -47,7 +47,7 @@ export async function post({ url, body, headers, failureOf }: PostRequest, wallM
   if (failureOf === undefined) await response.body?.cancel();
   const outcome = failureOf?.(status, await startOfBody(response)) ?? (ok ? DELIVERED : failureOfStatus(status));
   if (outcome.error === '' || outcome.isRefused) return outcome;
-  const retryAfterMs = retryAfterMsOf(response.headers, wallMs());
+  const retryAfterMs = readRetryAfterMs(Object.fromEntries(response.headers), wallMs()) ?? 0;
   return retryAfterMs > 0 ? { ...outcome, retryAfterMs: Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) } : outcome;
 }
 
@@ -58,14 +58,6 @@ export function failureOfStatus(status: number): Outcome {
 
 export function permanentFailure(status: number, reason: string): Outcome {
   return { error: `it answered with status ${status}: ${reason}`, isRefused: true };
-}
-
-/** Reads `Retry-After`, which holds seconds or a date. Returns NaN if the header is absent or malformed. */
-function retryAfterMsOf(headers: Headers, nowMs: number): number {
-  const value = headers.get('retry-after') ?? '';
-  if (/^\d+(\.\d+)?$/.test(value)) return Math.ceil(Number(value) * 1_000);
-  // A date refers to the receiver's clock, which may differ from this host's.
-  return Date.parse(value) - (Date.parse(headers.get('date') ?? '') || nowMs);
 }
 
 async function startOfBody({ body }: Response): Promise<string> {

@@ -1,4 +1,4 @@
-import { dueAtMs, startedAtMs } from '@synod/jobs';
+import { dueAtMs, MAX_KEPT_ATTEMPTS, startedAtMs } from '@synod/jobs';
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
 /**
@@ -25,6 +25,8 @@ export function endedJobs({ events, retired }: AppliedEntry, view: Pick<JobsView
  * when its first child job is assigned. Undefined if that never happened, or wasn't recorded.
  */
 export function waitMs(job: JobRecord): number | undefined {
+  // After many snoozes, the first attempt is no longer among those that the job keeps.
+  if (job.snoozedAttempts !== undefined && job.snoozedAttempts >= MAX_KEPT_ATTEMPTS) return undefined;
   const dueMs = dueAtMs(job);
   const assignedMs =
     job.parts?.startedAtMs === undefined
@@ -35,11 +37,13 @@ export function waitMs(job: JobRecord): number | undefined {
 
 /**
  * Returns how long a ready job has been waiting for a worker. The wait counts from when the job was first allowed to
- * run, or from the end of its last attempt.
+ * run, or from the end of its last attempt and of that attempt's snooze.
  */
 export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   if (job === undefined) return 0;
-  return Math.max(0, nowMs - Math.max(dueAtMs(job), job.attempts.at(-1)?.finishedAtMs ?? 0));
+  const last = job.attempts.at(-1);
+  const snoozeMs = last?.state === 'snoozed' ? (last.end?.snoozeMs ?? 0) : 0;
+  return Math.max(0, nowMs - Math.max(dueAtMs(job), (last?.finishedAtMs ?? 0) + snoozeMs));
 }
 
 /**

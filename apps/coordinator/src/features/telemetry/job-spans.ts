@@ -89,7 +89,8 @@ export function attributes(values: Readonly<Record<string, string | number | und
 }
 
 function timesAndStatus(fromMs: number, toMs: number, state: string): object {
-  const status = state === 'succeeded' || state === 'cancelled' ? {} : { code: STATUS_ERROR, message: state };
+  const isError = !['succeeded', 'cancelled', 'snoozed'].includes(state);
+  const status = isError ? { code: STATUS_ERROR, message: state } : {};
   return { startTimeUnixNano: `${fromMs}000000`, endTimeUnixNano: `${Math.max(fromMs, toMs)}000000`, status };
 }
 

@@ -14,6 +14,7 @@ import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInp
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
+import { supportedReports } from './supported-reports.js';
 
 /** The stream that connects a session to its worker. */
 export interface SessionStream {
@@ -255,7 +256,8 @@ export class AgentSession {
     const worker = this.description;
     if (worker === undefined) return;
     const { workerId, incarnation } = worker;
-    const commands = reportChunks(attemptReportsFromWire(message.reports)).map((reports) =>
+    const supported = supportedReports(attemptReportsFromWire(message.reports), this.modules.view.featureLevel);
+    const commands = reportChunks(supported).map((reports) =>
       this.modules.propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS),
     );
     this.reportsInFlight += 1;

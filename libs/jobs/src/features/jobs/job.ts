@@ -183,6 +183,8 @@ const httpTask = record({
   /** The headers whose values are secret, so API responses hide them. If present, the list is sorted and not empty. */
   secretHeaders: added(secretMark(texts)),
   secretBody: added(secretMark(only(true))),
+  /** How many times a 429 response with `Retry-After` may snooze the job. Available since feature level 11. */
+  maxSnoozes: added(count),
 });
 /** A task in which the worker sends an HTTP request. It fails unless the response has one of the expected statuses. */
 export type HttpTask = ValueOf<typeof httpTask>;
@@ -359,7 +361,7 @@ export const jobSpec = record({
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
 
-const waitReason = word('delay', 'backOff', 'overlap', 'signal');
+const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'snooze');
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
@@ -368,7 +370,7 @@ export type JobState = ValueOf<typeof jobState>;
 
 export const FINAL_JOB_STATES: ReadonlySet<JobState> = new Set(['succeeded', 'failed', 'cancelled', 'expired']);
 
-const OUTCOMES = ['succeeded', 'failed', 'timedOut', 'cancelled', 'lost'] as const;
+const OUTCOMES = ['succeeded', 'failed', 'timedOut', 'cancelled', 'lost', 'snoozed'] as const;
 const attemptOutcome = word(...OUTCOMES);
 export type AttemptOutcome = ValueOf<typeof attemptOutcome>;
 
@@ -393,6 +395,11 @@ export const attemptEnd = record({
    * `notRetriedErrors`. Absent if the worker reported no type.
    */
   errorType: optional(text),
+  /**
+   * How long the attempt asked its job to snooze. Workers report this with the outcome `failed`, and the state machine
+   * decides whether the attempt becomes `snoozed`. Available since feature level 11.
+   */
+  snoozeMs: added(count),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;
@@ -502,6 +509,8 @@ export const jobRecord = record({
   parts: added(childrenRecord),
   /** The signal that ended a `wait` step. Available since feature level 10. */
   signal: added(signalRecord),
+  /** The number of snoozed attempts. A manual retry resets it. Absent means 0. Available since feature level 11. */
+  snoozedAttempts: added(count),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

@@ -372,7 +372,8 @@ export function lostEnd(message: string): AttemptEnd {
   return { outcome: 'lost', exitCode: undefined, signal: '', message, result: '', stdoutTail: '', stderrTail: '' };
 }
 
-function closeActiveAttempt(
+/** Ends the job's active attempt and frees its worker. The caller must move the job to its next state. */
+export function closeActiveAttempt(
   state: JobsState,
   entry: EntryContext,
   job: JobEntry,
@@ -408,6 +409,8 @@ function finalStateAfter(outcome: AttemptOutcome, cancelRequested: boolean): Job
       return 'failed';
     case 'lost':
       throw new InvariantViolation('a lost attempt goes through loseAttempt');
+    case 'snoozed':
+      throw new InvariantViolation('a snoozed attempt goes through snoozeAttempt');
     default:
       return unreachable(outcome);
   }

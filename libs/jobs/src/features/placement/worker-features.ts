@@ -12,7 +12,15 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
  */
-export type WorkerFeature = 'scripts' | 'params' | 'webhooks' | 'prefetch' | 'files' | 'fetch' | 'containers';
+export type WorkerFeature =
+  | 'scripts'
+  | 'params'
+  | 'webhooks'
+  | 'prefetch'
+  | 'files'
+  | 'fetch'
+  | 'containers'
+  | 'snoozing';
 
 /** An agent whose container engine is unavailable withdraws the feature `containers`, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
@@ -22,6 +30,7 @@ const FEATURE_PREFIX = '!supports.';
 /** Returns the features that a worker must support to run this task. */
 export function neededFeatures(task: Task): readonly WorkerFeature[] {
   const features: WorkerFeature[] = [];
+  if (task.kind === 'http' && task.maxSnoozes !== undefined) features.push('snoozing');
   if (task.kind !== 'exec') return features;
   if (task.script !== undefined) features.push('scripts');
   if (task.files !== undefined) features.push('files');

@@ -21,8 +21,8 @@ ENUMS: dict[str, list[str]] = {
     "OverlapPolicy": ["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll"],
     "CatchUpPolicy": ["none", "latest", "all", "window"],
     "WebhookVerification": ["token", "github", "standard"],
-    "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal"],
+    "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
     "SignalOutcome": ["delivered", "kept", "repeated"],
     "FiringOrigin": ["timer", "trigger", "backfill", "webhook"],
@@ -130,6 +130,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "secrets": Field("secrets", "string", is_map=True),
         "secret_headers": Field("secretHeaders", "string", is_list=True),
         "secret_body": Field("secretBody", "bool"),
+        "max_snoozes": Field("maxSnoozes", "int32"),
     },
     "StatusRange": {
         "from_": Field("from", "int32"),
@@ -428,6 +429,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "duration": Field("durationMs", "duration", has_presence=True),
         "date": Field("date", "string", has_presence=True),
         "signal": Field("signal", "Signal", has_presence=True),
+        "snoozed_attempts": Field("snoozedAttempts", "int32", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -446,6 +448,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "stderr_tail": Field("stderrTail", "bytes"),
         "error_type": Field("errorType", "string"),
         "image_digest": Field("imageDigest", "string"),
+        "snooze": Field("snoozeMs", "duration", has_presence=True),
     },
     "Parts": {
         "size": Field("size", "int32"),

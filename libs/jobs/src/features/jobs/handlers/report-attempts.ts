@@ -7,6 +7,7 @@ import type { AttemptEnd } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
+import { asksToSnooze, snoozeAttempt } from '../snooze.js';
 import { finishAttempt, loseAttempt, startAttempt } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
 
@@ -70,6 +71,8 @@ function applyToActive(
     // `loseAttempt` whether the worker is being drained.
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     loseAttempt(state, entry, job, end, finishedAtMs, drained);
+  } else if (asksToSnooze(end)) {
+    snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {
     finishAttempt(state, entry, job, end, finishedAtMs);
   }
@@ -83,6 +86,8 @@ function applyToActive(
 function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
+  // The outcome and message of a request to snooze are replaced before they are stored.
+  if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
   return (
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&

@@ -17,9 +17,17 @@ import type { SharedSpec } from './shared-specs.js';
 import type { JobTerms, SpecPack } from './spec-packer.js';
 import type { Timed } from '../../../collections/timer-index.js';
 
-const { source, part, parts, signal, ...releasedFields } = jobRecord.fields;
+const { source, part, parts, signal, snoozedAttempts, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
-const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts, signal });
+const jobRow = record({
+  ...releasedFields,
+  finishedOrder: optional(count),
+  source,
+  part,
+  parts,
+  signal,
+  snoozedAttempts,
+});
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
 
@@ -40,6 +48,8 @@ interface JobPast {
   parts: ChildrenEntry | undefined;
   /** Only `wait` steps have this property, so that it takes no memory in other jobs. */
   signal?: Signal | undefined;
+  /** Only jobs that have snoozed have this property. */
+  snoozedAttempts?: number | undefined;
 }
 
 const NO_PAST: JobPast = Object.freeze({
@@ -135,6 +145,7 @@ export class JobEntry extends Row implements Timed {
     job.waitsUntilMs = row.waitsUntilMs ?? 0;
     job.retriedAtMs = row.retriedAtMs ?? 0;
     job.signal = row.signal;
+    job.snoozedAttempts = row.snoozedAttempts ?? 0;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
   }
@@ -310,6 +321,14 @@ export class JobEntry extends Row implements Timed {
     this.setPast('failedAttempts', value);
   }
 
+  get snoozedAttempts(): number {
+    return this.past.snoozedAttempts ?? 0;
+  }
+
+  set snoozedAttempts(value: number) {
+    this.setPast('snoozedAttempts', value === 0 ? undefined : value);
+  }
+
   /** When the job was last retried manually, or 0 if never. */
   get retriedAtMs(): number {
     return this.past.retriedAtMs;
@@ -422,6 +441,7 @@ export class JobEntry extends Row implements Timed {
     if (this.part !== undefined) record.part = this.part;
     if (this.parts !== undefined) record.parts = this.parts.toRecord();
     if (this.signal !== undefined) record.signal = this.signal;
+    if (this.snoozedAttempts > 0) record.snoozedAttempts = this.snoozedAttempts;
     return record;
   }
 

@@ -139,6 +139,7 @@ export class JobTable {
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
     job.failedAttempts = 0;
+    job.snoozedAttempts = 0;
     job.lostAttempts = 0;
     job.drainedAttempts = 0;
     job.cancelRequested = false;

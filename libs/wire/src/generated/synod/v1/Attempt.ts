@@ -20,9 +20,11 @@ export interface Attempt {
   'stderrTail'?: (Buffer | Uint8Array | string) | undefined;
   'errorType'?: (string) | undefined;
   'imageDigest'?: (string) | undefined;
+  'snoozeMs'?: (number | string | Long) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
+  '_snoozeMs'?: "snoozeMs" | undefined;
 }
 
 export interface Attempt__Output {
@@ -42,7 +44,9 @@ export interface Attempt__Output {
   'stderrTail': (Buffer);
   'errorType': (string);
   'imageDigest': (string);
+  'snoozeMs'?: (string);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";
+  '_snoozeMs'?: "snoozeMs";
 }

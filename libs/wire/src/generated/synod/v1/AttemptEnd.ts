@@ -1,6 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface AttemptEnd {
   'outcome'?: (_synod_v1_AttemptState) | undefined;
@@ -11,7 +12,9 @@ export interface AttemptEnd {
   'stdoutTail'?: (Buffer | Uint8Array | string) | undefined;
   'stderrTail'?: (Buffer | Uint8Array | string) | undefined;
   'errorType'?: (string) | undefined;
+  'snoozeMs'?: (number | string | Long) | undefined;
   '_exitCode'?: "exitCode" | undefined;
+  '_snoozeMs'?: "snoozeMs" | undefined;
 }
 
 export interface AttemptEnd__Output {
@@ -23,5 +26,7 @@ export interface AttemptEnd__Output {
   'stdoutTail': (Buffer);
   'stderrTail': (Buffer);
   'errorType': (string);
+  'snoozeMs'?: (string);
   '_exitCode'?: "exitCode";
+  '_snoozeMs'?: "snoozeMs";
 }

@@ -10,6 +10,7 @@ export const AttemptState = {
   ATTEMPT_STATE_TIMED_OUT: 'ATTEMPT_STATE_TIMED_OUT',
   ATTEMPT_STATE_CANCELLED: 'ATTEMPT_STATE_CANCELLED',
   ATTEMPT_STATE_LOST: 'ATTEMPT_STATE_LOST',
+  ATTEMPT_STATE_SNOOZED: 'ATTEMPT_STATE_SNOOZED',
 } as const;
 
 export type AttemptState =
@@ -31,5 +32,7 @@ export type AttemptState =
   | 7
   | 'ATTEMPT_STATE_LOST'
   | 8
+  | 'ATTEMPT_STATE_SNOOZED'
+  | 110
 
 export type AttemptState__Output = typeof AttemptState[keyof typeof AttemptState]

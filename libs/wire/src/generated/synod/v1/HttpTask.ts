@@ -13,6 +13,7 @@ export interface HttpTask {
   'secrets'?: ({[key: string]: string}) | undefined;
   'secretHeaders'?: readonly (string)[] | undefined;
   'secretBody'?: (boolean) | undefined;
+  'maxSnoozes'?: (number) | undefined;
 }
 
 export interface HttpTask__Output {
@@ -26,4 +27,5 @@ export interface HttpTask__Output {
   'secrets': ({[key: string]: string});
   'secretHeaders': (string)[];
   'secretBody': (boolean);
+  'maxSnoozes': (number);
 }

@@ -37,6 +37,7 @@ export interface Job {
   'durationMs'?: (number | string | Long) | undefined;
   'date'?: (string) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
+  'snoozedAttempts'?: (number) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -47,6 +48,7 @@ export interface Job {
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_durationMs'?: "durationMs" | undefined;
   '_date'?: "date" | undefined;
+  '_snoozedAttempts'?: "snoozedAttempts" | undefined;
 }
 
 export interface Job__Output {
@@ -78,6 +80,7 @@ export interface Job__Output {
   'durationMs'?: (string);
   'date'?: (string);
   'signal': (_synod_v1_Signal__Output | null);
+  'snoozedAttempts'?: (number);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -88,4 +91,5 @@ export interface Job__Output {
   '_startedAtMs'?: "startedAtMs";
   '_durationMs'?: "durationMs";
   '_date'?: "date";
+  '_snoozedAttempts'?: "snoozedAttempts";
 }

@@ -6,6 +6,7 @@ export const WaitReason = {
   WAIT_REASON_BACK_OFF: 'WAIT_REASON_BACK_OFF',
   WAIT_REASON_OVERLAP: 'WAIT_REASON_OVERLAP',
   WAIT_REASON_SIGNAL: 'WAIT_REASON_SIGNAL',
+  WAIT_REASON_SNOOZE: 'WAIT_REASON_SNOOZE',
 } as const;
 
 export type WaitReason =
@@ -19,5 +20,7 @@ export type WaitReason =
   | 3
   | 'WAIT_REASON_SIGNAL'
   | 4
+  | 'WAIT_REASON_SNOOZE'
+  | 110
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

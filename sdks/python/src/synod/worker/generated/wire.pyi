@@ -40,7 +40,8 @@ class AttemptEnd(Message):
     stdout_tail: bytes
     stderr_tail: bytes
     error_type: str
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ...) -> None: ...
+    snooze_ms: int
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -180,7 +181,8 @@ class HttpTask(Message):
     secrets: Mapping[str, str]
     secret_headers: Sequence[str]
     secret_body: bool
-    def __init__(self, *, method: str | None = ..., url: str | None = ..., headers: Mapping[str, str] | None = ..., body: bytes | None = ..., expected_statuses: Sequence[StatusRange] | None = ..., request_timeout_ms: int | None = ..., max_redirects: int | None = ..., secrets: Mapping[str, str] | None = ..., secret_headers: Sequence[str] | None = ..., secret_body: bool | None = ...) -> None: ...
+    max_snoozes: int
+    def __init__(self, *, method: str | None = ..., url: str | None = ..., headers: Mapping[str, str] | None = ..., body: bytes | None = ..., expected_statuses: Sequence[StatusRange] | None = ..., request_timeout_ms: int | None = ..., max_redirects: int | None = ..., secrets: Mapping[str, str] | None = ..., secret_headers: Sequence[str] | None = ..., secret_body: bool | None = ..., max_snoozes: int | None = ...) -> None: ...
 
 class JobSpec(Message):
     exec: ExecTask
@@ -406,6 +408,7 @@ ATTEMPT_STATE_FAILED: int
 ATTEMPT_STATE_TIMED_OUT: int
 ATTEMPT_STATE_CANCELLED: int
 ATTEMPT_STATE_LOST: int
+ATTEMPT_STATE_SNOOZED: int
 BACKOFF_UNSPECIFIED: int
 BACKOFF_FIXED: int
 BACKOFF_LINEAR: int

@@ -1,0 +1,20 @@
+import { SHARING_LEVEL } from '@synod/jobs';
+import { DELAY_MAX_MS } from '@synod/wire';
+import { endOf, reports, TestCoordinator } from './agent-session.spec-support.js';
+
+it.each([
+  [SHARING_LEVEL - 1, '5000', { outcome: 'failed', errorType: 'SnoozeRefused' }],
+  [SHARING_LEVEL, '5000', { outcome: 'snoozed', snoozeMs: 5_000 }],
+  [SHARING_LEVEL, '18446744073709551615', { outcome: 'snoozed', snoozeMs: DELAY_MAX_MS }],
+])('at feature level %d, a snooze of %s ms is acknowledged and recorded as %j', async (level, snoozeMs, recorded) => {
+  const coordinator = new TestCoordinator();
+  coordinator.apply({ type: 'setFeatureLevel', level });
+  const { stream, session } = await coordinator.open();
+  const [jobId = ''] = coordinator.state.submit(1);
+  coordinator.assign(jobId);
+  const end = { outcome: 'ATTEMPT_STATE_FAILED', errorType: 'SnoozeRefused', snoozeMs };
+  await session.receive(reports(1, [endOf(coordinator.state, jobId, end)]));
+  await coordinator.applyNext();
+  expect(stream.acknowledged).toEqual(['1']);
+  expect(coordinator.state.machine.job(jobId)?.attempts[0]?.end).toMatchObject(recorded);
+});
