@@ -50,6 +50,7 @@ export {
   MAX_FEATURE_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
+  SHARING_LEVEL,
   STAGING_LEVEL,
   neededFeatureLevel,
 } from './state-machine/feature-levels.js';

@@ -1,6 +1,6 @@
 import { STEPPED_TIME } from '@synod/testkit';
 import { TestClient } from '../testing.js';
-import type { JobOptions } from '../types.js';
+import type { JobOptions } from '../index.js';
 import type { HandlerContext } from './attempt.js';
 import { defineHandler } from './define-handler.js';
 

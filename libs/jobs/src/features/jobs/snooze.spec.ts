@@ -1,6 +1,6 @@
 import { neededFeatureLevel, SHARING_LEVEL } from '../../state-machine/feature-levels.js';
 import { anEnd, anHttpTask, aScheduleSpec, aSpec, reported } from '../../testing/machine.spec-support.js';
-import { DEFAULT_QUEUE_SETTINGS } from '../queues/queue.js';
+import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import type { InnerSpec, JobSpec, RetryPolicy } from './job.js';
 
@@ -53,7 +53,7 @@ describe('a snooze', () => {
   });
 
   it('frees the worker, and the limits of the queue and the key', () => {
-    const settings = { ...DEFAULT_QUEUE_SETTINGS, maxRunning: 1, maxRunningPerKey: 1 };
+    const settings = { ...NO_QUEUE_SETTINGS, maxRunning: 1, maxRunningPerKey: 1 };
     driver.command({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
     const first = driver.submitOne({ limitKey: 'acme' });
     const second = driver.submitOne({ limitKey: 'acme' });
