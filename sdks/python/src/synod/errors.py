@@ -188,4 +188,5 @@ def _describe_job(job: Job) -> str:
 def _describe_attempt(attempt: Attempt) -> str:
     ending = attempt.signal if attempt.exit_code is None else f"exit status {attempt.exit_code}"
     message = attempt.message or ending or attempt.state
-    return f"{attempt.error_type}: {message}" if attempt.error_type else message
+    # Python workers already start the message with the error's type.
+    return message if message.startswith(attempt.error_type) else f"{attempt.error_type}: {message}"
