@@ -108,6 +108,8 @@ export {
   MAX_KEPT_ATTEMPTS,
 } from './state-machine/options.js';
 export type { JobsOptions } from './state-machine/options.js';
+export { MAX_REFILLING_KEYS } from './features/queues/key-rates.js';
+export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './features/queues/sharing.js';
 export { NO_QUEUE_SETTINGS } from './features/queues/queue.js';
 export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './features/queues/queue.js';
 export { withFiring } from './features/schedules/firing-facts.js';

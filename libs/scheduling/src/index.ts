@@ -1,5 +1,7 @@
 export { explainJob } from './explain/explain.js';
 export type { PendingReason } from './explain/pending-reason.js';
+export { queueShares } from './order/shares.js';
+export type { QueueShare } from './order/shares.js';
 export { Planner } from './planner.js';
 export type { PrefetchView } from './prefetch-round.js';
 export { ShortJobs } from './short-jobs.js';

@@ -2,7 +2,11 @@ import { assert } from '@synod/base';
 import type { RingOptions } from '@synod/hashing';
 import { isSchedulable, placementOf } from '@synod/jobs';
 import type { JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
-import { ClassMerge } from './class-merge.js';
+import { ClassMerge } from './order/class-merge.js';
+import type { JobOrder } from './order/job-order.js';
+import { QueueMerge } from './order/queue-merge.js';
+import { clusterSize } from './order/shares.js';
+import type { ClusterSize } from './order/shares.js';
 import { hasRoom } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
 import { NO_PREFETCH, PrefetchRound } from './prefetch-round.js';
@@ -17,7 +21,8 @@ import type { SpeedView } from './worker-speeds.js';
 export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
->;
+> &
+  Partial<Pick<JobsView, 'sharing'>>;
 
 export interface PlannerOptions {
   /**
@@ -56,6 +61,8 @@ export class Planner {
   private indexById: ReadonlyMap<string, number> = new Map();
   private lastView: PlannerView | undefined = undefined;
   private workersRevision = -1;
+  /** Computed on first use after each change of the workers. */
+  private size: ClusterSize | undefined = undefined;
   private roundNumber = 0;
   /**
    * The index of the worker that wins when several workers are equally loaded. It always points just past the most
@@ -94,7 +101,7 @@ export class Planner {
     if (limit <= 0 || view.readyCount() === 0) return plan;
     const round = this.beginRound(view, eligible);
     if (round.workers.length === 0) return plan;
-    const merge = new ClassMerge(view.readyClasses());
+    const merge = this.jobOrder(view);
     const prefetching = new PrefetchRound(round, this.options.prefetch);
     while (plan.length < limit) {
       const { readyClass, job } = merge;
@@ -136,6 +143,12 @@ export class Planner {
     this.forgetWorkers();
   }
 
+  private jobOrder(view: PlannerView): JobOrder {
+    if (!view.sharing?.isInUse) return new ClassMerge(view.readyClasses());
+    this.size ??= clusterSize(view.workers());
+    return new QueueMerge(view.readyClasses(), view.sharing, this.size, this.reservations);
+  }
+
   private beginRound(view: PlannerView, eligible: (workerId: string) => boolean): PlanRound {
     if (this.lastView !== view) this.forgetWorkers();
     this.lastView = view;
@@ -146,6 +159,7 @@ export class Planner {
       this.workersRevision = workersRevision;
       this.indexById = new Map(workers.map((worker, workerIndex) => [worker.workerId, workerIndex]));
       this.pools.workersChanged(workers);
+      this.size = undefined;
     }
     assert(this.indexById.size === workers.length, 'workers come and go with a new workersRevision');
     const accepts = memoize(workers.length, (workerIndex) => eligible((workers[workerIndex] as WorkerRecord).workerId));

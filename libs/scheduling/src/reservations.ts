@@ -17,6 +17,7 @@ export class Reservations {
   private readonly byWorker = new Map<string, number>();
   private readonly byQueue = new Map<string, number>();
   private readonly resources = new Map<string, Resources>();
+  private readonly resourcesByQueue = new Map<string, Resources>();
 
   get size(): number {
     return this.byJob.size;
@@ -29,7 +30,7 @@ export class Reservations {
   add(proposed: ProposedAssignment, queue: string, resources?: Resources): void {
     assert(!this.byJob.has(proposed.jobId), 'one proposal for a job at a time', () => proposed.jobId);
     this.byJob.set(proposed.jobId, { proposed, queue, resources });
-    if (resources !== undefined) this.hold(proposed.workerId, resources, 1);
+    if (resources !== undefined) this.hold(proposed.workerId, queue, resources, 1);
     this.byWorker.set(proposed.workerId, (this.byWorker.get(proposed.workerId) ?? 0) + 1);
     this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
   }
@@ -47,13 +48,12 @@ export class Reservations {
     this.byJob.delete(settled.jobId);
     lower(this.byWorker, settled.workerId);
     lower(this.byQueue, queue);
-    if (reserved.resources !== undefined) this.hold(settled.workerId, reserved.resources, -1);
+    if (reserved.resources !== undefined) this.hold(settled.workerId, queue, reserved.resources, -1);
   }
 
-  private hold(workerId: string, change: Resources, sign: 1 | -1): void {
-    const held = withResources(this.resources.get(workerId), change, sign);
-    if (held === undefined) this.resources.delete(workerId);
-    else this.resources.set(workerId, held);
+  private hold(workerId: string, queue: string, change: Resources, sign: 1 | -1): void {
+    addResources(this.resources, workerId, change, sign);
+    addResources(this.resourcesByQueue, queue, change, sign);
   }
 
   /** Whether the worker has the `wanted` resources free, counting both its active jobs and those proposed for it. */
@@ -66,11 +66,17 @@ export class Reservations {
     return this.byQueue.get(queue) ?? 0;
   }
 
+  /** The resources that this queue's proposed assignments reserve. */
+  resourcesOfQueue(queue: string): Resources | undefined {
+    return this.resourcesByQueue.get(queue);
+  }
+
   clear(): void {
     this.byJob.clear();
     this.byWorker.clear();
     this.byQueue.clear();
     this.resources.clear();
+    this.resourcesByQueue.clear();
   }
 
   /** Yields the worker id of each assignment in this queue that is proposed but not yet committed. */
@@ -82,6 +88,12 @@ export class Reservations {
   counts(): ReadonlyMap<string, number> {
     return this.byWorker;
   }
+}
+
+function addResources(totals: Map<string, Resources>, name: string, change: Resources, sign: 1 | -1): void {
+  const total = withResources(totals.get(name), change, sign);
+  if (total === undefined) totals.delete(name);
+  else totals.set(name, total);
 }
 
 function lower(counts: Map<string, number>, name: string): void {

@@ -138,8 +138,8 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         jobs('features/queues/token-bucket.ts'),
-        'elapsedMs >= Math.ceil(missing / rate.tokens)',
-        'elapsedMs >= Math.floor(missing / rate.tokens)',
+        'Math.ceil((rate.burst * rate.perMs',
+        'Math.floor((rate.burst * rate.perMs',
       ),
     ],
     ...LIMITS,

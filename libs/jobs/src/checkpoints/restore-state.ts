@@ -3,6 +3,7 @@ import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import { parseJobId } from '../features/jobs/job-id.js';
 import { JobsError, levelUnsupported } from '../state-machine/jobs-error.js';
 import { keyedJobs } from '../features/queues/handlers.js';
+import { KeyBucket } from '../features/queues/key-rates.js';
 import type { StateRecord } from './state-record.js';
 import { MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
 import type { JobsOptions } from '../state-machine/options.js';
@@ -28,6 +29,7 @@ export class StateRestore {
   private readonly finished: JobEntry[] = [];
   private readonly liveChildren: JobEntry[] = [];
   private readonly offline: WorkerEntry[] = [];
+  private readonly keyBuckets: KeyBucket[] = [];
   private readonly orders: number[] = [];
   private isFinished = false;
 
@@ -106,6 +108,12 @@ export class StateRestore {
           });
         case 'q':
           return rows.queues.restore(number, value, (row) => requireRestored(queues.restore(row)));
+        case 'l':
+          return rows.keyBuckets.restore(number, value, (row) => {
+            const bucket = new KeyBucket(row.queue, row.key, row.level);
+            this.keyBuckets.push(bucket);
+            return bucket;
+          });
         case 'z':
           return rows.deliveries.restore(number, value, (row) => this.state.deliveries.restore(row));
         case 's':
@@ -239,14 +247,19 @@ export class StateRestore {
   }
 
   /**
-   * Rebuilds the tracking of each queue's limit on running jobs per `limitKey`. All jobs must be restored first,
+   * Rebuilds each queue's limits and turns per `limitKey`. All jobs must be restored first,
    * because whether a job has to wait depends on the other jobs with the same `limitKey`.
    */
   private finishQueues(): void {
     const { state } = this;
-    for (const { queue, setup } of state.queues.entries()) {
-      const limit = setup?.settings.maxRunningPerKey ?? 0;
-      if (limit > 0) state.queues.ensure(queue).regroup(limit, keyedJobs(state, queue));
+    for (const bucket of this.keyBuckets) {
+      if (state.queues.find(bucket.queue)?.rates?.restore(bucket) !== true) {
+        throw checkpointDamaged('', `queue ${bucket.queue} has a token bucket twice, or without a rate per key`);
+      }
+    }
+    for (const entry of state.queues.entries()) {
+      if (entry.limitsKeys) entry.regroup(keyedJobs(state, entry.queue));
+      entry.restartTurns();
     }
   }
 }

@@ -34,6 +34,10 @@ export class OrderedSequence<Item extends Place, Place> {
     return this.chunks[0]?.[0];
   }
 
+  last(): Item | undefined {
+    return this.chunks.at(-1)?.at(-1);
+  }
+
   /** Inserts the item. Returns false and changes nothing if an item with the same sort key exists. */
   insert(item: Item): boolean {
     const last = this.chunks.at(-1);

@@ -2,6 +2,7 @@ import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from './entry-context.js';
 import type { JobEntry } from '../features/jobs/state/job-entry.js';
 import type { JobsState } from './jobs-state.js';
+import type { KeyBucket } from '../features/queues/key-rates.js';
 import type { QueueSetup } from '../features/queues/queue-setup.js';
 import type { StoredReply } from './replies.js';
 import type { Timed } from '../collections/timer-index.js';
@@ -47,6 +48,9 @@ function fire(state: JobsState, entry: EntryContext, timed: Timed): void {
       break;
     case 'queue':
       state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
+      break;
+    case 'keyBucket':
+      state.queues.fireKeyTimer(timed as KeyBucket, entry.timeMs);
       break;
     case 'schedule':
     case 'key':

@@ -147,6 +147,7 @@ function checkTimers(state: JobsState): void {
     assert(dueMs === nextDueMs, 'J10 a timer is due when its record says', () => queue);
     timed += 1;
   }
+  for (const { rates } of state.queues.entries()) timed += rates?.size ?? 0;
   assert(timed === state.timers.size, 'J10 every timer is of a record that is there', () => `${timed}`);
   state.timers.check();
 }

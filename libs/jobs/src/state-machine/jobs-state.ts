@@ -33,6 +33,7 @@ import { JobTable } from '../features/jobs/state/job-table.js';
 import { keyedRowKind, KeyedRows } from '../checkpoints/keyed-rows.js';
 import { MEMBERS_ROWS, MembersRow } from './members-row.js';
 import { NODE_ROWS, NodeTable } from '../features/workers/node-table.js';
+import { KEY_BUCKET_ROWS } from '../features/queues/key-rates.js';
 import { QUEUE_ROWS } from '../features/queues/queue-setup.js';
 import { QueueTable } from '../features/queues/queue-table.js';
 import { ReadyIndex } from '../features/queues/ready-index.js';
@@ -79,6 +80,7 @@ export class JobsState {
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
     keys: new RowTable(KEY_ROWS, this.hash),
+    keyBuckets: new RowTable(KEY_BUCKET_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
     members: new RowTable(MEMBERS_ROWS, this.hash),
     nodes: new RowTable(NODE_ROWS, this.hash),
@@ -146,7 +148,9 @@ export class JobsState {
     this.appliedSlot = options.base;
     this.tokenCounter = options.base;
     const { rows, timers, ready } = this;
-    this.queues = new QueueTable(ready, rows.queues, timers, (revision) => this.revisionAfter(revision));
+    this.queues = new QueueTable(ready, rows.queues, rows.keyBuckets, timers, (revision) =>
+      this.revisionAfter(revision),
+    );
     this.schedules = new ScheduleTable(rows.schedules);
     this.jobs = new JobTable(options.groupId, rows.jobs, timers, ready, this.queues, this.schedules);
     this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);

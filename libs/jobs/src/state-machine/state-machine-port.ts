@@ -11,6 +11,7 @@ import type { GroupMembers } from './members.js';
 import type { NotificationsView } from '../features/notifications/records.js';
 import type { Placement, PlacementRequest } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
+import type { SharingView, TurnPlace } from '../features/queues/sharing.js';
 import type { Resources } from '../features/placement/resources.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { Hold } from '../features/backup/hold-row.js';
@@ -50,7 +51,7 @@ export interface ReadyClass {
   readonly resources?: Resources | undefined;
   readonly constraints?: readonly string[] | undefined;
   first(): ReadyJob;
-  /** The jobs in assignment order: higher priorities first, then by job id. */
+  /** The jobs with higher priorities first, then by job id. */
   jobs(): IterableIterator<ReadyJob>;
 }
 
@@ -82,6 +83,7 @@ export interface JobsView {
    */
   readonly hold: Hold | undefined;
   readonly definitions: DefinitionsView;
+  readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
   readonly notifications: NotificationsView;
@@ -188,8 +190,12 @@ export interface ReadyPlace {
    * worker. Empty groups are left out.
    */
   readonly classesBefore: readonly ReadyBefore[];
+  /** The ready jobs of other queues that have this job's priority, and compete with it by weight. */
+  readonly classesSharing: readonly ReadyBefore[];
+  /** Undefined unless the job's queue is fair. */
+  readonly turn: TurnPlace | undefined;
   /**
-   * Describes how the concurrency limit for the job's `limitKey` blocks the job. Undefined if that limit doesn't block
+   * Describes how the limits for the job's `limitKey` block the job. Undefined if those limits don't block
    * the job. A job that isn't ready yet is treated as if it were.
    */
   readonly key: KeyPlace | undefined;
@@ -203,7 +209,10 @@ export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'worker
 
 export interface KeyPlace {
   readonly limitKey: string;
+  /** The most jobs with this key that may run at once, or Infinity. */
   readonly limit: number;
+  /** When the key gets its next token. Set only while its rate allows no start. */
+  readonly nextTokenMs: number | undefined;
   /** The number of unfinished attempts of jobs that have this `limitKey`. */
   readonly active: number;
   /** The number of ready jobs that have the same `limitKey` and will be assigned before this job. */

@@ -26,6 +26,8 @@ import { resolveJobsOptions } from './options.js';
 import { mayPrefetch } from '../features/placement/prefetch.js';
 import type { Placement } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
+import { readyPlace } from '../features/queues/ready-place.js';
+import type { SharingView } from '../features/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
@@ -146,6 +148,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   get hold(): Hold | undefined {
     return this.state.hold;
+  }
+
+  get sharing(): SharingView {
+    return this.state.queues;
   }
 
   get changedCount(): number {
@@ -297,12 +303,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readyPlace(jobId: JobId): ReadyPlace | undefined {
     const job = this.state.jobs.find(jobId);
     if (job === undefined || (job.state !== 'ready' && job.state !== 'waiting')) return undefined;
-    const { queue, limitKey } = job.spec;
-    const classesBefore = this.state.jobs.ready.before(job);
-    let jobsBefore = 0;
-    for (const ofClass of classesBefore) if (ofClass.queue === queue) jobsBefore += ofClass.count;
-    const { keys } = this.state.queues.of(job);
-    return { jobsBefore, classesBefore, key: limitKey === undefined ? undefined : keys?.placeOf(limitKey, job) };
+    return readyPlace(this.state, job);
   }
 
   oldestReady(queue: string): JobRecord | undefined {

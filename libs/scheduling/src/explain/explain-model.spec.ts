@@ -19,6 +19,19 @@ const settings = fc.record({
   ),
 });
 
+const sharing = fc.record(
+  {
+    weight: fc.integer({ min: 1, max: 3 }),
+    fair: fc.constant(true as const),
+    ratePerKey: fc.record({
+      tokens: fc.constant(1),
+      perMs: fc.constant(60_000),
+      burst: fc.integer({ min: 1, max: 2 }),
+    }),
+  },
+  { requiredKeys: [] },
+);
+
 const job = fc
   .record({
     queue,
@@ -43,6 +56,7 @@ const step = fc.oneof(
     arbitrary: fc.record({ type: fc.constant('submit' as const), job, count: fc.integer({ min: 1, max: 4 }) }),
   },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('set' as const), queue, settings }) },
+  { weight: 1, arbitrary: fc.record({ type: fc.constant('set' as const), queue, settings: sharing }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('pause' as const), queue }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('close' as const), worker: fc.integer({ min: 0, max: 2 }) }) },
   {

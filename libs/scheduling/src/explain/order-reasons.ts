@@ -1,6 +1,7 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
+import { shareText, turnText } from './sharing-texts.js';
 import type { Taker, WorkerAvailability } from './worker-reasons.js';
 
 /** The highest priority that a job can have. */
@@ -34,14 +35,41 @@ export function orderReasons(
     ...inQueue,
     ...aheadInKey(place),
     ...aheadAtWorkers(view, job, place, opened, availability, inQueue.length > 0),
+    ...aheadByShare(view, job, place, availability),
   ];
   if (found.length === 0) return [];
-  const priority = Math.max(...found.map(({ highestPriority }) => highestPriority)) + 1;
-  const remedy =
-    priority <= MAX_PRIORITY
-      ? `wait, or put it first: synod job change ${job.jobId} --priority ${priority}`
-      : `wait, or lower the priority of those before it: synod job change OTHER --priority ${MAX_PRIORITY - 1}`;
-  return [{ code: 'ahead', message: found.map(({ message }) => message).join('; '), remedy, untilMs: undefined }];
+  const { queue, priority = 0 } = job.spec;
+  const { maxPriority } = view.sharing.usage(queue);
+  const messages = found.map(({ message }) => message);
+  if (place.turn !== undefined && place.turn.keys > 1) messages.push(turnText(job, place.turn));
+  if (priority > maxPriority) messages.push(`queue ${queue} caps its priority of ${priority} at ${maxPriority}`);
+  const neededPriority = Math.max(...found.map(({ highestPriority }) => highestPriority)) + 1;
+  const remedy = remedyOf(job, neededPriority, maxPriority);
+  return [{ code: 'ahead', message: messages.join('; '), remedy, untilMs: undefined }];
+}
+
+function remedyOf({ jobId, spec }: JobRecord, neededPriority: number, maxPriority: number): string {
+  if (neededPriority > MAX_PRIORITY) {
+    return `wait, or lower the priority of those before it: synod job change OTHER --priority ${MAX_PRIORITY - 1}`;
+  }
+  const raiseCap =
+    neededPriority > maxPriority ? `synod queue set ${spec.queue} --max-priority ${neededPriority} && ` : '';
+  return `wait, or put it first: ${raiseCap}synod job change ${jobId} --priority ${neededPriority}`;
+}
+
+/** Finds the queues that compete by weight for the workers that could run the job. */
+function aheadByShare(
+  view: JobsView,
+  { spec }: JobRecord,
+  { classesBefore, classesSharing }: ReadyPlace,
+  { takers, room }: Pick<WorkerAvailability, 'takers' | 'room'>,
+): Ahead[] {
+  const fits = fitsAny(takers);
+  const rivals = classesSharing.filter((readyClass) => view.queueRoom(readyClass.queue) > 0 && fits(readyClass));
+  const competing = [...rivals, ...classesBefore.filter(fits)].reduce((sum, { count }) => sum + count, 0);
+  if (rivals.length === 0 || competing < room) return [];
+  const message = shareText(view, spec.queue, new Set(rivals.map(({ queue }) => queue)));
+  return [{ message, highestPriority: highest(rivals) }];
 }
 
 /**
@@ -50,7 +78,7 @@ export function orderReasons(
  * values. Returns 0 if the limit doesn't block the explained job.
  */
 function openedByRemedy({ key }: ReadyPlace): number {
-  return key !== undefined && key.active >= key.limit ? key.otherKeys : 0;
+  return key !== undefined && (key.active >= key.limit || key.nextTokenMs !== undefined) ? key.otherKeys : 0;
 }
 
 function aheadInQueue({ spec }: JobRecord, { classesBefore, key }: ReadyPlace, before: number): Ahead {

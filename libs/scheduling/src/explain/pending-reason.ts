@@ -10,6 +10,7 @@ export interface PendingReason {
     | 'queueFull'
     | 'rateLimited'
     | 'keyFull'
+    | 'keyRateLimited'
     | 'noWorkers'
     | 'workersUnfit'
     | 'workersClosed'

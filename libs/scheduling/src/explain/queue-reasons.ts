@@ -1,4 +1,5 @@
-import type { JobRecord, JobsView, KeyPlace, QueueRecord, ReadyPlace } from '@synod/jobs';
+import { MAX_REFILLING_KEYS } from '@synod/jobs';
+import type { JobRecord, JobsView, KeyPlace, QueueRecord, RateLimit, ReadyPlace } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
 /**
@@ -10,13 +11,14 @@ const MAX_RUNNING_PER_KEY = 10_000;
 const MAX_BURST = 1_000_000;
 
 /**
- * Reports which of its queue's limits block the job: the concurrency limit per `limitKey`, the overall concurrency
- * limit, and the rate limit.
+ * Reports which of its queue's limits block the job: concurrency and rate, per `limitKey` and overall.
  */
 export function limitReasons(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
   const record = view.queue(spec.queue);
   const keyReasons = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
-  return record === undefined ? keyReasons : [...keyReasons, ...queueLimitReasons(view, record)];
+  return record === undefined
+    ? keyReasons
+    : [...keyReasons, ...keyRateReasons(record, key), ...queueLimitReasons(view, record)];
 }
 
 export function pauseReasons(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
@@ -40,16 +42,35 @@ function queueLimitReasons(view: JobsView, record: QueueRecord): PendingReason[]
     });
   }
   if (tokens === 0 && settings.rate !== undefined) {
-    const { tokens: starts, perMs, burst } = settings.rate;
-    const more = `, or let more start at once: synod queue set ${queue} --rate ${starts}/${perMs}ms/${burst + 1}`;
+    const { tokens: starts, perMs } = settings.rate;
     found.push({
       code: 'rateLimited',
       message: `queue ${queue} starts ${starts} jobs in ${perMs} ms, and has used them`,
-      remedy: `wait${burst < MAX_BURST ? more : ''}`,
+      remedy: waitOrRaiseBurst(queue, '--rate', settings.rate),
       untilMs: nextTokenMs,
     });
   }
+  if (found.length === 0 && !record.paused && view.queueRoom(queue) === 0) {
+    found.push({
+      code: 'keyRateLimited',
+      message: `queue ${queue} tracks the rates of ${MAX_REFILLING_KEYS} keys, which is its limit`,
+      remedy: 'wait until a key has all its tokens again, or give --rate-per-key a shorter period',
+      untilMs: undefined,
+    });
+  }
   return found;
+}
+
+function keyRateReasons({ queue, settings: { ratePerKey } }: QueueRecord, key: KeyPlace | undefined): PendingReason[] {
+  if (ratePerKey === undefined || key?.nextTokenMs === undefined) return [];
+  const message = `the limit key ${key.limitKey} starts ${ratePerKey.tokens} jobs in ${ratePerKey.perMs} ms, and has used them`;
+  const remedy = waitOrRaiseBurst(queue, '--rate-per-key', ratePerKey);
+  return [{ code: 'keyRateLimited', message, remedy, untilMs: key.nextTokenMs }];
+}
+
+function waitOrRaiseBurst(queue: string, flag: string, { tokens, perMs, burst }: RateLimit): string {
+  if (burst >= MAX_BURST) return 'wait';
+  return `wait, or let more start at once: synod queue set ${queue} ${flag} ${tokens}/${perMs}ms/${burst + 1}`;
 }
 
 function keyFull(view: JobsView, queue: string, { limitKey, limit, active }: KeyPlace): PendingReason {

@@ -63,7 +63,7 @@ export class Scene extends Cluster {
       return this.startWorker(remedy);
     }
     if (command === undefined) throw new Error(`nothing to do in: ${remedy}`);
-    this.run(command.split(' '));
+    for (const each of command.split(' && synod ')) this.run(each.split(' '));
   }
 
   private run([noun, verb, name = '', flag = '', value = '']: readonly string[]): void {
@@ -84,8 +84,12 @@ export class Scene extends Cluster {
         return this.setQueue({ maxRunning: Number(value) }, name);
       case 'queue set --max-running-per-key':
         return this.setQueue({ maxRunningPerKey: Number(value) }, name);
+      case 'queue set --max-priority':
+        return this.setQueue({ maxPriority: Number(value) }, name);
       case 'queue set --rate':
         return this.setQueue({ rate: rateOf(value) }, name);
+      case 'queue set --rate-per-key':
+        return this.setQueue({ ratePerKey: rateOf(value) }, name);
       case 'worker undrain':
         return this.schedule(name, 'active');
       default:

@@ -1,5 +1,5 @@
 import type { ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
-import { isFirst } from '../class-merge.js';
+import { isFirst } from '../order/class-merge.js';
 import type { PlannerView } from '../planner.js';
 
 /** A group of ready jobs with the same worker requirements, for a plan that is only simulated. */

@@ -128,7 +128,7 @@ export function assignJob(
   state.activeByQueue.add(job.spec.queue, workerId);
   const surplus = worker.activeJobs.size - worker.description.capacity;
   assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
-  state.queues.takeToken(state.queues.of(job), entry.timeMs);
+  state.queues.charge(job, entry.timeMs);
   state.jobs.move(job, 'assigned');
   emitJobEvent(entry, job, {
     type: 'attemptAssigned',

@@ -11,7 +11,7 @@ import { featureLabels } from './worker-features.js';
 const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });
 
 /** Returns a cluster whose only worker has a capacity of 1 and is full. */
-function full({ level = 10, features = ['prefetch'] } = {}): Driver {
+function full({ level = 11, features = ['prefetch'] } = {}): Driver {
   const driver = new Driver();
   driver.raiseLevel(level);
   const labels = { ...featureLabels(features), ...offerLabels({ cpu: 8 }), [CHILD_JOBS_LABEL]: '' };
@@ -95,6 +95,8 @@ describe('a full worker', () => {
 
   it.each<Partial<QueueSettings>>([
     { maxRunning: 100 },
+    { weight: 2 },
+    { fair: true },
     { rate: { tokens: 100, perMs: 1_000, burst: 100 } },
     { placement: { policy: 'binPack' } },
   ])('prefetches no job of a queue with %j', (changes) => {

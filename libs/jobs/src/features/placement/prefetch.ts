@@ -42,6 +42,8 @@ function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
 function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
   const settings = state.queues.find(terms.queue)?.setup?.settings;
   if (settings !== undefined && (settings.maxRunning > 0 || settings.rate !== undefined)) return false;
+  // A prefetched job would take the next free capacity, which may be due to another queue or key.
+  if (state.queues.isWeighted || settings?.fair) return false;
   // Every other policy promises a particular choice among the workers that have room.
   return placementOf(terms, settings?.placement).policy === 'leastLoaded';
 }

@@ -42,7 +42,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
     return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
   }
   if (known?.setup === undefined) return { type: 'queueChanged', revision: 0 };
-  state.queues.reset(known, () => keyedJobs(state, queue));
+  state.queues.reset(known, entry.timeMs, () => keyedJobs(state, queue));
   return changed(entry, known);
 }
 

@@ -1,9 +1,11 @@
 import { assert } from '@synod/base';
 import type { KeyPlace } from '../../state-machine/state-machine-port.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
-import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
+import { endOfPriority, isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
 import { OrderedSequence } from '../../collections/ordered-sequence.js';
+import { ShardedMap } from '../../collections/sharded-map.js';
+import type { KeyRates } from './key-rates.js';
 
 /** The index of jobs that the planner may assign. */
 export interface ReadyJobs {
@@ -11,68 +13,71 @@ export interface ReadyJobs {
   remove(job: JobEntry): void;
 }
 
-/** The ready and running jobs of a queue that have the same `limitKey`, and so share a concurrency limit. */
+/** The ready and running jobs of a queue that have the same `limitKey`, and so share its limits. */
 class KeyGroup {
   /** The number of active attempts of the jobs that have this group's `limitKey`. */
   active = 0;
   /**
-   * The group's ready jobs that the planner may assign, in queue order. There are only as many as the concurrency limit
-   * for the group's `limitKey` leaves room for.
+   * The group's ready jobs that the planner may assign, in queue order. There are only as many as the limits
+   * for the group's `limitKey` leave room for.
    */
-  readonly open: JobEntry[] = [];
-  /** The ready jobs that can't start yet, because this group's `limitKey` has reached its concurrency limit. */
+  readonly open = new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
+  /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit. */
   parked: OrderedSequence<JobEntry, ReadyOrder> | undefined = undefined;
 
   get isEmpty(): boolean {
-    return this.active === 0 && this.open.length === 0 && (this.parked?.size ?? 0) === 0;
+    return this.active === 0 && this.open.size === 0 && (this.parked?.size ?? 0) === 0;
   }
 }
 
-const SHARDS = 64;
 const MAX_SCANNED_KEYS = 100_000;
 
 /**
- * Enforces one queue's limit on how many jobs with the same key may run at once. For each key, only as many ready jobs
+ * Enforces one queue's concurrency and rate limits for jobs with the same key. For each key, only as many ready jobs
  * as may still start are put into the index that the planner reads. The others are held back here. So the planner never
  * has to skip blocked jobs, and is as fast with a million keys as with one.
  *
- * This data is derived from the jobs and the limit, and is not stored. The keys are spread over many Maps, because a
- * single Map with a million entries stalls for 100 ms when it grows.
+ * This data is derived from the jobs, the limits and the keys' token buckets, and is not stored.
  */
 export class KeyGroups {
-  private readonly shards: (Map<string, KeyGroup> | undefined)[] = new Array<undefined>(SHARDS).fill(undefined);
+  private readonly byKey = new ShardedMap<KeyGroup>();
   private parkedCount = 0;
 
   constructor(
+    /** The most jobs with one key that may run at once, or Infinity. */
     readonly limit: number,
+    private readonly rates: KeyRates | undefined,
     private readonly ready: ReadyJobs,
   ) {}
 
-  /**
-   * The number of ready jobs in the queue that can't start because their `limitKey` has reached its concurrency limit.
-   */
+  /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
   get waiting(): number {
     return this.parkedCount;
   }
 
-  /**
-   * Describes why a job can't start under the concurrency limit for its `limitKey`. Returns undefined if that limit
-   * doesn't block the job.
-   */
-  placeOf(limitKey: string, job: JobEntry): KeyPlace | undefined {
-    const { active = 0, open = [], parked } = this.find(limitKey) ?? {};
-    const before = placeIn(open, job) + (parked?.countBefore(job) ?? 0);
-    if (active + before < this.limit) return undefined;
-    const highestPriority = before === 0 ? undefined : (open[0] ?? parked?.first())?.priority;
-    return { limitKey, limit: this.limit, active, before, highestPriority, ...this.othersBefore(limitKey, job) };
+  /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */
+  placeOf(limitKey: string, job: JobEntry, isFair: boolean): KeyPlace | undefined {
+    const { active, open, parked } = this.byKey.get(limitKey) ?? new KeyGroup();
+    const before = open.countBefore(job) + (parked?.countBefore(job) ?? 0);
+    if (before < this.room(limitKey, active)) return undefined;
+    return {
+      limitKey,
+      limit: this.limit,
+      active,
+      nextTokenMs: this.rates?.nextTokenMs(limitKey),
+      before,
+      highestPriority: before === 0 ? undefined : (open.first() ?? parked?.first())?.priority,
+      // Where keys take turns, a younger job of another key may go first.
+      ...this.othersBefore(limitKey, isFair ? endOfPriority(job.priority) : job),
+    };
   }
 
   /**
-   * Counts the other `limitKey` values that have a job which is blocked by its concurrency limit and is ahead of `job`
+   * Counts the other `limitKey` values that have a job which is blocked by a limit and is ahead of `job`
    * in the queue. This scans up to `MAX_SCANNED_KEYS` keys, so use it only to answer a user's query, not while
    * scheduling.
    */
-  private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
+  private othersBefore(limitKey: string, job: ReadyOrder): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
     let scanned = 0;
     let othersHighestPriority: number | undefined;
@@ -88,7 +93,7 @@ export class KeyGroups {
 
   /**
    * Adds a job that has become ready; `key` is its `limitKey`. The job is not offered to the planner yet. Call `settle`
-   * next, which offers it if the key's concurrency limit allows.
+   * next, which offers it if the key's limits allow.
    */
   enter(key: string, job: JobEntry): void {
     const group = this.ensure(key);
@@ -121,17 +126,18 @@ export class KeyGroups {
   }
 
   /**
-   * Enforces the concurrency limit for one `limitKey`. Offers the planner as many of that key's ready jobs as may still
+   * Enforces the limits for one `limitKey`. Offers the planner as many of that key's ready jobs as may still
    * start, in queue order, and holds back the rest. Call it after any change to the jobs with that key.
    */
   settle(key: string): void {
-    const group = this.find(key);
+    const group = this.byKey.get(key);
     if (group === undefined) return;
     const { open, parked } = group;
+    const room = this.room(key, group.active);
     while (parked !== undefined && parked.size > 0) {
       const first = parked.first() as JobEntry;
-      if (open.length + group.active >= this.limit) {
-        const last = open.at(-1);
+      if (open.size >= room) {
+        const last = open.last();
         if (last === undefined || !isAssignedFirst(first, last)) break;
         this.close(group, last);
         assert(parked.insert(last), 'J11 a job is parked once', () => last.jobId);
@@ -140,55 +146,35 @@ export class KeyGroups {
       }
       this.openFirst(group, first);
     }
-    if (group.isEmpty) this.shards[shardOf(key)]?.delete(key);
+    if (group.isEmpty) this.byKey.delete(key);
   }
 
   /** Yields each `limitKey` with the jobs that have it. */
-  *groups(): IterableIterator<readonly [key: string, group: KeyGroup]> {
-    for (const shard of this.shards) if (shard !== undefined) yield* shard;
+  groups(): IterableIterator<readonly [key: string, group: KeyGroup]> {
+    return this.byKey.entries();
+  }
+
+  /** Returns how many more jobs with this key may start, while `active` of them are running. */
+  room(key: string, active: number): number {
+    return Math.min(Math.max(0, this.limit - active), this.rates?.tokens(key) ?? Infinity);
   }
 
   private openFirst(group: KeyGroup, job: JobEntry): void {
     group.parked?.remove(job);
     job.parked = false;
     this.parkedCount -= 1;
-    group.open.splice(placeIn(group.open, job), 0, job);
+    group.open.insert(job);
     this.ready.add(job);
   }
 
   private close(group: KeyGroup, job: JobEntry): void {
-    const at = placeIn(group.open, job);
-    assert(group.open[at] === job, 'J11 a job that may be assigned is in its group', () => job.jobId);
-    group.open.splice(at, 1);
+    assert(group.open.remove(job), 'J11 a job that may be assigned is in its group', () => job.jobId);
     this.ready.remove(job);
   }
 
-  private find(key: string): KeyGroup | undefined {
-    return this.shards[shardOf(key)]?.get(key);
-  }
-
   private ensure(key: string): KeyGroup {
-    const at = shardOf(key);
-    const shard = (this.shards[at] ??= new Map<string, KeyGroup>());
-    let group = shard.get(key);
-    if (group === undefined) shard.set(key, (group = new KeyGroup()));
+    let group = this.byKey.get(key);
+    if (group === undefined) this.byKey.set(key, (group = new KeyGroup()));
     return group;
   }
-}
-
-function shardOf(key: string): number {
-  let hash = 0;
-  for (let at = 0; at < key.length; at += 1) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0;
-  return (hash ^ (hash >>> 16)) & (SHARDS - 1);
-}
-
-function placeIn(jobs: readonly JobEntry[], job: JobEntry): number {
-  let low = 0;
-  let high = jobs.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isAssignedFirst(jobs[middle] as JobEntry, job)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

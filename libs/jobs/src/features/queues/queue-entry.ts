@@ -2,15 +2,27 @@ import { NO_QUEUE_SETTINGS } from './queue.js';
 import type { QueueBlock, QueueRecord } from './queue.js';
 import type { JobState } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
+import { withResources } from '../placement/resources.js';
+import type { Resources } from '../placement/resources.js';
 import { KeyGroups } from './key-groups.js';
 import type { ReadyJobs } from './key-groups.js';
+import { MAX_REFILLING_KEYS } from './key-rates.js';
+import type { KeyRates } from './key-rates.js';
+import { KeyTurns } from './key-turns.js';
 import type { QueueSetup } from './queue-setup.js';
+import type { ReadyIndex } from './ready-index.js';
+import type { QueueUsage } from './sharing.js';
 
 /** A queue: its job counts and its settings, if it has any. */
-export class QueueEntry {
+export class QueueEntry implements QueueUsage, ReadyJobs {
   setup: QueueSetup | undefined = undefined;
-  /** The queue's jobs, grouped by `limitKey`. Set only while the queue limits the running jobs per key. */
+  /** The queue's jobs, grouped by `limitKey`. Set only while the queue has a limit per key. */
   keys: KeyGroups | undefined = undefined;
+  /** Set only while the queue has a rate per key. */
+  rates: KeyRates | undefined = undefined;
+  /** Set only while the queue is fair. */
+  turns: KeyTurns | undefined = undefined;
+  resources: Resources | undefined = undefined;
   readonly counts: Record<JobState, number> = {
     waiting: 0,
     ready: 0,
@@ -27,8 +39,26 @@ export class QueueEntry {
 
   constructor(
     readonly queue: string,
-    private readonly ready: ReadyJobs,
+    private readonly ready: ReadyIndex,
+    public lastServed: number,
   ) {}
+
+  get weight(): number {
+    return this.setup?.settings.weight ?? 1;
+  }
+
+  get isFair(): boolean {
+    return this.setup?.settings.fair === true;
+  }
+
+  get maxPriority(): number {
+    return this.setup?.settings.maxPriority ?? Infinity;
+  }
+
+  get limitsKeys(): boolean {
+    const { maxRunningPerKey, ratePerKey } = this.setup?.settings ?? NO_QUEUE_SETTINGS;
+    return maxRunningPerKey > 0 || ratePerKey !== undefined;
+  }
 
   /** The number of assigned or running jobs. These count against the queue's concurrency limits. */
   get running(): number {
@@ -51,10 +81,13 @@ export class QueueEntry {
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
-    const key = job.terms.limitKey;
+    const { limitKey: key, resources } = job.terms;
+    if (resources !== undefined && isActive(from) !== isActive(to)) {
+      this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
+    }
     if (this.keys === undefined || key === undefined) {
-      if (from === 'ready') this.ready.remove(job);
-      if (to === 'ready') this.ready.add(job);
+      if (from === 'ready') this.remove(job);
+      if (to === 'ready') this.add(job);
       return;
     }
     if (from === 'ready') this.keys.leave(key, job);
@@ -66,22 +99,33 @@ export class QueueEntry {
     this.keys.settle(key);
   }
 
+  /** Offers a job to the planner. */
+  add(job: JobEntry): void {
+    this.ready.add(job);
+    this.turns?.add(job);
+  }
+
+  /** Withdraws a job from the planner. */
+  remove(job: JobEntry): void {
+    this.ready.remove(job);
+    this.turns?.remove(job);
+  }
+
   /**
-   * Rebuilds the grouping of the queue's jobs by `limitKey`. Call it when `limit`, the most running jobs per
-   * `limitKey`, has changed; 0 means no limit. `jobs` must be all of the queue's ready, assigned and running jobs that
-   * have a `limitKey`.
+   * Rebuilds the grouping of the queue's jobs by `limitKey`. Call it when a limit per key has changed. `jobs` must be
+   * all of the queue's ready, assigned and running jobs that have a `limitKey`.
    */
-  regroup(limit: number, jobs: Iterable<JobEntry>): void {
-    const { keys: before } = this;
-    this.keys = limit === 0 ? undefined : new KeyGroups(limit, this.ready);
+  regroup(jobs: Iterable<JobEntry>): void {
+    const limit = this.setup?.settings.maxRunningPerKey || Infinity;
+    this.keys = this.limitsKeys ? new KeyGroups(limit, this.rates, this) : undefined;
     const touched = new Set<string>();
     for (const job of jobs) {
       const key = job.terms.limitKey;
       if (key === undefined) continue;
       if (job.state === 'ready') {
-        if (before === undefined || !job.parked) this.ready.remove(job);
+        if (!job.parked) this.remove(job);
         job.parked = false;
-        if (this.keys === undefined) this.ready.add(job);
+        if (this.keys === undefined) this.add(job);
         else this.keys.enter(key, job);
       } else {
         this.keys?.hold(key);
@@ -89,6 +133,13 @@ export class QueueEntry {
       touched.add(key);
     }
     for (const key of touched) this.keys?.settle(key);
+  }
+
+  /** Starts a new rotation of the keys, or ends the rotation if the queue is no longer fair. */
+  restartTurns(): void {
+    this.turns = this.isFair ? new KeyTurns(this.maxPriority) : undefined;
+    if (this.turns === undefined) return;
+    for (const job of this.ready.jobsOf(this.queue)) this.turns.add(job);
   }
 
   /**
@@ -102,7 +153,8 @@ export class QueueEntry {
     const { maxRunning } = setup.settings;
     const free = maxRunning === 0 ? Infinity : Math.max(0, maxRunning - this.running);
     if (free === 0) return { room: 0, block: 'queueFull' };
-    const tokens = setup.tokensAt(timeMs) ?? Infinity;
+    const freeBuckets = this.rates === undefined ? Infinity : MAX_REFILLING_KEYS - this.rates.size;
+    const tokens = Math.min(setup.tokensAt(timeMs) ?? Infinity, freeBuckets);
     return tokens === 0 ? { room: 0, block: 'rateLimited' } : { room: Math.min(free, tokens), block: undefined };
   }
 

@@ -35,8 +35,14 @@ export function checkQueues(state: JobsState): void {
   for (const entry of state.queues.entries()) {
     assert(counted.has(entry.queue) || entry.setup !== undefined, 'J11 an empty queue is none', () => entry.queue);
     const setup = entry.setup;
-    const hasKeys = (setup?.settings.maxRunningPerKey ?? 0) > 0;
-    assert(hasKeys === (entry.keys !== undefined), 'J11 keys are grouped while there is a limit', () => entry.queue);
+    entry.rates?.check();
+    entry.turns?.check(entry.counts.ready - (entry.keys?.waiting ?? 0));
+    assert(entry.isFair === (entry.turns !== undefined), 'J6 keys take turns in a fair queue', () => entry.queue);
+    assert(
+      entry.limitsKeys === (entry.keys !== undefined),
+      'J11 keys are grouped while there is a limit',
+      () => entry.queue,
+    );
     const isWithin = setup === undefined || setup.bucket.units >= 0;
     assert(isWithin, 'J11 a rate is never exceeded', () => entry.queue);
     const isGivenOut = state.featureLevel < REVISIONS_RISE_LEVEL || (setup?.revision ?? 0) <= state.lastOrder;
@@ -77,9 +83,9 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
   for (const [key, { active, open, parked }] of counted) {
     const at = () => `${queue} ${key}`;
     const group = groups.get(key);
-    assert(group?.active === active && group.open.length === open.length, 'J11 limits are held by attempts', at);
+    assert(group?.active === active && group.open.size === open.length, 'J11 limits are held by attempts', at);
     assert((group.parked?.size ?? 0) === parked.length, 'J11 parked jobs are counted', at);
-    const room = Math.max(0, keys.limit - active);
+    const room = keys.room(key, active);
     assert(open.length <= room, 'J11 no more jobs of a key are open than may start', at);
     assert(parked.length === 0 || open.length === room, 'J11 a job of a key is parked only when it must be', at);
     for (const waits of parked) {

@@ -1,8 +1,13 @@
 import { assert } from '@synod/base';
-import type { QueueBlock, QueueRecord, QueueSettings } from './queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from './queue.js';
+import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './queue.js';
 import { compareText } from '../../collections/compare.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { ReadyJobs } from './key-groups.js';
+import { KeyRates } from './key-rates.js';
+import type { KeyBucket } from './key-rates.js';
+import type { ReadyIndex } from './ready-index.js';
+import type { KeyLane, QueueUsage, SharingView } from './sharing.js';
+import type { ReadyClass } from '../../state-machine/state-machine-port.js';
 import { QueueEntry } from './queue-entry.js';
 import { QueueSetup } from './queue-setup.js';
 import type { QueueRow } from './queue-setup.js';
@@ -10,13 +15,18 @@ import type { RowTable } from '../../checkpoints/rows.js';
 import type { TimerIndex } from '../../collections/timer-index.js';
 
 /** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
-export class QueueTable {
+export class QueueTable implements SharingView {
   private readonly byName = new Map<string, QueueEntry>();
   private setups = 0;
+  private weightedQueues = 0;
+  /** The number of queues that are fair or cap priorities. */
+  private reorderingQueues = 0;
+  private lastServed = 0;
 
   constructor(
-    private readonly ready: ReadyJobs,
+    private readonly ready: ReadyIndex,
     private readonly rows: RowTable<QueueSetup>,
+    private readonly bucketRows: RowTable<KeyBucket>,
     private readonly timers: TimerIndex,
     private readonly revisionAfter: (revision: number) => number,
   ) {}
@@ -24,6 +34,24 @@ export class QueueTable {
   /** The number of queues that have settings. */
   get setupCount(): number {
     return this.setups;
+  }
+
+  get isWeighted(): boolean {
+    return this.weightedQueues > 0;
+  }
+
+  get isInUse(): boolean {
+    return this.isWeighted || this.reorderingQueues > 0;
+  }
+
+  usage(queue: string): QueueUsage {
+    const entry = this.find(queue);
+    assert(entry !== undefined, 'J11 a queue with jobs is known', () => queue);
+    return entry;
+  }
+
+  lanes({ queue, classKey }: Pick<ReadyClass, 'queue' | 'classKey'>): IterableIterator<KeyLane> {
+    return this.find(queue)?.turns?.lanes(classKey) ?? [].values();
   }
 
   find(queue: string): QueueEntry | undefined {
@@ -37,7 +65,11 @@ export class QueueTable {
 
   ensure(queue: string): QueueEntry {
     let entry = this.byName.get(queue);
-    if (entry === undefined) this.byName.set(queue, (entry = new QueueEntry(queue, this.ready)));
+    if (entry === undefined) {
+      // A new queue counts as just served. Otherwise a queue that keeps running empty would win every tie.
+      entry = new QueueEntry(queue, this.ready, this.nextServed());
+      this.byName.set(queue, entry);
+    }
     return entry;
   }
 
@@ -48,13 +80,13 @@ export class QueueTable {
 
   /**
    * Replaces a queue's settings. `keyed` must return the queue's ready and running jobs that have a `limitKey`. It is
-   * called only if `maxRunningPerKey` changes, to apply the new limit to those jobs.
+   * called only if a limit per key changes, to apply the new limit to those jobs.
    */
   set(entry: QueueEntry, settings: QueueSettings, timeMs: number, keyed: () => Iterable<JobEntry>): void {
     const setup = this.setUp(entry);
-    const { maxRunningPerKey } = setup.settings;
+    const before = setup.settings;
     setup.set(settings, timeMs);
-    if (settings.maxRunningPerKey !== maxRunningPerKey) entry.regroup(settings.maxRunningPerKey, keyed());
+    this.applySettings(entry, before, timeMs, keyed);
     this.changed(setup);
   }
 
@@ -66,22 +98,24 @@ export class QueueTable {
   }
 
   /** Removes the queue's settings and pause state. */
-  reset(entry: QueueEntry, keyed: () => Iterable<JobEntry>): void {
+  reset(entry: QueueEntry, timeMs: number, keyed: () => Iterable<JobEntry>): void {
     const { setup } = entry;
     assert(setup !== undefined, 'there is something to reset', () => entry.queue);
-    if (entry.keys !== undefined) entry.regroup(0, keyed());
     entry.setup = undefined;
+    this.applySettings(entry, setup.settings, timeMs, keyed);
     this.setups -= 1;
     this.timers.set(setup, undefined);
     this.rows.remove(setup);
     this.dropIfEmpty(entry);
   }
 
-  /**
-   * Counts a job that is assigned at `timeMs` against the queue's rate limit, by taking one token from the limit's
-   * bucket.
-   */
-  takeToken(entry: QueueEntry, timeMs: number): void {
+  /** Charges an assignment to the job's queue and key: each loses its turn, and a token if it has a rate limit. */
+  charge(job: JobEntry, timeMs: number): void {
+    const entry = this.of(job);
+    const { limitKey } = job.terms;
+    entry.lastServed = this.nextServed();
+    entry.turns?.served(job);
+    if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);
     const { setup } = entry;
     if (setup?.settings.rate === undefined) return;
     setup.settle(timeMs, 1);
@@ -97,6 +131,13 @@ export class QueueTable {
     this.rows.change(setup);
   }
 
+  /** Refills a key's token bucket, and offers the planner the jobs that waited for a token. */
+  fireKeyTimer(bucket: KeyBucket, timeMs: number): void {
+    const { rates, keys } = this.ensure(bucket.queue);
+    rates?.refill(bucket, timeMs);
+    keys?.settle(bucket.key);
+  }
+
   room(queue: string, timeMs: number): number {
     return this.byName.get(queue)?.room(timeMs).room ?? Infinity;
   }
@@ -107,12 +148,14 @@ export class QueueTable {
 
   /**
    * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The caller
-   * must later call `QueueEntry.regroup`, which applies the `maxRunningPerKey` setting to the queue's jobs.
+   * must later call `regroup` and `restartTurns` of the `QueueEntry`, which apply the settings to its jobs.
    */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);
     if (entry.setup !== undefined) return undefined;
     entry.setup = QueueSetup.of(row);
+    entry.rates = this.createKeyRates(row.queue, row.settings.ratePerKey);
+    this.countSharing(row.settings, 1);
     this.setups += 1;
     this.timers.set(entry.setup, entry.setup.nextDueMs);
     return entry.setup;
@@ -133,6 +176,42 @@ export class QueueTable {
   records(timeMs: number): readonly QueueRecord[] {
     const entries = [...this.byName.values()].sort((left, right) => compareText(left.queue, right.queue));
     return entries.map((entry) => entry.toRecord(timeMs));
+  }
+
+  /** Updates everything that depends on the queue's settings, which have just replaced `before`. */
+  private applySettings(
+    entry: QueueEntry,
+    before: QueueSettings,
+    timeMs: number,
+    keyed: () => Iterable<JobEntry>,
+  ): void {
+    const after = entry.setup?.settings ?? NO_QUEUE_SETTINGS;
+    this.countSharing(before, -1);
+    this.countSharing(after, 1);
+    const isNewRate = !queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey);
+    if (isNewRate) this.setKeyRate(entry, after.ratePerKey, timeMs);
+    if (isNewRate || after.maxRunningPerKey !== before.maxRunningPerKey) entry.regroup(keyed());
+    if (after.fair !== before.fair || after.maxPriority !== before.maxPriority) entry.restartTurns();
+  }
+
+  private setKeyRate(entry: QueueEntry, rate: RateLimit | undefined, timeMs: number): void {
+    if (entry.rates !== undefined && rate !== undefined) return entry.rates.changeRate(rate, timeMs);
+    entry.rates?.clear();
+    entry.rates = this.createKeyRates(entry.queue, rate);
+  }
+
+  private createKeyRates(queue: string, rate: RateLimit | undefined): KeyRates | undefined {
+    return rate && new KeyRates(queue, rate, this.bucketRows, this.timers);
+  }
+
+  private countSharing({ weight, fair, maxPriority }: QueueSettings, change: 1 | -1): void {
+    if (weight !== undefined) this.weightedQueues += change;
+    if (fair || maxPriority !== undefined) this.reorderingQueues += change;
+  }
+
+  private nextServed(): number {
+    this.lastServed += 1;
+    return this.lastServed;
   }
 
   private setUp(entry: QueueEntry): QueueSetup {

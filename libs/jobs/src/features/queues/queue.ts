@@ -73,10 +73,7 @@ export interface QueueRecord {
    * that have moved to the on-disk history are not counted.
    */
   readonly counts: Readonly<Record<JobState, number>>;
-  /**
-   * The number of ready jobs that must wait because too many jobs with the same `limitKey` are running. The limit is
-   * the queue's `maxRunningPerKey` setting.
-   */
+  /** The number of ready jobs whose `limitKey` has reached the queue's `maxRunningPerKey` or `ratePerKey`. */
   readonly waitingForKey: number;
   /** How many more jobs the queue's rate limit allows to start right now. Undefined if the queue has no rate limit. */
   readonly tokens: number | undefined;

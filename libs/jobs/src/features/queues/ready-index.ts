@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import type { JobSpec } from '../jobs/job.js';
-import type { ReadyBefore, ReadyClass, ReadyJob } from '../../state-machine/state-machine-port.js';
+import type { ReadyClass, ReadyJob } from '../../state-machine/state-machine-port.js';
 import { compareText } from '../../collections/compare.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
@@ -11,7 +11,7 @@ import { OrderedSequence } from '../../collections/ordered-sequence.js';
  * A class of ready jobs: those with the same queue and worker requirements. They are kept in the order in which they
  * are to be assigned.
  */
-class ReadyClassEntry implements ReadyClass, ReadyOrder {
+export class ReadyClassEntry implements ReadyClass, ReadyOrder {
   /**
    * `priority`, `slot` and `index` are copied from the first job of this group of ready jobs. `ReadyIndex` sorts the
    * groups by these fields, so remove the group from that sorted list before changing them.
@@ -51,7 +51,8 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
   }
 }
 
-function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
+/** Returns what the planner needs to know of a job. */
+export function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
   const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
   // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
@@ -67,7 +68,7 @@ function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
 
 /**
  * An index of the jobs that are ready to run, grouped by queue and worker requirements. It leaves out jobs that must
- * wait because too many jobs with the same `limitKey` are running. The index isn't persisted: it is rebuilt from
+ * wait because their `limitKey` has reached a limit. The index isn't persisted: it is rebuilt from
  * the jobs' states.
  */
 export class ReadyIndex {
@@ -124,33 +125,16 @@ export class ReadyIndex {
     assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
   }
 
-  /**
-   * Counts the ready jobs that are ahead of `job` in the assignment order. Returns one count for each combination of
-   * queue and worker requirements. `job` itself need not be in the index.
-   */
-  before(job: JobEntry): ReadyBefore[] {
-    const found: ReadyBefore[] = [];
-    for (const { queue, task, workerLabels, resources, constraints, ready } of this.byKey.values()) {
-      const count = ready.countBefore(job);
-      if (count > 0)
-        found.push({
-          queue,
-          task,
-          workerLabels,
-          resources,
-          constraints,
-          count,
-          highestPriority: ready.first()?.priority ?? 0,
-        });
-    }
-    return found;
+  /** Yields the indexed jobs of one queue, group by group. */
+  *jobsOf(queue: string): IterableIterator<JobEntry> {
+    for (const readyClass of this.classes()) if (readyClass.queue === queue) yield* readyClass.ready.ascending();
   }
 
   /**
    * Returns the groups of ready jobs. The jobs in a group have the same queue and worker requirements. The group with
    * the next job to assign comes first.
    */
-  classes(): IterableIterator<ReadyClass> {
+  classes(): IterableIterator<ReadyClassEntry> {
     return this.inOrder.ascending();
   }
 

@@ -15,12 +15,16 @@ export function fullBucket({ burst, perMs }: RateLimit, atMs: number): BucketLev
   return { units: burst * perMs, atMs };
 }
 
+/** Returns when the bucket will be full if no token is taken. */
+export function fullAtMs(rate: RateLimit, level: BucketLevel): number {
+  return level.atMs + Math.ceil((rate.burst * rate.perMs - level.units) / rate.tokens);
+}
+
 /** Returns the bucket's level at the later time `atMs`. */
 export function refilled(rate: RateLimit, level: BucketLevel, atMs: number): BucketLevel {
-  const missing = rate.burst * rate.perMs - level.units;
   const elapsedMs = atMs - level.atMs;
   // Compare before multiplying: for a bucket that was idle for years, the product would exceed the safe integers.
-  if (elapsedMs >= Math.ceil(missing / rate.tokens)) return fullBucket(rate, atMs);
+  if (atMs >= fullAtMs(rate, level)) return fullBucket(rate, atMs);
   return { units: level.units + elapsedMs * rate.tokens, atMs };
 }
 

@@ -257,10 +257,7 @@ export class JobEntry extends Row implements Timed {
     this.setFlag(TERMINATED, value);
   }
 
-  /**
-   * True if the job is ready but can't be assigned, because its queue limits how many jobs with the same `limitKey` may
-   * run at once and other jobs use up that limit.
-   */
+  /** True if the job is ready but can't be assigned, because other jobs use up a limit for its `limitKey`. */
   get parked(): boolean {
     return this.hasFlag(PARKED);
   }

@@ -19,6 +19,11 @@ export function isAssignedFirst(left: ReadyOrder, right: ReadyOrder): boolean {
   return left.priority === right.priority ? isOlder(left, right) : left.priority > right.priority;
 }
 
+/** Returns the place behind all jobs that have this priority or a higher one. */
+export function endOfPriority(priority: number): ReadyOrder {
+  return { priority, slot: Infinity, index: 0 };
+}
+
 /** Jobs in order of creation. */
 export class OrderedJobs<Job extends JobOrder> extends OrderedSequence<Job, JobOrder> {
   /** A reused search key. It avoids an allocation per lookup, and each job is looked up several times. */

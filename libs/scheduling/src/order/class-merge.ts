@@ -1,5 +1,6 @@
 import { Heap } from '@synod/base';
 import type { ReadyClass, ReadyJob } from '@synod/jobs';
+import type { JobOrder } from './job-order.js';
 
 /** A position in a list of ready jobs with the same requirements. `head` is the next job to consider. */
 interface Cursor {
@@ -14,7 +15,7 @@ interface Cursor {
  * of jobs with the same requirements. A heap holds each class's next job. Jobs and classes are read only when their
  * turn comes, so the cost doesn't depend on the size of the backlog.
  */
-export class ClassMerge {
+export class ClassMerge implements JobOrder {
   private readonly cursors = new Heap<Cursor>((left, right) => isFirst(left.head, right.head));
   private readonly unopened: Iterator<ReadyClass>;
   /**

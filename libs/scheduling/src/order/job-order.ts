@@ -1,0 +1,13 @@
+import type { ReadyClass, ReadyJob } from '@synod/jobs';
+
+/** A cursor over the ready jobs, in the order in which one run of the planner considers them. */
+export interface JobOrder {
+  /** The current job, or undefined when no job is left. */
+  readonly job: ReadyJob | undefined;
+  /** The class of the current job: the jobs with the same queue and the same requirements for a worker. */
+  readonly readyClass: ReadyClass | undefined;
+  /** Moves past the current job, whose assignment has been proposed in this run or an earlier run. */
+  advance(): void;
+  /** Skips the current job and the rest of its class. */
+  dropClass(): void;
+}
