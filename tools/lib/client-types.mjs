@@ -17,6 +17,7 @@ const ENUMS = {
   ContainerNetwork: {},
   DiskState: { fallback: 'unknown' },
   DstRule: {},
+  DuplicatePolicy: {},
   ExecutionMode: {},
   FiringOutcome: {},
   JobGrouping: {},

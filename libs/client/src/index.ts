@@ -27,6 +27,7 @@ export type {
   ClusterStatus,
   DiskState,
   DstRule,
+  DuplicatePolicy,
   Durations,
   ExecLimits,
   ExecTaskSpec,

@@ -137,6 +137,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Job ${refusal.jobId} waits for a signal, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
+    case 'uniqueKeyTaken':
+      return status(
+        'FAILED_PRECONDITION',
+        'UNIQUE_KEY_TAKEN',
+        `Job ${refusal.jobId} in queue ${refusal.queue} has the same unique key and has not finished. Wait for it, or run: synod job cancel ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId, queue: refusal.queue } },
+      );
     case 'tooManyQueues':
       return tooMany(
         'TOO_MANY_QUEUES',

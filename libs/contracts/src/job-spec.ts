@@ -47,11 +47,12 @@ import { hasParameters, readSubmittedParameters, refuseParameters } from './para
 import { isPlacementOpen, readPlacement } from './placement.js';
 import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
-import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } from './rules.js';
+import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from './rules.js';
 import { specParametersToWire } from './run-inputs.js';
 import { unmasked } from './secrets.js';
 import { checkWait, readWaitTask } from './signals.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
+import { checkUniqueness, refuseUniqueKey } from './unique-jobs.js';
 import { pathOf, Violations } from './violations.js';
 import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTask } from './workflow-task.js';
 import type { StepJobReader } from './workflow-task.js';
@@ -103,6 +104,8 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     scheduleToStartTimeoutMs: orNone(span(DELAY_MAX_MS)),
     retry: inside(readRetryPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
+    uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
+    maxDelayMs: orNone(span(DELAY_MAX_MS)),
     array: inside(readArraySpec),
     resources: wantedResources,
     constraints,
@@ -157,6 +160,8 @@ export function readJobSpec(
   const own = hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   checkTogether(spec, prefix, violations);
+  checkUniqueness(spec, prefix, violations);
+  if (step !== undefined) refuseUniqueKey(spec, 'step', prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {
     if (step === undefined) violations.add(prefix, 'wait', 'is only for the steps of a workflow: make it a named step');
@@ -257,6 +262,7 @@ function readOnFailure(
   }
   refuseParameters(wire, field, 'it gets the parameters of the job that failed', violations);
   const spec = readJobSpec(wire, field, violations, defaults);
+  refuseUniqueKey(spec, 'onFailure', field, violations);
   const { task } = spec;
   checkRoom(violations, field, 'labels', spec.labels, ON_FAILURE_LABELS_MAX);
   if (task.kind === 'exec') checkRoom(violations, field, 'exec.env', task.env, ON_FAILURE_ENV_MAX);

@@ -14,6 +14,7 @@ import {
   QUEUE_NAME_MAX_CHARACTERS,
   SOURCE_FILE_MAX_CHARACTERS,
   SUBMITTER_MAX_CHARACTERS,
+  UNIQUE_KEY_MAX_CHARACTERS,
   USER_MAX_CHARACTERS,
   VERSION_MAX_CHARACTERS,
 } from '@synod/wire';
@@ -48,6 +49,7 @@ export const JOB_ID_RULE: TextRule = {
 };
 export const IDEMPOTENCY_KEY_RULE: TextRule = printable(IDEMPOTENCY_KEY_MAX_CHARACTERS);
 export const LIMIT_KEY_RULE: TextRule = printable(LIMIT_KEY_MAX_CHARACTERS);
+export const UNIQUE_KEY_RULE: TextRule = printable(UNIQUE_KEY_MAX_CHARACTERS);
 export const SUBMITTER_RULE: TextRule = printable(SUBMITTER_MAX_CHARACTERS);
 export const SOURCE_FILE_RULE: TextRule = printable(SOURCE_FILE_MAX_CHARACTERS);
 export const ERROR_TYPE_RULE: TextRule = printable(ERROR_TYPE_MAX_CHARACTERS);

@@ -37,6 +37,7 @@ import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js'
 import { shown, Violations } from './violations.js';
 import { readWebhook } from './webhook.js';
 import { readWorkdays } from './workdays.js';
+import { refuseUniqueKey } from './unique-jobs.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
 // listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
@@ -103,6 +104,7 @@ function readSpec(
     undefined,
     params,
   );
+  refuseUniqueKey(job, 'schedule', 'spec.job', violations);
   if (job.runAtMs !== undefined) {
     violations.add('spec.job', 'run_at_ms', 'would be in the past at each firing but one: leave it out');
   }

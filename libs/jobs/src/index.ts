@@ -255,3 +255,4 @@ export { textSearchCost } from './features/jobs/text-search.js';
 export { PARAMETERS_ROOT } from './features/parameters/read-parameter.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './features/parameters/records.js';
 export { inputsOf, parameterVariable, resolveParameters, withInputs } from './features/parameters/run-inputs.js';
+export { hasUniqueKey } from './features/unique-jobs/unique-keys.js';

@@ -152,6 +152,7 @@ export const DELAY_MAX_MS = 366 * 86_400_000;
 /** The highest `maxSnoozes` of an HTTP task. */
 export const HTTP_SNOOZES_MAX = 10_000;
 export const LIMIT_KEY_MAX_CHARACTERS = 256;
+export const UNIQUE_KEY_MAX_CHARACTERS = 256;
 
 /** The highest number of attempts that a retry policy may allow. */
 export const RETRY_ATTEMPTS_MAX = 1_000;

@@ -81,6 +81,13 @@ export type DiskState = 'ok' | 'low' | 'full' | 'slow' | 'unknown';
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
 /**
+ * What happens to a submission whose unique key has a job that has not started.
+ * - `keep`: The job stays as it is, and the submission is dropped.
+ * - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
+ */
+export type DuplicatePolicy = 'keep' | 'replace';
+
+/**
  * What happens to an attempt whose worker is unreachable.
  * - `oneLiveHolder`: The attempt on the unreachable worker is stopped before a new attempt starts on another
  * worker.
@@ -582,6 +589,19 @@ export interface JobOptions {
    * defaults.
    */
   readonly paramValues?: ParameterValues;
+  /**
+   * Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A submission
+   * is a duplicate if the key has a job that has not started, and is answered with that job's id. At most 256
+   * characters. Not for steps, `onFailure` jobs or schedules. Needs feature level 11.
+   */
+  readonly uniqueKey?: string;
+  /** What happens if this submission is a duplicate. Defaults to `keep`. `replace` with a delay is a debounce. */
+  readonly onDuplicate?: DuplicatePolicy;
+  /**
+   * A replacement delays the job until at most this many milliseconds after the job's first submission. At most
+   * 366 days. By default (0), there is no limit.
+   */
+  readonly maxDelayMs?: number;
 }
 
 /** Selects a range of lines from a job's output. */
@@ -1378,7 +1398,7 @@ export interface Job {
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */
-  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | undefined;
+  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | 'uniqueKey' | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
    * (`waitReason` `overlap`), since that wait has no known end. For a `wait` step, it is when the step times out,

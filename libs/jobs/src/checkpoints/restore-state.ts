@@ -179,7 +179,7 @@ export class StateRestore {
     check(isActive === isWithWorker, 'has a state that its attempts deny');
     check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
-    const isTimed = waitReason !== undefined && waitReason !== 'overlap';
+    const isTimed = waitReason !== undefined && waitReason !== 'overlap' && waitReason !== 'uniqueKey';
     check(waitReason === 'signal' || isTimed === waitsUntilMs > 0, 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
     const job = requireRestored(this.state.jobs.restore(row, this.state.specs.share(row.spec)));

@@ -45,10 +45,10 @@ type Change =
     }
   /**
    * The job waits until `untilMs`. A `jobReady` event follows when the wait ends. A step that waits for a signal times
-   * out at `untilMs` instead, or never if that is 0.
+   * out at `untilMs` instead, or never if that is 0. A wait for a unique key has no known end, and `untilMs` is 0.
    */
   | { readonly type: 'jobWaits'; readonly jobId: JobId; readonly reason: WaitReason; readonly untilMs: number }
-  /** A user changed the job's priority or queue. */
+  /** A user changed the job's priority or queue, or a duplicate replaced the job. */
   | { readonly type: 'jobChanged'; readonly jobId: JobId; readonly priority: number; readonly queue: string }
   /** Children of a workflow or an array changed state. One event covers many children. */
   | { readonly type: 'jobProgressed'; readonly jobId: JobId }

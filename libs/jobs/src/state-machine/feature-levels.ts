@@ -6,6 +6,7 @@ import { isSimpleCondition } from '../features/workflows/conditions.js';
 import { ON_REQUEST_TIMING } from '../features/schedules/schedule.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
 import { usesSnooze } from '../features/jobs/uses-snooze.js';
+import { hasUniqueKey } from '../features/unique-jobs/unique-keys.js';
 
 /**
  * A numbered set of new state machine behaviours. A log command enables the level, so all replicas switch to the new
@@ -118,6 +119,7 @@ export const SHARING_LEVEL = 11;
 
 function needsSharingLevel(command: Command): boolean {
   if (usesSnooze(command)) return true;
+  if (usesUniqueKeys(command)) return true;
   if (command.type !== 'setQueue') return false;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = command.settings;
   return (weight ?? fair ?? ratePerKey ?? maxUnfinished ?? maxPriority) !== undefined;
@@ -150,6 +152,11 @@ function usesRunsOnRequest(command: Command): boolean {
   if (command.type === 'setSchedule') return command.spec.timing === ON_REQUEST_TIMING;
   if (command.type === 'triggerSchedule') return command.idempotencyKey !== undefined;
   return command.type === 'createToken' && command.token.role === 'runner';
+}
+
+function usesUniqueKeys(command: Command): boolean {
+  if (command.type === 'retryJob') return command.corrected?.uniqueKey !== undefined;
+  return 'specs' in command && command.specs.some(hasUniqueKey);
 }
 
 function usesBundles(command: Command): boolean {

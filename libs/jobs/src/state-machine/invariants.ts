@@ -14,6 +14,7 @@ import type { OrderedJobs } from '../features/jobs/state/ordered-jobs.js';
 import { checkSchedules } from '../features/schedules/schedule-invariants.js';
 import type { JobsState } from './jobs-state.js';
 import type { WorkerEntry } from '../features/workers/worker-entry.js';
+import { checkUniqueJobs } from '../features/unique-jobs/unique-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -48,6 +49,7 @@ export function checkInvariants(state: JobsState): void {
   checkTimers(state);
   checkQueues(state);
   checkWorkflows(state);
+  checkUniqueJobs(state);
   checkBundles(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }

@@ -5,6 +5,7 @@ import { added, count, flag, integer, only, orUndefined, text, texts, word } fro
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../features/schedules/schedule.js';
+import { duplicateJobs } from '../features/unique-jobs/records.js';
 
 const assignmentRefusal = word(
   'jobChanged',
@@ -57,6 +58,8 @@ const commandRefusal = choice('code', {
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
   /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
   jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
+  /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
+  uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
   definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
@@ -115,9 +118,16 @@ export type CommandRefusal = ValueOf<typeof commandRefusal>;
 export const storedReply = choice('type', {
   /**
    * The reply to a submission. It stands for the ids of `count` jobs that the log entry in `slot` created. `firstIndex`
-   * is the index of the first of them among that entry's jobs.
+   * is the index of the first of them among that entry's jobs. `count` includes the `duplicates`, which got no new id.
    */
-  submittedRange: record({ type: only('submittedRange'), slot: count, firstIndex: count, count, replayed: flag }),
+  submittedRange: record({
+    type: only('submittedRange'),
+    slot: count,
+    firstIndex: count,
+    count,
+    replayed: flag,
+    duplicates: added(duplicateJobs),
+  }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
   jobSignalled: record({ type: only('jobSignalled'), outcome: signalOutcome }),
@@ -155,9 +165,15 @@ export const storedReply = choice('type', {
   /**
    * The reply to a command that retries a queue's failed jobs. `redriven` is the number of jobs that were retried.
    * `more` is true if the queue still has such failed jobs. `filesExpired` counts the jobs that were left out because
-   * their bundles are no longer stored.
+   * their bundles are no longer stored, and `duplicates` those whose unique key is taken.
    */
-  queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag, filesExpired: added(count) }),
+  queueRedriven: record({
+    type: only('queueRedriven'),
+    redriven: count,
+    more: flag,
+    filesExpired: added(count),
+    duplicates: added(count),
+  }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({
     type: only('scheduleTriggered'),
@@ -198,4 +214,10 @@ export type StoredReply = ValueOf<typeof storedReply>;
 
 export type CommandReply =
   | Exclude<StoredReply, { readonly type: 'submittedRange' }>
-  | { readonly type: 'jobsSubmitted'; readonly jobIds: readonly JobId[]; readonly replayed: boolean };
+  | {
+      readonly type: 'jobsSubmitted';
+      readonly jobIds: readonly JobId[];
+      readonly replayed: boolean;
+      /** The positions of the specs that were duplicates, in ascending order. Absent if there were none. */
+      readonly duplicates?: readonly number[];
+    };

@@ -18,6 +18,7 @@ import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
+import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -167,6 +168,8 @@ export interface JobsView {
    * `limitKey` blocks it.
    */
   readyCount(): number;
+  /** Returns the unfinished job that has this unique key. Of two such jobs, returns the one that has started. */
+  uniqueKeyHolder(key: KeyInQueue): JobId | undefined;
   schedule(scheduleId: string): ScheduleRecord | undefined;
   /** The ids of all schedules, in no particular order. */
   scheduleIds(): IterableIterator<string>;

@@ -15,7 +15,7 @@ import type { EntryContext } from './entry-context.js';
 import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import { StateRestore } from '../checkpoints/restore-state.js';
 import { checkInvariants } from './invariants.js';
-import { mintJobId, parseJobId } from '../features/jobs/job-id.js';
+import { parseJobId } from '../features/jobs/job-id.js';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
 import { levelUnsupported } from './jobs-error.js';
@@ -42,6 +42,8 @@ import type {
 import { JobsState } from './jobs-state.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
+import { submittedJobs } from '../features/jobs/submitted-jobs.js';
+import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -306,6 +308,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return readyPlace(this.state, job);
   }
 
+  uniqueKeyHolder(key: KeyInQueue): JobId | undefined {
+    return this.state.jobs.unique.holder(key)?.jobId;
+  }
+
   oldestReady(queue: string): JobRecord | undefined {
     return this.state.jobs.index.oldestReady(queue)?.toRecord();
   }
@@ -378,11 +384,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   private expand(reply: StoredReply): CommandReply {
-    if (reply.type !== 'submittedRange') return reply;
-    const { slot, firstIndex, count, replayed } = reply;
-    const jobIds: JobId[] = [];
-    for (let at = 0; at < count; at += 1) jobIds.push(mintJobId(this.options.groupId, slot, firstIndex + at));
-    return { type: 'jobsSubmitted', jobIds, replayed };
+    return reply.type === 'submittedRange' ? submittedJobs(this.options.groupId, reply) : reply;
   }
 }
 

@@ -3,6 +3,7 @@ import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
+import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 
@@ -77,7 +78,8 @@ function pendingReasonsOf(
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
-  const wait = job.state === 'waiting' ? [waiting(view, job)] : [];
+  const hasOwnWait = job.state === 'waiting' && job.waitReason !== 'uniqueKey';
+  const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
   if (job.parts !== undefined) return wait;
   const limits = limitReasons(view, job, place);
   const { reason, ...availability } = workerAvailability(view, job, isReachable);
@@ -131,7 +133,14 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
-const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'snooze', 'overlap', 'signal']);
+const WAITS: ReadonlySet<PendingReason['code']> = new Set([
+  'delay',
+  'backOff',
+  'snooze',
+  'overlap',
+  'signal',
+  'uniqueKey',
+]);
 
 function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);

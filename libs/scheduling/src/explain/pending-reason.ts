@@ -5,6 +5,7 @@ export interface PendingReason {
     | 'backOff'
     | 'snooze'
     | 'overlap'
+    | 'uniqueKey'
     | 'signal'
     | 'queuePaused'
     | 'queueFull'

@@ -181,6 +181,7 @@ export interface ProtoGrpcType {
       DownloadBundleRequest: MessageTypeDefinition<_synod_v1_DownloadBundleRequest, _synod_v1_DownloadBundleRequest__Output>
       DownloadBundleResponse: MessageTypeDefinition<_synod_v1_DownloadBundleResponse, _synod_v1_DownloadBundleResponse__Output>
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
+      DuplicatePolicy: EnumTypeDefinition
       Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       Evictions: MessageTypeDefinition<_synod_v1_Evictions, _synod_v1_Evictions__Output>

@@ -162,6 +162,7 @@ const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.FiringOutcome);
 const WAIT_REASON = /* @__PURE__ */ wordsByName(ENUM_NAMES.WaitReason);
 const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PlacementPolicy);
 const EXECUTION_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ExecutionMode);
+const DUPLICATE_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.DuplicatePolicy);
 const PULL_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PullPolicy);
 const CONTAINER_NETWORK = /* @__PURE__ */ wordsByName(ENUM_NAMES.ContainerNetwork);
 const LIMITS_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.LimitsPolicy);
@@ -660,6 +661,9 @@ export interface ReadJobSpec {
   readonly waitForWorker?: boolean;
   readonly params?: readonly (ReadParameter)[];
   readonly paramValues?: Readonly<Record<string, string>>;
+  readonly uniqueKey?: string;
+  readonly onDuplicate?: Word<'DuplicatePolicy'>;
+  readonly maxDelayMs?: number;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -696,6 +700,10 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.waitForWorker) read.waitForWorker = wire.waitForWorker;
   if (wire.params.length > 0) read.params = wire.params.map(readParameter);
   if (isFilled(wire.paramValues)) read.paramValues = wire.paramValues;
+  if (wire.uniqueKey) read.uniqueKey = wire.uniqueKey;
+  const onDuplicate = DUPLICATE_POLICY[wire.onDuplicate];
+  if (onDuplicate !== undefined) read.onDuplicate = onDuplicate;
+  if (wire.maxDelayMs !== '0') read.maxDelayMs = Number(wire.maxDelayMs);
   return read;
 }
 
@@ -2204,6 +2212,9 @@ export interface GivenJobSpec {
   readonly waitForWorker?: boolean | undefined;
   readonly params?: readonly (GivenParameter)[] | undefined;
   readonly paramValues?: Readonly<Record<string, string>> | undefined;
+  readonly uniqueKey?: string | undefined;
+  readonly onDuplicate?: Word<'DuplicatePolicy'> | undefined;
+  readonly maxDelayMs?: number | string | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -2239,6 +2250,9 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     waitForWorker: given.waitForWorker,
     params: given.params?.map(writeParameter),
     paramValues: given.paramValues,
+    uniqueKey: given.uniqueKey,
+    onDuplicate: given.onDuplicate && ENUM_NAMES.DuplicatePolicy[given.onDuplicate],
+    maxDelayMs: given.maxDelayMs,
   };
 }
 

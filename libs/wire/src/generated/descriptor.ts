@@ -1013,6 +1013,11 @@ const schema: unknown = {
                   "oneof": [
                     "filesExpired"
                   ]
+                },
+                "_duplicates": {
+                  "oneof": [
+                    "duplicates"
+                  ]
                 }
               },
               "fields": {
@@ -1027,6 +1032,13 @@ const schema: unknown = {
                 "filesExpired": {
                   "type": "uint32",
                   "id": 50,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "duplicates": {
+                  "type": "uint32",
+                  "id": 100,
                   "options": {
                     "proto3_optional": true
                   }
@@ -1759,7 +1771,26 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "string",
                   "id": 61
+                },
+                "uniqueKey": {
+                  "type": "string",
+                  "id": 100
+                },
+                "onDuplicate": {
+                  "type": "DuplicatePolicy",
+                  "id": 101
+                },
+                "maxDelayMs": {
+                  "type": "uint64",
+                  "id": 102
                 }
+              }
+            },
+            "DuplicatePolicy": {
+              "values": {
+                "DUPLICATE_POLICY_UNSPECIFIED": 0,
+                "DUPLICATE_POLICY_KEEP": 1,
+                "DUPLICATE_POLICY_REPLACE": 2
               }
             },
             "WaitReason": {
@@ -1769,7 +1800,8 @@ const schema: unknown = {
                 "WAIT_REASON_BACK_OFF": 2,
                 "WAIT_REASON_OVERLAP": 3,
                 "WAIT_REASON_SIGNAL": 4,
-                "WAIT_REASON_SNOOZE": 110
+                "WAIT_REASON_SNOOZE": 110,
+                "WAIT_REASON_UNIQUE_KEY": 100
               }
             },
             "JobState": {
@@ -4270,6 +4302,13 @@ const schema: unknown = {
               }
             },
             "SubmitJobResponse": {
+              "oneofs": {
+                "_duplicate": {
+                  "oneof": [
+                    "duplicate"
+                  ]
+                }
+              },
               "fields": {
                 "jobId": {
                   "type": "string",
@@ -4278,6 +4317,13 @@ const schema: unknown = {
                 "replayed": {
                   "type": "bool",
                   "id": 2
+                },
+                "duplicate": {
+                  "type": "bool",
+                  "id": 100,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4316,6 +4362,11 @@ const schema: unknown = {
                 "replayed": {
                   "type": "bool",
                   "id": 2
+                },
+                "duplicates": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 100
                 }
               }
             },
@@ -4384,6 +4435,11 @@ const schema: unknown = {
                 "error": {
                   "type": "google.rpc.Status",
                   "id": 4
+                },
+                "duplicates": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 100
                 }
               }
             },
@@ -4606,6 +4662,13 @@ const schema: unknown = {
               }
             },
             "ResubmitJobResponse": {
+              "oneofs": {
+                "_duplicate": {
+                  "oneof": [
+                    "duplicate"
+                  ]
+                }
+              },
               "fields": {
                 "jobId": {
                   "type": "string",
@@ -4614,6 +4677,13 @@ const schema: unknown = {
                 "replayed": {
                   "type": "bool",
                   "id": 2
+                },
+                "duplicate": {
+                  "type": "bool",
+                  "id": 100,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -227,6 +227,7 @@ export interface ProtoGrpcType {
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
+      DuplicatePolicy: EnumTypeDefinition
       Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       Evictions: MessageTypeDefinition<_synod_v1_Evictions, _synod_v1_Evictions__Output>

@@ -67,6 +67,7 @@ export type { ArraySpec as WireArraySpecInput, ArraySpec__Output as WireArraySpe
 export type { ParameterType as WireParameterTypeInput, ParameterType__Output as WireParameterType } from './synod/v1/ParameterType.js';
 export type { Parameter as WireParameterInput, Parameter__Output as WireParameter } from './synod/v1/Parameter.js';
 export type { JobSpec as WireJobSpecInput, JobSpec__Output as WireJobSpec } from './synod/v1/JobSpec.js';
+export type { DuplicatePolicy as WireDuplicatePolicyInput, DuplicatePolicy__Output as WireDuplicatePolicy } from './synod/v1/DuplicatePolicy.js';
 export type { WaitReason as WireWaitReasonInput, WaitReason__Output as WireWaitReason } from './synod/v1/WaitReason.js';
 export type { JobState as WireJobStateInput, JobState__Output as WireJobState } from './synod/v1/JobState.js';
 export type { AttemptState as WireAttemptStateInput, AttemptState__Output as WireAttemptState } from './synod/v1/AttemptState.js';

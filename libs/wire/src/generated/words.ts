@@ -70,12 +70,17 @@ export const ENUM_NAMES = {
     boolean: 'PARAMETER_TYPE_BOOLEAN',
     date: 'PARAMETER_TYPE_DATE',
   },
+  DuplicatePolicy: {
+    keep: 'DUPLICATE_POLICY_KEEP',
+    replace: 'DUPLICATE_POLICY_REPLACE',
+  },
   WaitReason: {
     delay: 'WAIT_REASON_DELAY',
     backOff: 'WAIT_REASON_BACK_OFF',
     overlap: 'WAIT_REASON_OVERLAP',
     signal: 'WAIT_REASON_SIGNAL',
     snooze: 'WAIT_REASON_SNOOZE',
+    uniqueKey: 'WAIT_REASON_UNIQUE_KEY',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

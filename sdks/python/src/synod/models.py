@@ -98,6 +98,12 @@ ParameterType: TypeAlias = Literal["string", "integer", "number", "boolean", "da
 - `date`: A day of the calendar, such as `2026-12-20`."""
 
 
+DuplicatePolicy: TypeAlias = Literal["keep", "replace"]
+"""What happens to a submission whose unique key has a job that has not started.
+- `keep`: The job stays as it is, and the submission is dropped.
+- `replace`: The job keeps its id and gets the submission's spec. Its delay starts again."""
+
+
 JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"]
 """The state of a job. SUCCEEDED, FAILED, CANCELLED and EXPIRED are final."""
 
@@ -161,12 +167,14 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
 - `signal`: The job is a `wait` step that waits for its signal.
-- `snooze`: The job's last attempt asked to run again later."""
+- `snooze`: The job's last attempt asked to run again later.
+- `uniqueKey`: The job waits for the started job with the same unique key to finish. Such a wait has
+no known end time."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -308,6 +316,15 @@ class JobSpec(TypedDict, total=False):
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
+    unique_key: str
+    """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
+    submission is a duplicate if the key has a job that has not started, and is answered with that job's
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    on_duplicate: DuplicatePolicy
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    max_delay: dt.timedelta
+    """A replacement delays the job until at most this many milliseconds after the job's first submission.
+    At most 366 days. By default (0), there is no limit."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -693,6 +710,15 @@ class JobOptions(TypedDict, total=False):
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
+    unique_key: str
+    """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
+    submission is a duplicate if the key has a job that has not started, and is answered with that job's
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    on_duplicate: DuplicatePolicy
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    max_delay: dt.timedelta
+    """A replacement delays the job until at most this many milliseconds after the job's first submission.
+    At most 366 days. By default (0), there is no limit."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -788,6 +814,15 @@ class WorkflowOptions(TypedDict, total=False):
     param_values: Mapping[str, ParameterValue]
     """The values of the parameters, by name: at most 16 KiB each, and 64 KiB together. Responses include
     the defaults."""
+    unique_key: str
+    """Among a queue's unfinished jobs with this key, at most one has started and at most one has not. A
+    submission is a duplicate if the key has a job that has not started, and is answered with that job's
+    id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
+    on_duplicate: DuplicatePolicy
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    max_delay: dt.timedelta
+    """A replacement delays the job until at most this many milliseconds after the job's first submission.
+    At most 366 days. By default (0), there is no limit."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1668,6 +1703,9 @@ class RedriveResult:
     files_expired: int | None = None
     """How many jobs were left out because their files have expired, if any. The count is complete when
     `more` is false."""
+    duplicates: int | None = None
+    """How many jobs were left out because an unfinished job has their unique key, if any. The count is
+    complete when `more` is false."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

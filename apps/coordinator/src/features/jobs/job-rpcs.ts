@@ -91,13 +91,13 @@ export function jobRpcs(modules: JobRpcModules) {
       permission: SUBMIT,
       handler: unary(async (request, call) => {
         if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
-        const { jobIds, replayed } = await submit(
+        const submitted = await submit(
           modules,
           submitJobFromWire(request, queueDefaults(modules.view)),
           call,
           () => 'spec',
         );
-        return { jobId: jobIds[0] ?? '', replayed };
+        return singleAnswer(submitted);
       }),
     },
 
@@ -163,8 +163,8 @@ export function jobRpcs(modules: JobRpcModules) {
         const specs = [specToResubmit(await knownJob(modules, jobId, call))];
         // Only a job with bundles is marked as a copy, because coordinators of version 0.2 can't read the mark.
         const copy = specs.flatMap(bundlesOf).length > 0 ? ({ isCopy: true } as const) : {};
-        const { jobIds, replayed } = await submit(modules, { ...submission, specs, ...copy }, call);
-        return { jobId: jobIds[0] ?? '', replayed };
+        const submitted = await submit(modules, { ...submission, specs, ...copy }, call);
+        return singleAnswer(submitted);
       }),
     },
 
@@ -284,18 +284,28 @@ async function listElsewhere(
   throw historyIncomplete();
 }
 
+interface SubmitAnswer {
+  readonly jobIds: string[];
+  readonly replayed: boolean;
+  readonly duplicates?: number[];
+}
+
 async function submit(
   modules: JobRpcModules,
   submission: SubmitJobs,
   call: CallContext,
   fieldOf = (index: number) => `specs[${index}]`,
-): Promise<{ jobIds: string[]; replayed: boolean }> {
+): Promise<SubmitAnswer> {
   if (submission.specs.some(hasDemands)) {
     await modules.reads.pass(leaderWaitMs(call.remainingMs));
     await checkHoldable(modules.view, submission.specs, fieldOf);
   }
-  const { jobIds, replayed } = await modules.submissions.submit(readableBy(modules.view, submission), call);
-  return { jobIds: [...jobIds], replayed };
+  const { jobIds, replayed, duplicates } = await modules.submissions.submit(readableBy(modules.view, submission), call);
+  return { jobIds: [...jobIds], replayed, ...(duplicates && { duplicates: [...duplicates] }) };
+}
+
+function singleAnswer({ jobIds, replayed, duplicates }: SubmitAnswer) {
+  return { jobId: jobIds[0] ?? '', replayed, ...(duplicates && { duplicate: true }) };
 }
 
 async function submissionsIn(message: Uint8Array): Promise<readonly WireSubmission[]> {

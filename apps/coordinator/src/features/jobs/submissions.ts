@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import { SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
+import { hasUniqueKey, SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
 import { ConcurrencyLimiter } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -56,7 +56,10 @@ export class Submissions {
   async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(call.remainingMs);
-    const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
+    const { specs } = submission;
+    // The answer names the duplicates, so jobs with unique keys must be created by the command that submits them.
+    const isStaged =
+      specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL && !specs.some(hasUniqueKey);
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');
     const lastJobId = submitted.jobIds.at(-1);

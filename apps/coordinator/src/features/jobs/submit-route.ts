@@ -8,12 +8,24 @@ import type { RouteTools } from '../../api/rpc.js';
 const TEXT: JsonSchema = { type: 'string' };
 const SUBMITTED_ONE: JsonSchema = {
   type: 'object',
-  properties: { jobId: { type: 'string' }, replayed: { type: 'boolean' } },
+  properties: {
+    jobId: { type: 'string' },
+    replayed: { type: 'boolean' },
+    duplicate: { type: 'boolean', description: 'Present if the job was merged into one with the same uniqueKey.' },
+  },
   required: ['jobId', 'replayed'],
 };
 const SUBMITTED_MANY: JsonSchema = {
   type: 'object',
-  properties: { jobIds: { type: 'array', items: { type: 'string' } }, replayed: { type: 'boolean' } },
+  properties: {
+    jobIds: { type: 'array', items: { type: 'string' } },
+    replayed: { type: 'boolean' },
+    duplicates: {
+      type: 'array',
+      items: { type: 'integer' },
+      description: 'The positions, from 0, of the jobs that were merged into one with the same uniqueKey, if any.',
+    },
+  },
   required: ['jobIds', 'replayed'],
 };
 
@@ -59,7 +71,8 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
     responses: {
       201: { description: 'Submitted.', content, headers: { Location: location } },
       200: {
-        description: 'An earlier request had this Idempotency-Key; this is the response to that request.',
+        description:
+          'An earlier request had this Idempotency-Key; this is the response to that request. Or the single job was a duplicate.',
         content,
         headers: { Location: location },
       },
@@ -98,11 +111,12 @@ async function submit(call: RouteTools['call'], input: RouteInput): Promise<Rout
   const wire = isOne
     ? await wireFromJsonInSlices(request, { spec: body, ...key })
     : await bytesFromJsonInSlices(request, { specs: body['jobs'], ...key });
-  const json = jsonFromWire(response, await call(rpc, wire, input));
+  const { duplicates, ...json } = jsonFromWire(response, await call(rpc, wire, input));
+  const hasDuplicates = Array.isArray(duplicates) && duplicates.length > 0;
   const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
   return {
-    status: json['replayed'] === true ? 200 : 201,
-    json,
+    status: json['replayed'] === true || json['duplicate'] === true ? 200 : 201,
+    json: hasDuplicates ? { ...json, duplicates } : json,
     ...(location === undefined ? {} : { headers: location }),
   };
 }

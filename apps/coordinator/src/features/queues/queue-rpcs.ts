@@ -145,11 +145,11 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
       },
       handler: unary(async (request, call) => {
         const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
-        const { redriven, more, filesExpired } = expectReply(
+        const { redriven, more, filesExpired, duplicates } = expectReply(
           await propose(redriveQueueFromWire(request), options, call),
           'queueRedriven',
         );
-        return { redriven, more, filesExpired };
+        return { redriven, more, filesExpired, duplicates };
       }),
     },
   });

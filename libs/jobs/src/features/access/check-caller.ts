@@ -6,6 +6,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import { auditEventOf } from './audit.js';
 import { coversQueue, tokenState } from './tokens.js';
 import type { CommandCaller, TokenRecord } from './tokens.js';
+import { hasUniqueKey } from '../unique-jobs/unique-keys.js';
 
 /**
  * Returns why this caller may not run this command, or undefined if it may.
@@ -56,6 +57,7 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
 function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
+    ...('specs' in command ? command.specs.filter(hasUniqueKey).map((it) => state.jobs.unique.pending(it)?.spec) : []),
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
     'ended' in command ? command.ended?.spec : undefined,

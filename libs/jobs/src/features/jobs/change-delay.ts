@@ -6,7 +6,7 @@ import { endWait, waitUntil } from './transitions.js';
 
 /**
  * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay or the wait for its next retry.
- * A job that waits for earlier jobs of its schedule keeps waiting for them too.
+ * A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
  */
 export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
   // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
@@ -15,6 +15,7 @@ export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry
   state.jobs.respecify(job, state.specs.share({ ...spec, runAtMs }));
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
   if (job.waitReason === 'overlap') return;
-  if (delayMs > 0) waitUntil(state, entry, job, job.waitReason ?? 'delay', runAtMs);
+  const reason = job.waitReason === 'uniqueKey' ? undefined : job.waitReason;
+  if (delayMs > 0) waitUntil(state, entry, job, reason ?? 'delay', runAtMs);
   else if (job.state === 'waiting') endWait(state, entry, job);
 }

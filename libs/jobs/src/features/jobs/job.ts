@@ -19,6 +19,7 @@ import {
 } from '../../record-declarations/cells.js';
 import { choice, encodedOnce, hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { duplicatePolicy } from '../unique-jobs/records.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
@@ -357,11 +358,20 @@ export const jobSpec = record({
   ...laterFields,
   /** The inputs of this run. A child job has none of its own, and gets those of its outermost parent. */
   inputs: added(runInputs),
+  /**
+   * Among a queue's unfinished jobs with this key, at most one has started and at most one has not. Available since
+   * feature level 11, like the next two fields, which are present only with a key.
+   */
+  uniqueKey: added(text),
+  /** Defaults to `keep`. */
+  onDuplicate: added(duplicatePolicy),
+  /** A replacement delays the job until at most this long after the job's first submission. */
+  maxDelayMs: added(count),
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
 
-const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'snooze');
+const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'uniqueKey', 'snooze');
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
@@ -486,7 +496,7 @@ export const jobRecord = record({
   waitReason: optional(waitReason),
   /**
    * The time until which the job stays in the state `waiting`. The value is 0 if the job is instead waiting for earlier
-   * jobs of its schedule to finish (`waitReason` is `overlap`), or for a signal without a timeout.
+   * jobs of its schedule to finish (`waitReason` is `overlap`), for its unique key, or for a signal without a timeout.
    */
   waitsUntilMs: optional(count),
   /**

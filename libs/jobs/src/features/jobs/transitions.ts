@@ -20,14 +20,16 @@ import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
 import { inputsOf, withInputs } from '../parameters/run-inputs.js';
+import type { KeyInQueue } from '../unique-jobs/unique-keys.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
 
-/** Starts the life cycle of a new job: the job waits for its start time, or becomes ready at once. */
+/** Starts the life cycle of a new job: the job waits for its start time and unique key, or becomes ready at once. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const startMs = notBeforeMs(job.spec, job.submittedAtMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
+  else if (state.jobs.unique.isBlocked(job)) waitForUniqueKey(state, entry, job);
   else makeReady(state, entry, job);
 }
 
@@ -89,10 +91,22 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
   endWait(state, entry, job);
 }
 
-/** Makes a waiting job ready, whatever it was waiting for. */
+/** Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started. */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
   makeReady(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
+}
+
+function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  state.jobs.waitForUniqueKey(job);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'uniqueKey', untilMs: 0 });
+}
+
+/** Ends the wait of the job that waits for this unique key, if the key no longer has a started job. */
+export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: KeyInQueue): void {
+  const next = state.jobs.unique.pending(key);
+  if (next?.waitReason === 'uniqueKey' && !state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
 }
 
 /** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
@@ -359,6 +373,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
   if (job.part === undefined) noteJobEnd(state, job);
   beginNextFiring(state, entry, job);
+  releaseUniqueKey(state, entry, job.terms);
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;

@@ -6,6 +6,7 @@ import { hasResources } from './resources.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { assignJob } from '../jobs/transitions.js';
 import { workerFits } from './worker-fit.js';
+import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
 
 /** Applies each proposed assignment that is still valid, and refuses the others individually. */
 export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
@@ -16,7 +17,7 @@ export function assignJobs(state: JobsState, entry: EntryContext, command: Assig
 function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignment): AssignmentRefusal | undefined {
   const job = state.jobs.find(proposed.jobId);
   if (job === undefined) return 'jobUnknown';
-  if (job.state !== 'ready' || job.revision !== proposed.jobRevision) return 'jobChanged';
+  if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
   if (job.parked) return 'keyFull';

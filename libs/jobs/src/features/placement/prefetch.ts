@@ -35,7 +35,7 @@ function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry)
 function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
   // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
   const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
-  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined;
+  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined && spec.uniqueKey === undefined;
   return survivesLoss && holdsNothing && expiryMs === undefined;
 }
 

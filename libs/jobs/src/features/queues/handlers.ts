@@ -48,7 +48,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
- * nor are jobs whose bundles have expired.
+ * nor are jobs whose bundles have expired or whose unique key is taken.
  */
 export function redriveQueue(
   state: JobsState,
@@ -62,6 +62,8 @@ export function redriveQueue(
   const found: JobEntry[] = [];
   let more = false;
   let filesExpired = 0;
+  let duplicates = 0;
+  const foundKeys = new Set<string>();
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
     // Skip workflows that have steps in queues that the caller's token does not cover.
@@ -70,14 +72,26 @@ export function redriveQueue(
       filesExpired += 1;
       continue;
     }
+    const { uniqueKey } = job.terms;
+    if (uniqueKey !== undefined && (foundKeys.has(uniqueKey) || state.jobs.unique.holder(job.terms) !== undefined)) {
+      duplicates += 1;
+      continue;
+    }
     if (found.length >= room) {
       more = true;
       break;
     }
     found.push(job);
+    if (uniqueKey !== undefined) foundKeys.add(uniqueKey);
   }
   for (const job of found) reopenJob(state, entry, job);
-  return { type: 'queueRedriven', redriven: found.length, more, ...(filesExpired > 0 && { filesExpired }) };
+  return {
+    type: 'queueRedriven',
+    redriven: found.length,
+    more,
+    ...(filesExpired > 0 && { filesExpired }),
+    ...(duplicates > 0 && { duplicates }),
+  };
 }
 
 function refusalOf(state: JobsState, queue: string, ifRevision: number | undefined): StoredReply | undefined {

@@ -27,6 +27,9 @@ export function arrayTaskSpec(parent: JobSpec): JobSpec {
     delayMs: _delay,
     runAtMs: _runAt,
     inputs: _inputs,
+    uniqueKey: _uniqueKey,
+    onDuplicate: _onDuplicate,
+    maxDelayMs: _maxDelay,
     ...spec
   } = parent;
   return { ...spec, workerLabels: { ...spec.workerLabels, [CHILD_JOBS_LABEL]: '' } };

@@ -12,8 +12,9 @@ import { WORKFLOW_CORRECTIONS_LEVEL } from '../../../state-machine/feature-level
 import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../../workflows/change-parent.js';
 import { hasChildren } from '../../workflows/parents.js';
 import { changedSpec } from '../changed-spec.js';
-import { endWait, reopenJob } from '../transitions.js';
+import { endWait, releaseUniqueKey, reopenJob } from '../transitions.js';
 import { correctWorkflow, isCorrectionOf } from '../../workflows/correct-workflow.js';
+import { refuseTakenKey } from '../../unique-jobs/refuse-taken-key.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -30,10 +31,13 @@ export function retryJob(
   if (job.waitReason === 'signal') return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (job.state === 'waiting') {
+    const refused = job.waitReason === 'uniqueKey' ? refuseTakenKey(state, job.terms) : undefined;
+    if (refused !== undefined) return refused;
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
     if (!hasRoom(state)) return tooManyJobs(state);
-    const refused = refuseByBundles(state, job.spec, command, envelope);
+    const refused =
+      refuseByBundles(state, job.spec, command, envelope) ?? refuseTakenKey(state, command.corrected ?? job.terms);
     if (refused !== undefined) return refused;
     reopen(state, entry, job, command, envelope.principal);
   } else {
@@ -59,7 +63,8 @@ function runAgain(
   if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
   if (!mayRunAgain(ended, command)) return unfit(ended);
   if (!hasRoom(state)) return tooManyJobs(state);
-  const refused = refuseByBundles(state, ended.spec, command, envelope);
+  const refused =
+    refuseByBundles(state, ended.spec, command, envelope) ?? refuseTakenKey(state, command.corrected ?? ended.spec);
   if (refused !== undefined) return refused;
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
@@ -91,10 +96,23 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const { delayMs } = command;
   if (delayMs !== undefined && job.waitReason === 'signal') return awaitsSignal(job);
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
-  const reply = changePriorityOrQueue(state, entry, job, command);
-  if (delayMs === undefined || reply.type === 'refused') return reply;
-  changeDelay(state, entry, job, delayMs);
+  const { terms: before } = job;
+  const reply = refuseMoveToTakenKey(state, job, command) ?? changePriorityOrQueue(state, entry, job, command);
+  if (reply.type === 'refused') return reply;
+  if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
+  // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
+  releaseUniqueKey(state, entry, before);
+  releaseUniqueKey(state, entry, job.terms);
   return changed(job);
+}
+
+function refuseMoveToTakenKey(
+  state: JobsState,
+  { terms }: JobEntry,
+  { queue, part }: ChangeJob,
+): StoredReply | undefined {
+  const isMove = queue !== undefined && queue !== terms.queue && part === undefined;
+  return isMove ? refuseTakenKey(state, { ...terms, queue }) : undefined;
 }
 
 /**

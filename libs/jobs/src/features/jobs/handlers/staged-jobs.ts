@@ -6,6 +6,7 @@ import type { StoredReply } from '../../../state-machine/replies.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StagedSlice } from '../state/staged-jobs.js';
 import { beginJob } from '../transitions.js';
+import { hasUniqueKey } from '../../unique-jobs/unique-keys.js';
 
 // Creating ten thousand jobs in one log entry would block all other commands, so a large submission takes three steps.
 // First, `stageJobs` commands upload the jobs in batches ("slices"). Then one `submitJobs` command accepts all batches
@@ -18,6 +19,8 @@ export function stageJobs(
   { stagingId, specs }: StageJobs,
   envelope: CommandEnvelope,
 ): StoredReply {
+  // Staged jobs get their ids before they are created, so they could not be merged with their duplicates.
+  if (specs.some(hasUniqueKey)) return { type: 'refused', refusal: { code: 'stagedJobsLost' } };
   const { maxStagedJobs: limit } = state.options;
   if (state.staged.jobCount + specs.length > limit) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
   const refused = refuseSubmittedBundles(state, { specs }, envelope);

@@ -1,6 +1,5 @@
 import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
 import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
-import { createJob } from '../create-job.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../../state-machine/feature-levels.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
@@ -8,7 +7,7 @@ import { SpecsHasher } from '../specs-hash.js';
 import type { SpecsHash } from '../specs-hash.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { SharedSpec } from '../state/shared-specs.js';
-import { beginJob } from '../transitions.js';
+import { createOrMergeJobs, withoutDuplicates } from '../../unique-jobs/duplicates.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -29,10 +28,12 @@ export function submitJobs(
   const { specsHashA, specsHashB } = staged ?? hashOf(state, own);
   const count = own.length + (staged?.jobCount ?? 0);
   const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
+  const newSpecs = withoutDuplicates(state, command.specs);
+  const newCount = newSpecs.length + (staged?.jobCount ?? 0);
   const answer =
     answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
     refuseSubmittedBundles(state, command, { caller }) ??
-    (isWhole ? refusalByLimits(state, entry, count) : STAGED_JOBS_LOST);
+    (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
     return answer;
@@ -41,7 +42,8 @@ export function submitJobs(
   const { slot, timeMs: atMs } = entry;
   const range = { slot, firstIndex: entry.nextJobIndex, count };
   const origin = state.jobs.origins.of(principal, source);
-  for (const spec of own) beginJob(state, entry, createJob(state, entry, spec, origin));
+  const duplicates = createOrMergeJobs(state, entry, own, origin);
+  if (duplicates !== undefined) Object.assign(range, { duplicates });
   for (const slice of slices) {
     const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
     state.staged.set({ ...slice, atMs, accepted });
@@ -71,7 +73,8 @@ function answerOfKey(
   if (!isEqual || known.count !== count) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
   }
-  return { type: 'submittedRange', slot: known.slot, firstIndex: known.firstIndex, count, replayed: true };
+  const { slot, firstIndex, duplicates } = known;
+  return { type: 'submittedRange', slot, firstIndex, count, replayed: true, ...(duplicates && { duplicates }) };
 }
 
 function refusalByLimits(state: JobsState, entry: EntryContext, count: number): StoredReply | undefined {

@@ -1,10 +1,11 @@
-import { count, integer, optional, text } from '../../../record-declarations/cells.js';
+import { added, count, integer, optional, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { Row } from '../../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../../checkpoints/rows.js';
 import { TimerIndex } from '../../../collections/timer-index.js';
 import type { Timed } from '../../../collections/timer-index.js';
+import { duplicateJobs } from '../../unique-jobs/records.js';
 
 const keyRow = record({
   key: text,
@@ -26,6 +27,7 @@ const keyRow = record({
   order: count,
   /** How long the key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   lifetimeMs: optional(count),
+  duplicates: added(duplicateJobs),
 });
 /** The submission that used an idempotency key: the hash of its specs and the range of jobs that it created. */
 export type KeyedSubmission = ValueOf<typeof keyRow>;
@@ -61,6 +63,22 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
 export const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
 /**
+ * A key stores a job id for each duplicate in its submission. To bound that memory, every so many duplicates count as
+ * one more key against the limit. Changing this needs a new feature level.
+ */
+const DUPLICATES_PER_KEY = 10;
+
+function extraWeightOf({ duplicates }: KeyedSubmission): number {
+  return duplicates === undefined ? 0 : Math.floor(Object.keys(duplicates).length / DUPLICATES_PER_KEY);
+}
+
+/** The keys that share a limit, in order of expiry. */
+class KeyExpiry extends TimerIndex {
+  /** How many more keys the stored duplicates count as. */
+  extraWeight = 0;
+}
+
+/**
  * The idempotency keys of submissions. Keys expire by the state machine's clock. When there are too many, the keys
  * closest to expiry are dropped.
  *
@@ -70,8 +88,8 @@ export const SHORT_KEY_LIFETIME_MS = 3_600_000;
  */
 export class IdempotencyKeys {
   private readonly byKey = new Map<string, KeyEntry>();
-  private readonly expiry = new TimerIndex();
-  private readonly shortExpiry = new TimerIndex();
+  private readonly expiry = new KeyExpiry();
+  private readonly shortExpiry = new KeyExpiry();
 
   constructor(
     private readonly maxKeys: number,
@@ -103,9 +121,10 @@ export class IdempotencyKeys {
   add(submission: KeyedSubmission): void {
     const entry = new KeyEntry(submission);
     this.keep(entry);
-    this.rows.add(entry);
+    if (extraWeightOf(submission) === 0) this.rows.add(entry);
+    else this.rows.addAlone(entry);
     const expiry = this.expiryOf(entry);
-    while (expiry.size > this.maxKeys) this.forget(expiry.firstDue(Infinity) as KeyEntry);
+    while (expiry.size + expiry.extraWeight > this.maxKeys) this.forget(expiry.firstDue(Infinity) as KeyEntry);
   }
 
   /** How many idempotency keys are stored, as `[longLived, shortLived]`. Used by invariant checks. */
@@ -113,7 +132,7 @@ export class IdempotencyKeys {
     return [this.expiry.size, this.shortExpiry.size];
   }
 
-  private expiryOf({ submission: { lifetimeMs } }: KeyEntry): TimerIndex {
+  private expiryOf({ submission: { lifetimeMs } }: KeyEntry): KeyExpiry {
     return lifetimeMs !== undefined && lifetimeMs <= SHORT_KEY_LIFETIME_MS ? this.shortExpiry : this.expiry;
   }
 
@@ -128,6 +147,7 @@ export class IdempotencyKeys {
   private keep(entry: KeyEntry): void {
     const { key, atMs, lifetimeMs } = entry.submission;
     this.byKey.set(key, entry);
+    this.expiryOf(entry).extraWeight += extraWeightOf(entry.submission);
     this.expiryOf(entry).set(entry, atMs + (lifetimeMs ?? this.lifetimeMs));
   }
 
@@ -141,6 +161,7 @@ export class IdempotencyKeys {
 
   private forget(entry: KeyEntry): void {
     this.expiryOf(entry).set(entry, undefined);
+    this.expiryOf(entry).extraWeight -= extraWeightOf(entry.submission);
     this.byKey.delete(entry.submission.key);
     this.rows.remove(entry);
   }

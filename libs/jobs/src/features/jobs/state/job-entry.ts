@@ -400,7 +400,8 @@ export class JobEntry extends Row implements Timed {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     if (this.waitReason === 'signal') return this.waitsUntilMs || undefined;
     const expiry = this.expiryMs;
-    if (this.waitReason === undefined || this.waitReason === 'overlap') return expiry;
+    if (this.waitReason === undefined || this.waitReason === 'overlap' || this.waitReason === 'uniqueKey')
+      return expiry;
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
   }
 

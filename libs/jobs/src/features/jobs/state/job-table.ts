@@ -18,6 +18,7 @@ import type { RowTable } from '../../../checkpoints/rows.js';
 import type { ScheduleTable } from '../../schedules/schedule-table.js';
 import type { SharedSpec } from './shared-specs.js';
 import type { TimerIndex } from '../../../collections/timer-index.js';
+import { UniqueKeys } from '../../unique-jobs/unique-keys.js';
 
 export interface FinishedBounds {
   readonly maxFinishedJobs: number;
@@ -52,6 +53,7 @@ export class JobTable {
   leftHasChildren = true;
   readonly origins = new JobOrigins();
   readonly index = new JobIndex(this.jobs);
+  readonly unique = new UniqueKeys();
   private readonly byState = noJobsByState();
   private readonly childrenByState = noJobsByState();
 
@@ -91,6 +93,7 @@ export class JobTable {
     this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
     this.index.add(job);
+    this.unique.update(job);
     if (job.parts === undefined) this.rows.add(job);
     else this.rows.addAlone(job);
   }
@@ -157,11 +160,25 @@ export class JobTable {
     const before = this.queues.of(job);
     before.moved(job, job.state, undefined);
     this.index.queues.remove(job.terms.queue, job);
+    this.unique.remove(job);
     job.spec = spec;
     job.classKey = classKey;
     if (isIndexed(job)) this.index.queues.add(spec.queue, job);
     this.queues.of(job).moved(job, undefined, job.state);
     this.queues.dropIfEmpty(before);
+    this.touch(job);
+  }
+
+  /** Gives a job that has never started a new definition with the same queue and unique key. */
+  replace(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry | undefined): void {
+    const { priority = 0, limitKey } = shared.spec;
+    // A job that left its queue with every replacement could lose its key's turn each time.
+    const keepsPlace = shared.classKey === job.classKey && priority === job.priority && limitKey === job.terms.limitKey;
+    const queue = this.queues.of(job);
+    if (!keepsPlace) queue.moved(job, job.state, undefined);
+    job.redefine(shared, origin);
+    job.parts = parts;
+    if (!keepsPlace) queue.moved(job, undefined, job.state);
     this.touch(job);
   }
 
@@ -184,6 +201,7 @@ export class JobTable {
     job.revision += 1;
     this.timers.set(job, job.nextDueMs);
     this.schedules.file(job);
+    this.unique.update(job);
     this.rows.change(job);
   }
 
@@ -199,6 +217,13 @@ export class JobTable {
   waitForOthers(job: JobEntry): void {
     assert(job.firing !== undefined, 'only a schedule has others', () => job.jobId);
     job.waitReason = 'overlap';
+    this.move(job, 'waiting');
+  }
+
+  /** Makes the job wait until the started job with its unique key has finished. */
+  waitForUniqueKey(job: JobEntry): void {
+    job.waitReason = 'uniqueKey';
+    job.waitsUntilMs = 0;
     this.move(job, 'waiting');
   }
 
@@ -276,6 +301,7 @@ export class JobTable {
     this.queues.of(job).moved(job, undefined, job.state);
     this.timers.set(job, job.nextDueMs);
     this.schedules.file(job);
+    this.unique.update(job);
     this.index.add(job);
     return job;
   }

@@ -12,6 +12,7 @@ import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _syno
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from '../../synod/v1/ArraySpec.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
+import type { DuplicatePolicy as _synod_v1_DuplicatePolicy, DuplicatePolicy__Output as _synod_v1_DuplicatePolicy__Output } from '../../synod/v1/DuplicatePolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobSpec {
@@ -46,6 +47,9 @@ export interface JobSpec {
   'waitForWorker'?: (boolean) | undefined;
   'params'?: readonly (_synod_v1_Parameter)[] | undefined;
   'paramValues'?: ({[key: string]: string}) | undefined;
+  'uniqueKey'?: (string) | undefined;
+  'onDuplicate'?: (_synod_v1_DuplicatePolicy) | undefined;
+  'maxDelayMs'?: (number | string | Long) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -84,6 +88,9 @@ export interface JobSpec__Output {
   'waitForWorker': (boolean);
   'params': (_synod_v1_Parameter__Output)[];
   'paramValues': ({[key: string]: string});
+  'uniqueKey': (string);
+  'onDuplicate': (_synod_v1_DuplicatePolicy__Output);
+  'maxDelayMs': (string);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

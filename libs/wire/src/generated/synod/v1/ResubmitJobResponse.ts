@@ -4,9 +4,13 @@
 export interface ResubmitJobResponse {
   'jobId'?: (string) | undefined;
   'replayed'?: (boolean) | undefined;
+  'duplicate'?: (boolean) | undefined;
+  '_duplicate'?: "duplicate" | undefined;
 }
 
 export interface ResubmitJobResponse__Output {
   'jobId': (string);
   'replayed': (boolean);
+  'duplicate'?: (boolean);
+  '_duplicate'?: "duplicate";
 }

@@ -8,6 +8,7 @@ export interface SubmissionAnswer {
   'jobIds'?: readonly (string)[] | undefined;
   'replayed'?: (boolean) | undefined;
   'error'?: (_google_rpc_Status | null) | undefined;
+  'duplicates'?: readonly (number)[] | undefined;
 }
 
 export interface SubmissionAnswer__Output {
@@ -15,4 +16,5 @@ export interface SubmissionAnswer__Output {
   'jobIds': (string)[];
   'replayed': (boolean);
   'error': (_google_rpc_Status__Output | null);
+  'duplicates': (number)[];
 }

@@ -7,6 +7,7 @@ export const WaitReason = {
   WAIT_REASON_OVERLAP: 'WAIT_REASON_OVERLAP',
   WAIT_REASON_SIGNAL: 'WAIT_REASON_SIGNAL',
   WAIT_REASON_SNOOZE: 'WAIT_REASON_SNOOZE',
+  WAIT_REASON_UNIQUE_KEY: 'WAIT_REASON_UNIQUE_KEY',
 } as const;
 
 export type WaitReason =
@@ -22,5 +23,7 @@ export type WaitReason =
   | 4
   | 'WAIT_REASON_SNOOZE'
   | 110
+  | 'WAIT_REASON_UNIQUE_KEY'
+  | 100
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

@@ -216,7 +216,10 @@ class JobSpec(Message):
     wait_for_worker: bool
     params: Sequence[Parameter]
     param_values: Mapping[str, str]
-    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ...) -> None: ...
+    unique_key: str
+    on_duplicate: int
+    max_delay_ms: int
+    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ...) -> None: ...
 
 class LogTime(Message):
     position: int
@@ -417,6 +420,9 @@ CONTAINER_NETWORK_UNSPECIFIED: int
 CONTAINER_NETWORK_BRIDGE: int
 CONTAINER_NETWORK_NONE: int
 CONTAINER_NETWORK_HOST: int
+DUPLICATE_POLICY_UNSPECIFIED: int
+DUPLICATE_POLICY_KEEP: int
+DUPLICATE_POLICY_REPLACE: int
 EXECUTION_MODE_UNSPECIFIED: int
 EXECUTION_MODE_ONE_LIVE_HOLDER: int
 EXECUTION_MODE_AT_LEAST_ONCE: int

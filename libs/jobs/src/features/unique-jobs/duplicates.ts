@@ -1,0 +1,107 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { createJob } from '../jobs/create-job.js';
+import { notBeforeMs } from '../jobs/job-times.js';
+import type { JobId, JobSpec } from '../jobs/job.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { JobOrigin } from '../jobs/state/job-origins.js';
+import type { SharedSpec } from '../jobs/state/shared-specs.js';
+import { beginJob, endWait, waitUntil } from '../jobs/transitions.js';
+import { ChildrenEntry, isParent } from '../workflows/children-entry.js';
+import type { DuplicateJobs } from './records.js';
+import { hasUniqueKey, scopedKey } from './unique-keys.js';
+
+/** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
+export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
+  if (!specs.some(hasUniqueKey)) return specs;
+  const seen = new Set<string>();
+  return specs.filter((spec) => {
+    if (spec.uniqueKey === undefined) return true;
+    const key = scopedKey(spec.queue, spec.uniqueKey);
+    const isFirst = !seen.has(key);
+    seen.add(key);
+    return isFirst && state.jobs.unique.pending(spec) === undefined;
+  });
+}
+
+/**
+ * Creates the jobs of a submission, in order. A spec whose unique key has a pending job is a duplicate: it is dropped,
+ * or replaces that job. Returns the duplicates, or undefined if there were none.
+ */
+export function createOrMergeJobs(
+  state: JobsState,
+  entry: EntryContext,
+  specs: readonly SharedSpec[],
+  origin: JobOrigin,
+): DuplicateJobs | undefined {
+  if (specs.some(({ spec }) => hasUniqueKey(spec))) return mergeJobs(state, entry, specs, origin);
+  for (const shared of specs) beginJob(state, entry, createJob(state, entry, shared, origin));
+  return undefined;
+}
+
+function mergeJobs(
+  state: JobsState,
+  entry: EntryContext,
+  specs: readonly SharedSpec[],
+  origin: JobOrigin,
+): DuplicateJobs | undefined {
+  let duplicates: Record<number, JobId> | undefined;
+  const created = new Set<JobEntry>();
+  const replaced = new Set<JobEntry>();
+  for (const [position, shared] of specs.entries()) {
+    const pending = state.jobs.unique.pending(shared.spec);
+    if (pending === undefined) {
+      created.add(createJob(state, entry, shared, origin));
+      continue;
+    }
+    duplicates ??= {};
+    duplicates[position] = pending.jobId;
+    if (shared.spec.onDuplicate !== 'replace') continue;
+    replaceJob(state, entry, pending, shared.spec, origin);
+    if (!created.has(pending)) replaced.add(pending);
+  }
+  // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.
+  for (const job of created) beginJob(state, entry, job);
+  for (const job of replaced) reschedule(state, entry, job);
+  return duplicates;
+}
+
+/** Gives a pending job a new spec and submitter. The job keeps its id, and with it its place in the queue. */
+function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given: JobSpec, origin: JobOrigin): void {
+  const shared = state.specs.share(withStartTime(given, job, entry.timeMs));
+  const { spec } = shared;
+  state.bundles.retain(spec);
+  state.bundles.release(job.spec);
+  // A workflow or array is never `ready`, because no worker runs it.
+  if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
+  state.jobs.replace(job, shared, origin, isParent(spec) ? new ChildrenEntry(spec) : undefined);
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
+}
+
+/**
+ * Returns a replacement's spec with its start as a point in time. A delay or a timeout for starting would otherwise
+ * count from the job's first submission.
+ */
+function withStartTime(spec: JobSpec, job: JobEntry, nowMs: number): JobSpec {
+  const { delayMs, ...rest } = spec;
+  if ((delayMs ?? spec.runAtMs ?? spec.scheduleToStartTimeoutMs) === undefined) return spec;
+  const latestMs = job.submittedAtMs + (spec.maxDelayMs ?? Infinity);
+  const runAtMs = Math.max(nowMs, Math.min(notBeforeMs(spec, nowMs), latestMs));
+  return Object.assign(rest, { runAtMs });
+}
+
+function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const startMs = notBeforeMs(job.terms, job.submittedAtMs);
+  if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
+  else if (job.state === 'waiting' && job.waitReason !== 'uniqueKey') endWait(state, entry, job);
+}
+
+/**
+ * Whether an assignment that was planned for an earlier revision of this job still counts. If every replacement voided
+ * the assignment in flight, a job that is replaced often enough would never start. The worker is checked against the
+ * job's current spec, and receives that spec.
+ */
+export function acceptsEarlierPlan(job: JobEntry): boolean {
+  return job.terms.onDuplicate === 'replace' && job.attempts.length === 0;
+}

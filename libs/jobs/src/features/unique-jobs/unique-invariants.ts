@@ -1,0 +1,25 @@
+import { assert } from '@synod/base';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { FINAL_JOB_STATES } from '../jobs/job.js';
+import { hasStarted, hasUniqueKey } from './unique-keys.js';
+
+/**
+ * Checks the invariants of unique jobs.
+ *
+ * - U1: A key has at most one started and one pending job, and the index holds exactly these.
+ * - U2: A pending job waits while its key has a started job, and waits for its key no longer than that.
+ */
+export function checkUniqueJobs({ jobs }: JobsState): void {
+  const { unique } = jobs;
+  let count = 0;
+  for (const job of jobs.values()) {
+    const jobId = () => job.jobId;
+    assert(job.waitReason !== 'uniqueKey' || unique.isBlocked(job), 'U2 no job waits for a free key', jobId);
+    if (!hasUniqueKey(job.terms) || FINAL_JOB_STATES.has(job.state)) continue;
+    const indexed = hasStarted(job) ? unique.started(job.terms) : unique.pending(job.terms);
+    assert(indexed === job, 'U1 a key has at most one started and one pending job', jobId);
+    assert(job.state === 'waiting' || !unique.isBlocked(job), 'U2 a pending job waits for the started job', jobId);
+    count += 1;
+  }
+  assert(count === unique.jobCount, 'U1 only unfinished jobs hold a key', () => `${count}`);
+}

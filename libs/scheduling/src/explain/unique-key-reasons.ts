@@ -1,0 +1,16 @@
+import type { JobRecord, JobsView } from '@synod/jobs';
+import type { PendingReason } from './pending-reason.js';
+
+/** Returns a reason if the job can't start before another job with its unique key has finished. */
+export function uniqueKeyReasons(view: JobsView, { jobId, spec }: JobRecord): readonly PendingReason[] {
+  const holder = view.uniqueKeyHolder(spec);
+  if (holder === undefined || holder === jobId) return [];
+  return [
+    {
+      code: 'uniqueKey',
+      message: `${holder} has the same unique key, and has to finish first`,
+      remedy: `wait for it, or cancel it: synod job cancel ${holder}`,
+      untilMs: undefined,
+    },
+  ];
+}
