@@ -2,6 +2,7 @@
 // fails on one of those, no other result can be trusted.
 import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
+import { FAIR_SHARE_MUTANTS } from './catalogue/fair-share.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
@@ -34,6 +35,7 @@ export const MUTANTS = Object.freeze([
     ...DISASTER_MUTANTS,
     ...STORAGE_MUTANTS,
     ...LIVENESS_MUTANTS,
+    ...FAIR_SHARE_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
     ...SIGNAL_MUTANTS,
     ...WORKFLOW_MUTANTS,

@@ -15,6 +15,7 @@ export const FOLLOWED = {
     'docs/using/from-cron.md',
     'docs/using/schedules.md',
     'docs/using/webhooks.md',
+    'docs/using/fair-share.md',
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',

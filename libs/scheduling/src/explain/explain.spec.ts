@@ -149,6 +149,15 @@ const CASES: readonly Case[] = [
     remedies: [/^start a worker that registers the handler shrink$/],
   },
   {
+    codes: ['keyRateLimited'],
+    arrange: (scene) => {
+      scene.setQueue({ ratePerKey: { tokens: 1, perMs: 60_000, burst: 1 } });
+      scene.submitOne({ limitKey: 'acme' });
+      return scene.submitOne({ limitKey: 'acme' });
+    },
+    remedies: [/--rate-per-key 1\/60000ms\/2$/],
+  },
+  {
     codes: ['workersClosed'],
     arrange: (scene) => {
       scene.schedule('w1', 'cordoned');
@@ -220,6 +229,7 @@ const CODES: Readonly<
   queueFull: true,
   rateLimited: true,
   keyFull: true,
+  keyRateLimited: true,
   noWorkers: true,
   workersUnfit: true,
   workersClosed: true,

@@ -1,0 +1,117 @@
+// Deliberate bugs in weights, turns, caps on priority and rates per key.
+import { edit, mutant } from '../mutant.mjs';
+import { tests, testsNamed } from '../places.mjs';
+
+const order = (file) => `libs/scheduling/src/order/${file}`;
+const queues = (file) => `libs/jobs/src/features/queues/${file}`;
+
+const ORDER = {
+  dies: [tests('libs/scheduling', 'order.spec')],
+  quiet: [testsNamed('libs/scheduling', 'get everything while they are alone', 'order.spec')],
+};
+const RATES = {
+  dies: [tests('libs/jobs', 'key-rates.spec')],
+  quiet: [testsNamed('libs/jobs', 'limit jobs without a key', 'key-rates.spec')],
+};
+
+export const FAIR_SHARE_MUTANTS = [
+  mutant({
+    id: 'p22-weight-ignored',
+    title: 'all queues get equal shares',
+    quietBecause: 'no weights differ',
+    edits: [edit(order('queue-merge.ts'), 'this.size, usage.weight)', 'this.size)')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-share-omits-proposals',
+    title: 'a queue’s share leaves out its assignments in flight',
+    quietBecause: 'only one queue has jobs',
+    edits: [
+      edit(order('queue-merge.ts'), 'usage.running + this.reservations.ofQueue(readyClass.queue)', 'usage.running'),
+    ],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-share-omits-resources',
+    title: 'a queue’s share leaves out its resources',
+    quietBecause: 'no job reserves resources',
+    edits: [edit(order('shares.ts'), 'if (offered > 0)', 'if (offered < 0)')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-same-queue-wins-ties',
+    title: 'the same queue wins every tie',
+    quietBecause: 'only one queue has jobs',
+    edits: [edit(queues('queue-table.ts'), 'entry.lastServed = this.nextServed();', '')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-shares-without-weights',
+    title: 'queues are ordered by share although none has a weight',
+    quietBecause: 'only one queue has jobs',
+    edits: [edit(order('queue-merge.ts'), 'sharing.isWeighted ? isFirstByShare', 'sharing.isInUse ? isFirstByShare')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-priority-not-capped',
+    title: 'a priority above the queue’s cap counts in full',
+    quietBecause: 'no queue caps priorities',
+    edits: [edit(order('queue-merge.ts'), 'Math.min(job.priority, usage.maxPriority)', 'job.priority')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-key-keeps-its-turn',
+    title: 'a key stays first in the rotation after an assignment',
+    quietBecause: 'no queue is fair',
+    edits: [edit(queues('queue-table.ts'), 'entry.turns?.served(job);', '')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-key-takes-whole-plan',
+    title: 'one key gets all the assignments of a plan',
+    quietBecause: 'no queue is fair',
+    edits: [edit(order('turn-merge.ts'), 'this.servedAtByTurn.set(cursor.turn, this.servedCount);', '')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-idle-key-keeps-its-place',
+    title: 'an idle key stays in the rotation',
+    quietBecause: 'no queue is fair',
+    edits: [edit(queues('key-turns.ts'), 'if (key.lanes.length === 0) this.keys.delete(name);', '')],
+    ...ORDER,
+  }),
+  mutant({
+    id: 'p22-key-rate-not-charged',
+    title: 'an assignment takes no token from its key',
+    quietBecause: 'no job has a key',
+    edits: [edit(queues('queue-table.ts'), 'if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);', '')],
+    ...RATES,
+  }),
+  mutant({
+    id: 'p22-key-token-wakes-nothing',
+    title: 'jobs stay blocked after their key has gained a token',
+    quietBecause: 'no key uses up its tokens',
+    edits: [edit(queues('queue-table.ts'), 'keys?.settle(bucket.key);', '')],
+    ...RATES,
+  }),
+  mutant({
+    id: 'p22-key-rate-change-refills',
+    title: 'changing the rate per key refills all buckets',
+    quietBecause: 'rates are set once',
+    edits: [
+      edit(
+        queues('key-rates.ts'),
+        'rebased(before, rate, refilled(before, bucket.level, timeMs))',
+        'fullBucket(rate, timeMs)',
+      ),
+    ],
+    ...RATES,
+  }),
+  mutant({
+    id: 'p22-key-buckets-lost-at-restart',
+    title: 'a restored state gives every key a full bucket',
+    quietBecause: 'no coordinator restarts',
+    edits: [edit('libs/jobs/src/checkpoints/restore-state.ts', 'this.keyBuckets.push(bucket);', '')],
+    ...RATES,
+  }),
+];
