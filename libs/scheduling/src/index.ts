@@ -4,6 +4,7 @@ export { queueShares } from './order/shares.js';
 export type { QueueShare } from './order/shares.js';
 export { Planner } from './planner.js';
 export type { PrefetchView } from './prefetch-round.js';
+export { HoldPlanner } from './worker-holds/hold-planner.js';
 export { ShortJobs } from './short-jobs.js';
 export { showPlacement } from './preview/show-placement.js';
 export { simulatePlacement } from './preview/simulate-placement.js';

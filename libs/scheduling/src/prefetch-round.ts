@@ -1,6 +1,7 @@
 import { isSchedulable, prefetchLimit, workerFits } from '@synod/jobs';
 import type { JobId, ReadyClass, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
+import type { HoldRound } from './worker-holds/hold-round.js';
 
 /** What the planner needs to know to assign jobs to full workers. */
 export interface PrefetchView {
@@ -28,6 +29,7 @@ export class PrefetchRound {
   constructor(
     private readonly round: PlanRound,
     private readonly view: PrefetchView,
+    private readonly holds: Pick<HoldRound, 'isHeld'>,
   ) {}
 
   /**
@@ -63,7 +65,7 @@ export class PrefetchRound {
       const workerIndex = indexById.get(workerId);
       if (workerIndex === undefined) continue;
       const worker = workers[workerIndex] as WorkerRecord;
-      const isOpen = isSchedulable(worker) && accepts(workerIndex);
+      const isOpen = isSchedulable(worker) && accepts(workerIndex) && !this.holds.isHeld(workerId);
       if (!isOpen || !workerFits(worker, readyClass)) continue;
       candidates.push({ workerIndex, maxLoad: worker.capacity + Math.min(depth, prefetchLimit(worker)) });
     }

@@ -33,6 +33,7 @@ import {
 import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
 import { setFeatureLevel } from './set-feature-level.js';
+import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
 import { signalJob } from '../features/signals/signal-job.js';
 import { stageJobs } from '../features/jobs/handlers/staged-jobs.js';
@@ -90,6 +91,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return setFeatureLevel(state, body);
     case 'setWorkerScheduling':
       return setWorkerScheduling(state, entry, body);
+    case 'setWorkerHolds':
+      return setWorkerHolds(state, body);
     case 'evictWorker':
       return evictWorker(state, entry, body);
     case 'advanceTime':

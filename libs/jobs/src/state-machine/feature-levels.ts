@@ -120,6 +120,7 @@ export const SHARING_LEVEL = 11;
 function needsSharingLevel(command: Command): boolean {
   if (usesSnooze(command)) return true;
   if (usesUniqueKeys(command)) return true;
+  if (command.type === 'setWorkerHolds') return true;
   if (command.type !== 'setQueue') return false;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = command.settings;
   return (weight ?? fair ?? ratePerKey ?? maxUnfinished ?? maxPriority) !== undefined;

@@ -207,6 +207,7 @@ export const storedReply = choice('type', {
   /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
   bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),
   bundleCommitted: record({ type: only('bundleCommitted'), keptUntilMs: count }),
+  workerHoldsSet: record({ type: only('workerHoldsSet') }),
   requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });

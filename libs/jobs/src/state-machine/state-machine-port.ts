@@ -16,6 +16,7 @@ import type { Resources } from '../features/placement/resources.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
@@ -117,6 +118,8 @@ export interface JobsView {
   /** Returns all known workers, sorted by `workerId`. */
   workers(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
+  /** The workers that are held for large jobs. */
+  readonly workerHolds: WorkerHoldsView;
   /**
    * A counter for invalidating caches of data about workers. It increases when a worker joins, leaves, changes its
    * description, or is cordoned, drained or reactivated. It ignores changes of a worker's load. The value is local, so

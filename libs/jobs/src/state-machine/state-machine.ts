@@ -29,6 +29,7 @@ import type { QueueRecord } from '../features/queues/queue.js';
 import { readyPlace } from '../features/queues/ready-place.js';
 import type { SharingView } from '../features/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
   ActiveAttempt,
@@ -104,6 +105,7 @@ export function restoreJobsStateMachine(
 
 class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
+  readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
   readonly definitions = definitionsView(() => this.state);
   readonly notifications: NotificationsView = {

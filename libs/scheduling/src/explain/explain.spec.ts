@@ -220,7 +220,7 @@ const CASES: readonly Case[] = [
  * other tests.
  */
 const CODES: Readonly<
-  Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal'>, true>
+  Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal'>, true>
 > = {
   delay: true,
   backOff: true,

@@ -26,17 +26,18 @@ export interface Explanation {
 /**
  * Explains why a job is not running. Returns undefined if `view` doesn't contain the job. `isReachable` tells whether a
  * worker has sent a heartbeat recently. Only the leader knows that, so other coordinators omit the argument, and all
- * workers then count as reachable.
+ * workers then count as reachable. `nowMs` decides whether a job's timeout is short enough for a held worker.
  */
 export function explainJob(
   view: JobsView,
   jobId: string,
   isReachable: (workerId: string) => boolean = () => true,
+  nowMs = view.timeMs,
 ): Explanation | undefined {
   const job = view.job(jobId);
   if (job === undefined) return undefined;
-  if (job.parts !== undefined && job.state === 'running') return explainParent(view, job, job.parts, isReachable);
-  const hindrances = pendingReasonsOf(view, job, isReachable);
+  if (job.parts !== undefined && job.state === 'running') return explainParent(view, job, job.parts, isReachable, nowMs);
+  const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
 }
@@ -47,12 +48,13 @@ function explainParent(
   job: JobRecord,
   parts: ChildrenRecord,
   isReachable: (workerId: string) => boolean,
+  nowMs: number,
 ): Explanation {
   const { pending, isWorking } = sampleChildren(view, job);
   const own = postponedReasons(view, job);
   const ofChildren = pending.map(({ name, job: child }) => ({
     name,
-    reasons: child.state === 'running' ? postponedReasons(view, child) : pendingReasonsOf(view, child, isReachable),
+    reasons: child.state === 'running' ? postponedReasons(view, child) : pendingReasonsOf(view, child, isReachable, nowMs),
   }));
   const hindrances = [
     ...own,
@@ -74,6 +76,7 @@ function pendingReasonsOf(
   view: JobsView,
   job: JobRecord,
   isReachable: (workerId: string) => boolean,
+  nowMs: number,
 ): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
@@ -82,7 +85,7 @@ function pendingReasonsOf(
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
   if (job.parts !== undefined) return wait;
   const limits = limitReasons(view, job, place);
-  const { reason, ...availability } = workerAvailability(view, job, isReachable);
+  const { reason, ...availability } = workerAvailability(view, job, isReachable, nowMs);
   const workers = reason === undefined ? [] : [reason];
   const pause = pauseReasons(view, job);
   const isAlone = [wait, limits, workers, pause].every(({ length }) => length === 0);

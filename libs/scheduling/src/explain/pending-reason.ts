@@ -18,6 +18,7 @@ export interface PendingReason {
     | 'workersFull'
     | 'workersUnheard'
     | 'resourcesTaken'
+    | 'workerHeld'
     | 'needs'
     | 'arrayFull'
     | 'clusterFull'

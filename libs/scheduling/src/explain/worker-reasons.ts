@@ -1,6 +1,7 @@
 import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
 import { freeAmount, workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
+import { holdEffects } from './hold-reasons.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
 import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 
@@ -21,12 +22,13 @@ export interface WorkerAvailability {
 
 /**
  * Finds the first reason why no worker can take the job. It checks, in order, whether any worker is online, meets the
- * job's requirements, is neither cordoned nor draining, is reachable, and has room.
+ * job's requirements, is neither cordoned nor draining, is reachable, and has room that is not held for another job.
  */
 export function workerAvailability(
   view: JobsView,
-  { spec }: JobRecord,
+  { jobId, spec }: JobRecord,
   isReachable: (workerId: string) => boolean,
+  nowMs: number,
 ): WorkerAvailability {
   const online = view.workers().filter(({ state }) => state === 'online');
   const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
@@ -59,10 +61,16 @@ export function workerAvailability(
     const remedy = open.some(hasRoom) ? checkHosts : `${anotherWorker(spec)}; these are full besides`;
     return because('workersUnheard', `no worker that fits has sent a recent heartbeat: ${silent}`, remedy, open);
   }
-  if (reachable.some(hasRoom)) return { reason: undefined, ...takersOf(reachable, spec) };
+  const holds = holdEffects(view, jobId, reachable, nowMs);
+  const usable = reachable.filter(({ workerId }) => !holds.closed.has(workerId));
+  if (usable.some(hasRoom)) return { reason: undefined, ...takersOf(usable, spec) };
+  if (reachable.some(hasRoom)) {
+    return because('workerHeld', holds.notes.join('; '), `wait for the hold to end, or ${anotherWorker(spec)}`, usable);
+  }
+  const withHolds = (message: string): string => [message, ...holds.notes].join('; ');
   if (reachable.some((worker) => roomFor(worker) > 0)) {
     const message = `it needs ${resourcesText(spec.resources ?? {})}: ${listed(reachable, (worker) => whatIsFree(worker, spec))}`;
-    return because('resourcesTaken', message, `wait for a job to end, or ${anotherWorker(spec)}`, reachable);
+    return because('resourcesTaken', withHolds(message), `wait for a job to end, or ${anotherWorker(spec)}`, reachable);
   }
   const full = listed(
     reachable,
@@ -71,7 +79,7 @@ export function workerAvailability(
   const closed = fitting.find((worker) => worker.scheduling !== 'active' && canUndrain(worker) && hasRoom(worker));
   const undrain = closed === undefined ? '' : `, or undrain ${closed.workerId}`;
   const remedy = `wait for a job to end, ${anotherWorker(spec)}, or one with more capacity${undrain}`;
-  return because('workersFull', `all workers that fit are full: ${full}`, remedy, reachable);
+  return because('workersFull', withHolds(`all workers that fit are full: ${full}`), remedy, reachable);
 }
 
 function whyClosed({ workerId, scheduling, schedulingReason }: WorkerRecord): string {

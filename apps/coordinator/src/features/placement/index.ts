@@ -1,4 +1,4 @@
-import { Planner } from '@synod/scheduling';
+import { HoldPlanner, Planner } from '@synod/scheduling';
 import { addGauge } from '../../kernel/kernel-metrics.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -9,15 +9,17 @@ import { placementRpcs } from './placement-rpcs.js';
 import { PlannerLoop } from './planner-loop.js';
 import { PrefetchObserver } from './prefetch-observer.js';
 import { SpeedObserver } from './speed-observer.js';
+import { WorkerHoldLoop } from './worker-hold-loop.js';
 
 /** Assigns ready jobs to workers, and answers questions about where a job would go. */
 export function placementFeature(kernel: Kernel, { workers }: { readonly workers: Workers }) {
   const { view, reads, leadership, clock, timers, logger } = kernel;
   const speeds = new SpeedObserver({ view, clock, logger });
   const prefetch = new PrefetchObserver({ view, clock });
+  const holds = new HoldPlanner(view, () => clock.wallMs());
   let recordPass: ReturnType<typeof plannerMetrics> | undefined;
   const plannerLoop = new PlannerLoop({
-    planner: new Planner({ speeds, prefetch }),
+    planner: new Planner({ speeds, prefetch, holds }),
     liveness: workers.liveness,
     declarer: workers.declarer,
     evictor: workers.evictor,
@@ -27,6 +29,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     propose: kernel.proposeAsLeader,
     planned: (assignments, durationMs) => recordPass?.(assignments, durationMs),
   });
+  const holdLoop = new WorkerHoldLoop({ holds, liveness: workers.liveness, view, clock, timers, logger, propose: kernel.proposeAsLeader });
   workers.onAvailable(() => plannerLoop.wake());
   kernel.onApplied((applied, envelopes) => {
     if (leadership.serving) {
@@ -44,9 +47,10 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
   };
   return {
     rpcs: placementRpcs({ view, reads }),
-    leaderTasks: [plannerLoop, forgetMeasurements],
+    leaderTasks: [plannerLoop, holdLoop, forgetMeasurements],
     metrics: (registry) => {
       recordPass = plannerMetrics(registry);
+      addGauge(registry, 'synod_planner_held_workers', 'Workers that are held for large jobs', () => view.workerHolds.inForce().length);
       addGauge(
         registry,
         'synod_planner_passes_in_flight',

@@ -118,6 +118,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'closeWorker':
     case 'evictWorker':
     case 'assignJobs':
+    case 'setWorkerHolds':
     case 'reportAttempts':
     case 'loseAttempts':
     case 'registerNode':

@@ -4,6 +4,8 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 import { withResources } from '../placement/resources.js';
 import type { Resources } from '../placement/resources.js';
 import type { ActiveAttempt } from '../../state-machine/state-machine-port.js';
+import { workerHold } from '../worker-holds/records.js';
+import type { WorkerHold } from '../worker-holds/records.js';
 import { workerDescription, workerLoss, workerScheduling, workerState } from './worker.js';
 import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from './worker.js';
 import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
@@ -33,6 +35,7 @@ const workerRow = record({
   offlineOrder: count,
   scheduled: schedulingEntry,
   loss: added(workerLoss),
+  hold: added(workerHold),
 });
 /** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
 export type WorkerRow = ValueOf<typeof workerRow>;
@@ -62,6 +65,8 @@ export class WorkerEntry extends Row {
    * first such attempt is declared lost, and cleared when the worker comes online again.
    */
   loss: WorkerLoss | undefined = undefined;
+  /** Set while the leader holds this worker for a large job. */
+  hold: WorkerHold | undefined = undefined;
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
@@ -169,9 +174,9 @@ export class WorkerEntry extends Row {
   }
 
   toRow(): WorkerRow {
-    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss } = this;
+    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss, hold } = this;
     const row = { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled };
-    return loss === undefined ? row : { ...row, loss };
+    return { ...row, ...(loss && { loss }), ...(hold && { hold }) };
   }
 
   /** The inverse of `toRow`. The caller restores the active attempts afterwards. */
@@ -182,6 +187,7 @@ export class WorkerEntry extends Row {
     worker.registeredAtMs = row.registeredAtMs;
     worker.offlineOrder = row.offlineOrder;
     worker.loss = row.loss;
+    worker.hold = row.hold;
     worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
     return worker;
   }

@@ -4,6 +4,7 @@ import { compareText } from '../../collections/compare.js';
 import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { RowTable } from '../../checkpoints/rows.js';
+import type { WorkerHold } from '../worker-holds/records.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
 
@@ -14,6 +15,8 @@ export class WorkerTable {
   private sorted: WorkerEntry[] | undefined = undefined;
   /** The offline workers, longest offline first (a Set keeps insertion order). */
   private readonly offline = new Set<WorkerEntry>();
+  /** An index of the workers' holds, by worker id. */
+  private readonly holdsById = new Map<string, WorkerHold>();
   private changes = 0;
 
   constructor(
@@ -78,6 +81,23 @@ export class WorkerTable {
     }
   }
 
+  /** The holds on all workers, oldest first. */
+  holds(): WorkerHold[] {
+    return [...this.holdsById.values()].sort(
+      (left, right) => left.sinceMs - right.sinceMs || compareText(left.workerId, right.workerId),
+    );
+  }
+
+  /** Sets or clears a worker's hold. Does nothing unless the worker is online. */
+  setHold(workerId: string, hold: WorkerHold | undefined): void {
+    const worker = this.byId.get(workerId);
+    if (worker?.state !== 'online') return;
+    worker.hold = hold;
+    if (hold === undefined) this.holdsById.delete(workerId);
+    else this.holdsById.set(workerId, hold);
+    this.rows.change(worker);
+  }
+
   schedule(worker: WorkerEntry, scheduled: SchedulingEntry): void {
     worker.scheduled = scheduled;
     worker.forgetRecord();
@@ -102,6 +122,7 @@ export class WorkerTable {
     assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
     this.offline.delete(worker);
     this.offline.add(worker);
+    this.setHold(worker.workerId, undefined);
     worker.state = state;
     worker.offlineOrder = order;
     worker.forgetRecord();
@@ -117,6 +138,7 @@ export class WorkerTable {
     const worker = WorkerEntry.of(row);
     if (this.byId.has(worker.workerId)) return undefined;
     this.byId.set(worker.workerId, worker);
+    if (worker.hold !== undefined) this.holdsById.set(worker.workerId, worker.hold);
     this.sorted = undefined;
     this.changes += 1;
     return worker;

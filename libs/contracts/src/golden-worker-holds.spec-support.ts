@@ -1,0 +1,1 @@
+import type { SetWorkerHolds } from '@synod/jobs';

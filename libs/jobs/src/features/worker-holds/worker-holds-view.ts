@@ -1,0 +1,59 @@
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobId, JobSpec } from '../jobs/job.js';
+import { workerFits } from '../placement/worker-fit.js';
+import { isSchedulable } from '../workers/worker.js';
+import type { WorkerHold } from './records.js';
+
+/** A ready job that competes for workers. */
+export interface Contender {
+  readonly jobId: JobId;
+  readonly classKey: string;
+  readonly spec: JobSpec;
+  /** The job's priority, capped by its queue. */
+  readonly priority: number;
+  /** True while the job's queue is at its concurrency or rate limit. */
+  readonly isThrottled: boolean;
+}
+
+export interface HoldInForce {
+  readonly hold: WorkerHold;
+  readonly job: Contender;
+}
+
+export interface WorkerHoldsView {
+  /** The holds that the leader last stored, oldest first. Some may not be in force. */
+  stored(): readonly WorkerHold[];
+  /** The holds whose job lacks nothing but room, and whose worker takes jobs and can run that job. */
+  inForce(): readonly HoldInForce[];
+  /** Returns undefined if the job is not ready, if its queue is paused, or if it waits for its limit key. */
+  contender(jobId: JobId): Contender | undefined;
+}
+
+export function workerHoldsView(state: () => JobsState): WorkerHoldsView {
+  return {
+    stored: () => state().workers.holds(),
+    inForce: () => holdsInForce(state()),
+    contender: (jobId) => contenderOf(state(), jobId),
+  };
+}
+
+function holdsInForce(state: JobsState): HoldInForce[] {
+  const inForce: HoldInForce[] = [];
+  for (const hold of state.workers.holds()) {
+    const job = contenderOf(state, hold.jobId);
+    if (job === undefined || job.isThrottled) continue;
+    const worker = state.workers.get(hold.workerId)?.toRecord();
+    if (worker !== undefined && isSchedulable(worker) && workerFits(worker, job.spec)) inForce.push({ hold, job });
+  }
+  return inForce;
+}
+
+function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
+  const job = state.jobs.find(jobId);
+  if (job?.state !== 'ready' || job.parked) return undefined;
+  const { spec, classKey } = job;
+  const block = state.queues.block(spec.queue, state.timeMs);
+  if (block === 'queuePaused') return undefined;
+  const maxPriority = state.queues.find(spec.queue)?.setup?.settings.maxPriority ?? Infinity;
+  return { jobId, classKey, spec, priority: Math.min(job.priority, maxPriority), isThrottled: block !== undefined };
+}

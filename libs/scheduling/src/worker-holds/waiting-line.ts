@@ -1,0 +1,57 @@
+import type { Contender, JobId, ReadyClass, WorkerHoldsView } from '@synod/jobs';
+
+/** A job that its queue would have let start, but for which the planner found no worker. */
+export interface UnplacedJob {
+  readonly readyClass: ReadyClass;
+  readonly jobId: JobId;
+}
+
+export interface WaitingJob {
+  readonly job: Contender;
+  /** When the planner first found no worker for the job. */
+  readonly sinceMs: number;
+}
+
+interface Place {
+  readonly jobId: JobId;
+  readonly sinceMs: number;
+  /** The class's position in the last round that found no worker for it. */
+  readonly rank: number;
+}
+
+/**
+ * Remembers the first job of each class that found no worker, in the planner's own order. A class keeps its place
+ * through rounds that don't reach it, such as those in which its queue is at a limit.
+ */
+export class WaitingLine {
+  private readonly byClass = new Map<string, Place>();
+
+  /** Records the jobs of one round, in order. Rounds in which no job waits for resources are ignored. */
+  record(unplaced: readonly UnplacedJob[], nowMs: () => number): void {
+    if (unplaced.every(({ readyClass }) => readyClass.resources === undefined)) return;
+    const seen = new Set<string>();
+    for (const { readyClass, jobId } of unplaced) {
+      const { classKey } = readyClass;
+      if (seen.has(classKey)) continue;
+      seen.add(classKey);
+      const known = this.byClass.get(classKey);
+      const sinceMs = known?.jobId === jobId ? known.sinceMs : nowMs();
+      this.byClass.set(classKey, { jobId, sinceMs, rank: seen.size });
+    }
+  }
+
+  /** Forgets the jobs that no longer wait, and returns the others in order. */
+  refresh(view: WorkerHoldsView): WaitingJob[] {
+    const waiting: (WaitingJob & Pick<Place, 'rank'>)[] = [];
+    for (const [classKey, { jobId, sinceMs, rank }] of this.byClass) {
+      const job = view.contender(jobId);
+      if (job?.classKey === classKey) waiting.push({ job, sinceMs, rank });
+      else this.byClass.delete(classKey);
+    }
+    return waiting.sort((left, right) => left.rank - right.rank);
+  }
+
+  clear(): void {
+    this.byClass.clear();
+  }
+}
