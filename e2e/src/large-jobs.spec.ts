@@ -38,7 +38,7 @@ describe('a large job (3 coordinators, 1 agent with 4 CPUs)', () => {
     const small = await submit(1, second.waitCommand);
 
     const leader = await cluster.leader();
-    await cluster.process(leader).kill();
+    await cluster.process(leader).end('SIGKILL');
     await cluster.leader(cluster.coordinatorIds().filter((id) => id !== leader));
     await untilExplained(small, `w1 is held for ${large}`);
 

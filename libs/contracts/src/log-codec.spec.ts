@@ -18,6 +18,7 @@ import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
+import { GOLDEN_WORKER_HOLD_COMMANDS } from './golden-worker-holds.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
@@ -35,6 +36,7 @@ const GOLDEN = [
   ...GOLDEN_BUNDLE_COMMANDS,
   ...GOLDEN_WEBHOOK_COMMANDS,
   ...GOLDEN_SIGNAL_COMMANDS,
+  ...GOLDEN_WORKER_HOLD_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

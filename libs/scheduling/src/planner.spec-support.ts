@@ -21,7 +21,8 @@ export class Cluster {
   /** The records of finished jobs that the state machine has already removed, by job id. */
   private readonly retired = new Map<string, JobRecord>();
   private sequence = 0;
-  private nowMs = 1_000;
+  /** The timestamp of the next command. */
+  nowMs = 1_000;
 
   /** Advances time by an hour, so that delays and retry backoffs expire. */
   waitLong(): void {

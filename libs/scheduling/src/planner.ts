@@ -13,6 +13,9 @@ import { NO_PREFETCH, PrefetchRound } from './prefetch-round.js';
 import type { PrefetchView } from './prefetch-round.js';
 import { Reservations } from './reservations.js';
 import { loadsOf, memoize, QueueLoads } from './round-builder.js';
+import type { HoldPlanner } from './worker-holds/hold-planner.js';
+import { HoldRound } from './worker-holds/hold-round.js';
+import type { UnplacedJob } from './worker-holds/waiting-line.js';
 import { WorkerPools } from './worker-pools.js';
 import { WorkerRing } from './worker-ring.js';
 import type { SpeedView } from './worker-speeds.js';
@@ -22,7 +25,7 @@ export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 > &
-  Partial<Pick<JobsView, 'sharing'>>;
+  Partial<Pick<JobsView, 'sharing' | 'workerHolds'>>;
 
 export interface PlannerOptions {
   /**
@@ -35,7 +38,11 @@ export interface PlannerOptions {
   readonly speeds: SpeedView;
   /** The leader's measurements of which jobs are short enough to be prefetched. By default, none is. */
   readonly prefetch: PrefetchView;
+  /** Learns which jobs found no worker, and tells the time. By default, no timeout is short enough for a held worker. */
+  readonly holds: Pick<HoldPlanner, 'recordRound' | 'nowMs'>;
 }
+
+const NO_HOLD_PLANNER: PlannerOptions['holds'] = { recordRound: () => undefined, nowMs: () => Infinity };
 
 /**
  * How many jobs the planner assigns between two calls to `shouldContinue`. One assignment takes a few microseconds,
@@ -73,7 +80,13 @@ export class Planner {
   private queueLoads: QueueLoads | undefined = undefined;
 
   constructor(options: Partial<PlannerOptions> = {}) {
-    this.options = { ring: {}, speeds: { slowWorkers: () => [] }, prefetch: NO_PREFETCH, ...options };
+    this.options = {
+      ring: {},
+      speeds: { slowWorkers: () => [] },
+      prefetch: NO_PREFETCH,
+      holds: NO_HOLD_PLANNER,
+      ...options,
+    };
     this.ring = new WorkerRing(this.options.ring);
   }
 
@@ -102,7 +115,9 @@ export class Planner {
     const round = this.beginRound(view, eligible);
     if (round.workers.length === 0) return plan;
     const merge = this.jobOrder(view);
-    const prefetching = new PrefetchRound(round, this.options.prefetch);
+    const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
+    const prefetching = new PrefetchRound(round, this.options.prefetch, holds);
+    const unplaced: UnplacedJob[] = [];
     while (plan.length < limit) {
       const { readyClass, job } = merge;
       if (readyClass === undefined || job === undefined) break;
@@ -114,15 +129,20 @@ export class Planner {
         merge.dropClass();
         continue;
       }
-      const workerIndex = this.chooseWorker(round, readyClass, job) ?? prefetching.choose(readyClass, job.jobId);
+      const closed = holds.closedTo(readyClass, job.jobId);
+      const workerIndex =
+        this.chooseWorker(round, readyClass, job, closed) ?? prefetching.choose(readyClass, job.jobId);
       if (workerIndex === undefined) {
-        merge.dropClass();
+        unplaced.push({ readyClass, jobId: job.jobId });
+        if (holds.trySkip(readyClass)) merge.advance();
+        else merge.dropClass();
         continue;
       }
-      plan.push(this.reserve(round, readyClass, job, workerIndex));
+      plan.push(this.reserve(round, readyClass, job, workerIndex, closed));
       if (plan.length % ASSIGNMENTS_PER_CHECK === 0 && !shouldContinue()) break;
       merge.advance();
     }
+    this.options.holds.recordRound(unplaced);
     this.pools.dropUnused(round.roundNumber);
     return plan;
   }
@@ -190,7 +210,13 @@ export class Planner {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
 
-  private chooseWorker(round: PlanRound, readyClass: ReadyClass, job: ReadyJob): number | undefined {
+  /** `closed` lists the workers that are held against the job. */
+  private chooseWorker(
+    round: PlanRound,
+    readyClass: ReadyClass,
+    job: ReadyJob,
+    closed: readonly string[],
+  ): number | undefined {
     const placement = placementOf(job, this.lastView?.queuePlacement(readyClass.queue));
     const { jobId, revision, placementKey } = job;
     const placed = { jobId, revision, queue: readyClass.queue, placementKey };
@@ -198,11 +224,19 @@ export class Planner {
     // if no other suitable worker has room.
     const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId)) ?? [];
     const elsewhere =
-      avoided.length === 0 ? undefined : this.pools.of(round, readyClass, avoided).choose(round, placement, placed);
-    return elsewhere ?? this.pools.of(round, readyClass).choose(round, placement, placed);
+      avoided.length === 0
+        ? undefined
+        : this.pools.of(round, readyClass, [...avoided, ...closed]).choose(round, placement, placed);
+    return elsewhere ?? this.pools.of(round, readyClass, closed).choose(round, placement, placed);
   }
 
-  private reserve(round: PlanRound, readyClass: ReadyClass, job: ReadyJob, workerIndex: number): ProposedAssignment {
+  private reserve(
+    round: PlanRound,
+    readyClass: ReadyClass,
+    job: ReadyJob,
+    workerIndex: number,
+    closed: readonly string[],
+  ): ProposedAssignment {
     const { queue, resources, constraints } = readyClass;
     const { workerId, incarnation: workerIncarnation } = round.workers[workerIndex] as WorkerRecord;
     let proposed: ProposedAssignment = { jobId: job.jobId, jobRevision: job.revision, workerId, workerIncarnation };
@@ -210,7 +244,10 @@ export class Planner {
       proposed = Object.assign(proposed, { prefetch: true } as const);
     } else if (resources !== undefined || constraints !== undefined) {
       const { policy } = placementOf(job, this.lastView?.queuePlacement(queue));
-      proposed = { ...proposed, choice: { policy, ...this.pools.of(round, readyClass).scores(round, workerIndex) } };
+      proposed = {
+        ...proposed,
+        choice: { policy, ...this.pools.of(round, readyClass, closed).scores(round, workerIndex) },
+      };
     }
     this.reservations.add(proposed, queue, resources);
     this.queueLoads?.placed(queue, workerIndex);

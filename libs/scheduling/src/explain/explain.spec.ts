@@ -220,7 +220,10 @@ const CASES: readonly Case[] = [
  * other tests.
  */
 const CODES: Readonly<
-  Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal'>, true>
+  Record<
+    Exclude<PendingReason['code'], 'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal'>,
+    true
+  >
 > = {
   delay: true,
   backOff: true,

@@ -36,7 +36,8 @@ export function explainJob(
 ): Explanation | undefined {
   const job = view.job(jobId);
   if (job === undefined) return undefined;
-  if (job.parts !== undefined && job.state === 'running') return explainParent(view, job, job.parts, isReachable, nowMs);
+  if (job.parts !== undefined && job.state === 'running')
+    return explainParent(view, job, job.parts, isReachable, nowMs);
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
@@ -54,7 +55,8 @@ function explainParent(
   const own = postponedReasons(view, job);
   const ofChildren = pending.map(({ name, job: child }) => ({
     name,
-    reasons: child.state === 'running' ? postponedReasons(view, child) : pendingReasonsOf(view, child, isReachable, nowMs),
+    reasons:
+      child.state === 'running' ? postponedReasons(view, child) : pendingReasonsOf(view, child, isReachable, nowMs),
   }));
   const hindrances = [
     ...own,

@@ -20,7 +20,7 @@ interface Candidate {
  * jobs that found no worker, and call `review` at intervals.
  */
 export class HoldPlanner {
-  private readonly line = new WaitingLine();
+  private readonly line: WaitingLine;
   private readonly stalls: Stalls;
 
   /** `wallMs` must read the clock that timestamps the log entries. */
@@ -28,6 +28,7 @@ export class HoldPlanner {
     private readonly view: JobsView,
     private readonly wallMs: () => number,
   ) {
+    this.line = new WaitingLine(view.workerHolds);
     this.stalls = new Stalls(view);
   }
 
@@ -63,7 +64,7 @@ export class HoldPlanner {
       return job === undefined ? [] : [{ job, hold, isDue: true }];
     });
     const others = this.line
-      .refresh(workerHolds)
+      .refresh()
       .filter(({ job }) => !stored.some(({ jobId }) => jobId === job.jobId))
       .map(({ job, sinceMs }) => ({
         job,

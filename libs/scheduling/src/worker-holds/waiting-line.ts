@@ -16,7 +16,7 @@ interface Place {
   readonly jobId: JobId;
   readonly sinceMs: number;
   /** The class's position in the last round that found no worker for it. */
-  readonly rank: number;
+  rank: number;
 }
 
 /**
@@ -25,6 +25,8 @@ interface Place {
  */
 export class WaitingLine {
   private readonly byClass = new Map<string, Place>();
+
+  constructor(private readonly view: WorkerHoldsView) {}
 
   /** Records the jobs of one round, in order. Rounds in which no job waits for resources are ignored. */
   record(unplaced: readonly UnplacedJob[], nowMs: () => number): void {
@@ -35,16 +37,16 @@ export class WaitingLine {
       if (seen.has(classKey)) continue;
       seen.add(classKey);
       const known = this.byClass.get(classKey);
-      const sinceMs = known?.jobId === jobId ? known.sinceMs : nowMs();
-      this.byClass.set(classKey, { jobId, sinceMs, rank: seen.size });
+      if (known !== undefined && this.staysFirst(known.jobId, jobId)) known.rank = seen.size;
+      else this.byClass.set(classKey, { jobId, sinceMs: nowMs(), rank: seen.size });
     }
   }
 
   /** Forgets the jobs that no longer wait, and returns the others in order. */
-  refresh(view: WorkerHoldsView): WaitingJob[] {
+  refresh(): WaitingJob[] {
     const waiting: (WaitingJob & Pick<Place, 'rank'>)[] = [];
     for (const [classKey, { jobId, sinceMs, rank }] of this.byClass) {
-      const job = view.contender(jobId);
+      const job = this.view.contender(jobId);
       if (job?.classKey === classKey) waiting.push({ job, sinceMs, rank });
       else this.byClass.delete(classKey);
     }
@@ -53,5 +55,12 @@ export class WaitingLine {
 
   clear(): void {
     this.byClass.clear();
+  }
+
+  /** Turns between keys keep changing the first job of a class. That must not restart the wait each time. */
+  private staysFirst(knownId: JobId, rivalId: JobId): boolean {
+    if (knownId === rivalId) return true;
+    const known = this.view.contender(knownId);
+    return known !== undefined && known.priority === this.view.contender(rivalId)?.priority;
   }
 }

@@ -106,8 +106,9 @@ describe('a large job', () => {
   it('starts when the running jobs have ended, ahead of a backlog of small jobs', () => {
     const scene = oneWorker();
     scene.submit(200, SMALL);
-    expect(endsUntilAssigned(scene, scene.awaitHold({ priority: 1 }))).toBe(4);
-    expect(scene.machine.workerHolds.stored()).toEqual([]);
+    const large = scene.awaitHold({ priority: 1 });
+    expect(endsUntilAssigned(scene, large)).toBe(4);
+    expect(scene.machine.workerHolds.stored().map(({ jobId }) => jobId)).not.toContain(large);
   });
 
   it('starts although small jobs keep its queue at the concurrency limit', () => {
@@ -176,7 +177,11 @@ describe('a held worker', () => {
   it('takes a smaller job only if its timeout ends in time, by the clock of the leader', () => {
     const scene = new HoldScene().addWorker('w1', [timed(30_000)]);
     scene.awaitHold();
-    expect([SMALL, timed(27_001), timed(27_000)].map((spec) => scene.tryJob(spec))).toEqual(['ready', 'ready', 'assigned']);
+    expect([SMALL, timed(27_001), timed(27_000)].map((spec) => scene.tryJob(spec))).toEqual([
+      'ready',
+      'ready',
+      'assigned',
+    ]);
     const late = scene.submitOne(timed(27_000));
     scene.nowMs += 1;
     scene.settle();

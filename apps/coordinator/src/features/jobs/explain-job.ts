@@ -1,4 +1,3 @@
-import type { Clock } from '@synod/base';
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
@@ -27,7 +26,7 @@ export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) =>
 
 interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
-  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly wallMs: () => number;
 }
 
 /**
@@ -35,7 +34,7 @@ interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> 
  * which workers are responsive. A worker that the leader says nothing about is assumed to be responsive.
  */
 export function explainJobHandler(modules: ExplainModules): RpcHandlers['explainJob'] {
-  const { view, reads, findJob, livenessReader, clock } = modules;
+  const { view, reads, findJob, livenessReader, wallMs } = modules;
   return unary(async (request, call) => {
     const jobId = jobIdFromWire(request);
     await reads.pass(leaderWaitMs(call.remainingMs));
@@ -50,7 +49,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
       };
     }
     const liveness = await livenessReader.ask();
-    const nowMs = Math.max(clock.wallMs(), view.timeMs);
+    const nowMs = Math.max(wallMs(), view.timeMs);
     const explained = explainJob(view, job.jobId, (workerId) => liveness.get(workerId)?.eligible ?? true, nowMs);
     if (explained !== undefined) {
       const { state, jobsBefore, summary, hindrances } = explained;

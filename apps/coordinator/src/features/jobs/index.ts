@@ -57,6 +57,7 @@ export function jobsFeature(
       describe: errorDescriber(kernel),
       history: finishedJobs,
       ownHistory: kernel.history,
+      wallMs: () => clock.wallMs(),
       submissions: new Submissions({ view, propose, jobChanges, clock, timers, pacing }),
       livenessReader: workers.livenessReader,
       relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),

@@ -62,6 +62,7 @@ export interface JobRpcModules extends RpcContext {
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
   readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
+  readonly wallMs: () => number;
   readonly describe: (error: unknown) => StatusDescription | undefined;
   /** Called when one submission on a SubmitStream call fails. The stream itself stays open for further submissions. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;

@@ -16,7 +16,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
   const { view, reads, leadership, clock, timers, logger } = kernel;
   const speeds = new SpeedObserver({ view, clock, logger });
   const prefetch = new PrefetchObserver({ view, clock });
-  const holds = new HoldPlanner(view, () => clock.wallMs());
+  const holds = new HoldPlanner(view, () => kernel.stampClock.wallMs());
   let recordPass: ReturnType<typeof plannerMetrics> | undefined;
   const plannerLoop = new PlannerLoop({
     planner: new Planner({ speeds, prefetch, holds }),
@@ -29,7 +29,15 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     propose: kernel.proposeAsLeader,
     planned: (assignments, durationMs) => recordPass?.(assignments, durationMs),
   });
-  const holdLoop = new WorkerHoldLoop({ holds, liveness: workers.liveness, view, clock, timers, logger, propose: kernel.proposeAsLeader });
+  const holdLoop = new WorkerHoldLoop({
+    holds,
+    liveness: workers.liveness,
+    view,
+    clock,
+    timers,
+    logger,
+    propose: kernel.proposeAsLeader,
+  });
   workers.onAvailable(() => plannerLoop.wake());
   kernel.onApplied((applied, envelopes) => {
     if (leadership.serving) {
@@ -50,7 +58,12 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     leaderTasks: [plannerLoop, holdLoop, forgetMeasurements],
     metrics: (registry) => {
       recordPass = plannerMetrics(registry);
-      addGauge(registry, 'synod_planner_held_workers', 'Workers that are held for large jobs', () => view.workerHolds.inForce().length);
+      addGauge(
+        registry,
+        'synod_planner_held_workers',
+        'Workers that are held for large jobs',
+        () => view.workerHolds.inForce().length,
+      );
       addGauge(
         registry,
         'synod_planner_passes_in_flight',
