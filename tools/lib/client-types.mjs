@@ -137,6 +137,9 @@ const INPUTS = {
   QueueSettings: {
     types: {
       rate: 'RateLimit | undefined',
+      weight: 'number | undefined',
+      ratePerKey: 'RateLimit | undefined',
+      maxPriority: 'number | undefined',
       placement: 'PlacementPolicy | undefined',
       placementOptions: 'PlacementOptions | undefined',
     },

@@ -48,7 +48,10 @@ export class Definitions {
     };
     const response = await this.calls.withFailover(
       ({ definitions: service }, once) =>
-        callUnary(service, 'planDefinitions', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
+        callUnary(service, 'planDefinitions', request, {
+          ...once,
+          metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+        }),
       { ...options, enoughMs: definitions.length * PLAN_TRY_MS_PER_DEFINITION },
     );
     return readPlanDefinitionsResponse(response).changes.map(changeFromWire);
@@ -68,7 +71,10 @@ export class Definitions {
     };
     const { change, generatedKey } = await this.calls.change(
       ({ definitions }, once) =>
-        callUnary(definitions, 'applyDefinition', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
+        callUnary(definitions, 'applyDefinition', request, {
+          ...once,
+          metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+        }),
       options,
     );
     return { change, ...(generatedKey === '' ? {} : { generatedKey }) };

@@ -8,7 +8,7 @@ export type SynodClientErrorCode =
   /** The request is invalid. See `violations` for details. */
   | 'invalidArgument'
   | 'notFound'
-  /** The cluster is overloaded. Retry after `retryAfterMs`. */
+  /** The cluster is overloaded, or a queue is at its cap (the reason `QUEUE_CAP_REACHED`). Retry after `retryAfterMs`. */
   | 'resourceExhausted'
   | 'failedPrecondition'
   /**

@@ -63,8 +63,15 @@ function codeOf(status: StatusName, reason: string, message: string): SynodClien
   return CODES[status] ?? 'internal';
 }
 
-/** Whether a retry may succeed, either later or on another coordinator. */
+/** Whether a queue's `maxUnfinished` refused the request. */
+export function isOverQueueCap({ facts }: SynodClientError): boolean {
+  return facts.reason === 'QUEUE_CAP_REACHED' || facts.reason === 'QUEUE_CAP_TOO_SMALL';
+}
+
+/** Whether the library retries the call, either later or on another coordinator. */
 export function isRetryable(fault: SynodClientError): boolean {
+  // A queue can stay at its cap for hours, so the caller decides whether to wait.
+  if (isOverQueueCap(fault)) return false;
   if (fault.code === 'resourceExhausted') return fault.facts.retryAfterMs !== undefined;
   return fault.code === 'unavailable' || fault.code === 'deadlineExceeded';
 }

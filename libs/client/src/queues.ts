@@ -1,4 +1,4 @@
-import { callUnary } from '@synod/rpc';
+import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readQueue, writeSetQueueRequest, type WireQueue } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
@@ -43,7 +43,8 @@ export class QueuesClient {
   ): Promise<number> {
     const request = setQueueRequest(queue, settings, ifRevision);
     const { revision } = await this.calls.change(
-      ({ queues }, once) => callUnary(queues, 'setQueue', request, once),
+      ({ queues }, once) =>
+        callUnary(queues, 'setQueue', request, { ...once, metadata: knownFieldsMetadata('QueueSettings') }),
       options,
     );
     return Number(revision);

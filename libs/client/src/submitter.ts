@@ -11,7 +11,7 @@ import type { Calls, Outage } from './calls.js';
 import type { Coordinator } from './channels.js';
 import { specsToWire } from './convert/spec.js';
 import { clientError, type SynodClientError } from './errors.js';
-import { isRetryable, toClientError } from './faults.js';
+import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
 import { OWN_KEY_LIFETIME_MS } from './own-keys.js';
 import type { JobSpec } from './types.js';
 
@@ -309,7 +309,8 @@ export class Submitter {
 
   private rejected(batch: Batch, fault: SynodClientError): void {
     if (!this.inFlight.delete(batch.requestId)) return;
-    const isAboutAJob = fault.code === 'invalidArgument' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW';
+    const isAboutAJob =
+      fault.code === 'invalidArgument' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' || isOverQueueCap(fault);
     if (isAboutAJob && batch.units.length > 1) this.sendApart(batch);
     else for (const unit of batch.units) this.fail(unit, fault);
     this.proceed();

@@ -3,6 +3,7 @@ import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
+import { describeCapRefusal } from './describe-cap-refusal.js';
 import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
@@ -114,6 +115,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'stagedJobsLost':
     case 'idempotencyKeyReused':
       return describeSubmission(refusal);
+    case 'queueCapReached':
+    case 'queueCapTooSmall':
+      return describeCapRefusal(refusal);
     case 'revisionMismatch':
       return status(
         'ABORTED',

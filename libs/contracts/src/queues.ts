@@ -25,6 +25,9 @@ import {
   LOST_AFTER_MIN_MS,
   MAX_RUNNING_MAX,
   MAX_RUNNING_PER_KEY_MAX,
+  MAX_UNFINISHED_MAX,
+  PRIORITY_MAX,
+  QUEUE_WEIGHT_MAX,
   RATE_PER_MAX_MS,
   RATE_TOKENS_MAX,
   REDRIVE_MAX,
@@ -65,15 +68,32 @@ function readSettings(wire: WireQueueSettings, violations: Violations): QueueSet
   return {
     maxRunning: integer('max_running', wire.maxRunning, MAX_RUNNING_MAX),
     maxRunningPerKey: integer('max_running_per_key', wire.maxRunningPerKey, MAX_RUNNING_PER_KEY_MAX),
-    rate: wire.rate ? readRate(wire.rate, violations) : undefined,
+    rate: wire.rate ? readRate(wire.rate, 'rate', violations) : undefined,
     placement: readGivenPlacement(wire, 'settings', violations),
     lostAfterMs,
+    ...readSharingSettings(wire, violations),
   };
 }
 
-function readRate(wire: WireRateLimit, violations: Violations): RateLimit {
+/** Reads the settings that need feature level 11. Unused settings are left out, so that older clusters accept the rest. */
+function readSharingSettings(wire: WireQueueSettings, violations: Violations): Partial<QueueSettings> {
+  const integer = (field: string, value: unknown, min: number, max: number) =>
+    value === undefined || value === null ? undefined : violations.integer('settings', field, value, { min, max });
+  const weight = integer('weight', wire.weight, 1, QUEUE_WEIGHT_MAX);
+  const maxUnfinished = integer('max_unfinished', wire.maxUnfinished, 0, MAX_UNFINISHED_MAX) ?? 0;
+  const maxPriority = integer('max_priority', wire.maxPriority, -PRIORITY_MAX, PRIORITY_MAX);
+  return {
+    ...(weight !== undefined && { weight }),
+    ...(violations.flag('settings', 'fair', wire.fair) && { fair: true }),
+    ...(wire.ratePerKey && { ratePerKey: readRate(wire.ratePerKey, 'rate_per_key', violations) }),
+    ...(maxUnfinished > 0 && { maxUnfinished }),
+    ...(maxPriority !== undefined && { maxPriority }),
+  };
+}
+
+function readRate(wire: WireRateLimit, name: string, violations: Violations): RateLimit {
   const integer = (field: string, value: unknown, max: number) =>
-    violations.integer('settings', `rate.${field}`, value, { min: 1, max });
+    violations.integer('settings', `${name}.${field}`, value, { min: 1, max });
   const tokens = integer('tokens', wire.tokens, RATE_TOKENS_MAX);
   return {
     tokens,

@@ -15,6 +15,7 @@ export { bidi, clientStream, encodedBidi, encodedUnary, serverStream, unary, uni
 export type { AnyHandler, Handlers, ServiceConstructor, UnaryHandler } from './handlers.js';
 export {
   ALL_FIELDS,
+  clientTooOld,
   droppedFields,
   fieldsUnknownTo,
   KNOWN_FIELDS_HEADER,

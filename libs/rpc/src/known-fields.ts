@@ -5,6 +5,8 @@
 import { Metadata } from '@grpc/grpc-js';
 import { addedFieldsIn, addedFieldsOf } from '@synod/wire';
 import type { CallContext } from './call-context.js';
+import { failedPrecondition } from './rpc-error.js';
+import type { RpcError } from './rpc-error.js';
 import { fieldsInHeader } from './strict-calls.js';
 
 export const KNOWN_FIELDS_HEADER = 'synod-known-fields';
@@ -12,10 +14,10 @@ export const KNOWN_FIELDS_HEADER = 'synod-known-fields';
 /** The header value of a caller that sees every field, whatever its version. */
 export const ALL_FIELDS = '*';
 
-/** Returns the metadata for a call that replaces a stored message of this type, such as `ScheduleSpec`. */
-export function knownFieldsMetadata(message: string): Metadata {
+/** Returns the metadata for a call that replaces a stored message of one of these types, such as `ScheduleSpec`. */
+export function knownFieldsMetadata(...messages: readonly string[]): Metadata {
   const metadata = new Metadata();
-  metadata.set(KNOWN_FIELDS_HEADER, addedFieldsOf(message).join(','));
+  metadata.set(KNOWN_FIELDS_HEADER, messages.flatMap(addedFieldsOf).join(','));
   return metadata;
 }
 
@@ -33,4 +35,13 @@ export function droppedFields(
 ): string[] {
   const kept = addedFieldsIn(message, replacement);
   return addedFieldsIn(message, stored).filter((name) => fields.includes(name) && !kept.includes(name));
+}
+
+/** The refusal of an edit that would remove the `dropped` fields from `subject`, such as "Queue mail". */
+export function clientTooOld(subject: string, dropped: readonly string[]): RpcError {
+  return failedPrecondition(
+    'CLIENT_TOO_OLD',
+    `${subject} uses ${dropped.join(', ')}, which this client doesn't know and would remove. Nothing was ` +
+      `changed: upgrade the client. Your own gRPC client can send the header "${KNOWN_FIELDS_HEADER}: ${dropped.join(',')}".`,
+  );
 }

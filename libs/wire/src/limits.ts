@@ -184,6 +184,8 @@ export const KEY_LIFETIME_MAX_MS = 7 * 86_400_000;
  */
 export const MAX_RUNNING_MAX = 1_000_000;
 export const MAX_RUNNING_PER_KEY_MAX = 10_000;
+export const QUEUE_WEIGHT_MAX = 1_000;
+export const MAX_UNFINISHED_MAX = 100_000_000;
 export const RATE_TOKENS_MAX = 1_000_000;
 export const RATE_PER_MAX_MS = 86_400_000;
 /** The maximum number of failed or expired jobs that one RedriveQueue call retries. */

@@ -61,6 +61,11 @@ describe('queue', () => {
     ['--rate', 'fast'],
     ['--rate', '5/1m/9/9'],
     ['--max-running', '-1'],
+    ['--weight', '0'],
+    ['--weight', '1.5'],
+    ['--rate-per-key', '10'],
+    ['--max-unfinished', '-1'],
+    ['--max-priority', '1001'],
     ['--lost-after', '1s'],
   ])('set refuses %s %s before anything is asked', async (flag, value) => {
     await expect(run('queue', 'set', 'mail', flag, value)).resolves.toBe(2);

@@ -1,31 +1,14 @@
-import type { Job, PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
-import { formatDuration, option, UsageError, type UsageCommand } from '@synod/config';
-import { Option } from 'commander';
-import { MAX_RUNNING_MAX, MAX_RUNNING_PER_KEY_MAX, ENUM_NAMES } from '@synod/wire';
+import { SynodClientError } from '@synod/client';
+import type { Job, Queue, QueueSettings, RateLimit } from '@synod/client';
+import { formatDuration, option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
-import { rateFlag } from '../flags/time-flags.js';
-import { lostAfter } from '../job-options/job-options.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
+import { addQueueSet } from './queue-set.js';
 
-const maxRunning = option.integer({ summary: '', min: 0, max: MAX_RUNNING_MAX, unit: 'attempts; 0: no limit' });
-const maxRunningPerKey = option.integer({
-  summary: '',
-  min: 0,
-  max: MAX_RUNNING_PER_KEY_MAX,
-  unit: 'attempts; 0: no limit',
-});
 const limit = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'jobs' });
-
-interface SetFlags {
-  readonly maxRunning?: number;
-  readonly maxRunningPerKey?: number;
-  readonly rate?: RateLimit | 'none';
-  readonly placement?: PlacementPolicy | 'none';
-  readonly lostAfter?: number;
-}
 
 export function addQueueCommand(root: UsageCommand, session: CliSession): void {
   const queue = root
@@ -33,7 +16,7 @@ export function addQueueCommand(root: UsageCommand, session: CliSession): void {
     .summary('inspect, configure, pause and resume queues, and retry their failed jobs');
   addList(queue, session);
   addShow(queue, session);
-  addSet(queue, session);
+  addQueueSet(queue, session);
   addPause(queue, session);
   addReset(queue, session);
   addDeadLetters(queue, session);
@@ -66,10 +49,17 @@ function runningText({ running, settings }: Queue): string {
   return most === 0 ? String(running) : `${running}/${most}`;
 }
 
-function limitsText({ maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 }: QueueSettings): string {
+function limitsText(settings: QueueSettings): string {
+  const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
+  const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority } = settings;
   const parts = [
+    ...(weight === undefined ? [] : [`weight ${weight}`]),
+    ...(fair ? ['keys take turns'] : []),
     ...(perKey === 0 ? [] : [`${perKey} a key`]),
     ...(rate === undefined ? [] : [rateText(rate)]),
+    ...(ratePerKey === undefined ? [] : [`${rateText(ratePerKey)} a key`]),
+    ...(maxUnfinished === 0 ? [] : [`at most ${maxUnfinished} unfinished`]),
+    ...(maxPriority === undefined ? [] : [`priority at most ${maxPriority}`]),
     ...(placement === undefined ? [] : [placement]),
     ...(lostAfterMs === 0 ? [] : [`lost after ${formatDuration(lostAfterMs)}`]),
   ];
@@ -107,6 +97,8 @@ function queueText(queue: Queue): string {
     ['dead letters', String(queue.deadLetters)],
     ['limits', limitsText(queue.settings)],
   ];
+  if (queue.unfinished !== undefined) lines.push(['unfinished', `${queue.unfinished}/${queue.settings.maxUnfinished}`]);
+  if (queue.share !== undefined) lines.push(['share', shareText(queue)]);
   if (queue.tokens !== undefined) {
     const next = queue.nextTokenMs === undefined ? '' : `, next at ${localTime(queue.nextTokenMs)}`;
     lines.push(['tokens', `${queue.tokens}${next}`]);
@@ -115,78 +107,9 @@ function queueText(queue: Queue): string {
   return lines.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
 }
 
-function addSet(queue: UsageCommand, session: CliSession): void {
-  const command = queue
-    .command('set')
-    .summary('set limits and defaults of a queue')
-    .description(
-      'Changes the given settings and leaves the others unchanged. Running jobs continue, even if they exceed a ' +
-        'new, lower limit.',
-    )
-    .argument('<queue>', 'name of the queue')
-    .option(
-      '--max-running <count>',
-      'maximum concurrent attempts; 0 means no limit',
-      checked('--max-running', maxRunning),
-    )
-    .option(
-      '--max-running-per-key <count>',
-      'maximum concurrent attempts per --limit-key; 0 means no limit',
-      checked('--max-running-per-key', maxRunningPerKey),
-    )
-    .option(
-      '--rate <rate>',
-      'rate limit on job starts, such as 10/1s, or 10/1s/20 with a burst of 20; none removes it',
-      rateFlag('--rate'),
-    )
-    .option(
-      '--lost-after <duration>',
-      "default --lost-after for the queue's jobs: 3s to 24h",
-      checked('--lost-after', lostAfter),
-    )
-    .addOption(
-      new Option(
-        '--placement <policy>',
-        "default placement policy for the queue's jobs; none resets it to leastLoaded",
-      ).choices([...Object.keys(ENUM_NAMES.PlacementPolicy), 'none']),
-    );
-  withExamples(command, [
-    ['synod queue set mail --max-running 4 --rate 100/1m', 'run four jobs at a time, and start at most 100 per minute'],
-    [
-      'synod queue set import --max-running-per-key 2',
-      'run two jobs at a time per customer; submit them with --limit-key CUSTOMER',
-    ],
-  ]);
-  command.action(async (name: string, flags: SetFlags) => {
-    if (Object.keys(flags).length === 0) {
-      throw new UsageError({ code: 'missingValue' }, 'say what to set; see synod queue set --help');
-    }
-    const { settings, revision: ifRevision } = await current(session, name);
-    const revision = await session.client.queues.set(name, changed(settings, flags), { ifRevision });
-    await session.show({ queue: name, revision }, () => `queue ${name} is at revision ${revision}\n`);
-  });
-}
-
-/** Returns a queue's current settings and revision. An unknown queue has no settings and revision 0. */
-async function current(session: CliSession, name: string): Promise<Pick<Queue, 'settings' | 'revision'>> {
-  const all = await session.client.queues.list();
-  return all.find(({ queue }) => queue === name) ?? { settings: {}, revision: 0 };
-}
-
-function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
-  const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
-  return {
-    ...settings,
-    ...(most === undefined ? {} : { maxRunning: most }),
-    ...(perKey === undefined ? {} : { maxRunningPerKey: perKey }),
-    ...(rate === undefined ? {} : { rate: rate === 'none' ? undefined : rate }),
-    // When the placement policy changes, clear the old policy's options. The cluster would reject options that don't
-    // belong to the new policy.
-    ...(placement === undefined
-      ? {}
-      : { placement: placement === 'none' ? undefined : placement, placementOptions: undefined }),
-    ...(lostAfterMs === undefined ? {} : { lostAfterMs }),
-  };
+function shareText({ share = 0, fairShare = 0, settings: { weight = 1 } }: Queue): string {
+  const percent = (fraction: number) => `${Number((fraction * 100).toFixed(1))}%`;
+  return `${percent(share)} of the cluster; its fair share at weight ${weight} is ${percent(fairShare)}`;
 }
 
 function addPause(queue: UsageCommand, session: CliSession): void {
@@ -224,6 +147,13 @@ function addReset(queue: UsageCommand, session: CliSession): void {
 
 const REDRIVEN_AT_ONCE = 1_000;
 
+/** Adds to the error of a redrive how many jobs its earlier calls retried, as when the queue reaches its cap midway. */
+function withProgress(error: unknown, redriven: number): unknown {
+  if (redriven === 0 || !(error instanceof SynodClientError)) return error;
+  const progress = `only ${counted(redriven, 'job runs', 'jobs run')} again`;
+  return new SynodClientError(error.facts, `${progress}. ${error.message}`, { cause: error.cause });
+}
+
 function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   const list = queue
     .command('dead-letters')
@@ -260,7 +190,11 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
     let redriven = 0;
     let filesExpired: number | undefined;
     for (let more = true; more && redriven < most;) {
-      const answer = await session.client.queues.redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) });
+      const answer = await session.client.queues
+        .redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) })
+        .catch((error: unknown) => {
+          throw withProgress(error, redriven);
+        });
       redriven += answer.redriven;
       filesExpired = answer.filesExpired;
       more = answer.more && answer.redriven > 0;

@@ -69,7 +69,8 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
 }
 
 async function adviceAfterSkip(session: CliSession, reason: string): Promise<string> {
-  if (reason === 'tooManyJobs') return 'the cluster has too many unfinished jobs: try again when some have finished';
+  if (reason === 'tooManyJobs')
+    return 'the queue or the cluster has too many unfinished jobs: try again when some have finished';
   // The advice is not worth an error, so a caller whose role is unknown gets the advice that suits every role.
   const caller = await session.client.access.caller().catch(() => undefined);
   const mayOverride = caller !== undefined && caller.token?.role !== 'runner';

@@ -128,7 +128,11 @@ describe('schedule', () => {
     ['overlap', 'TOKEN_ROLE_SUBMITTER', '--overlap allowAll fires beside what runs'],
     ['overlap', 'TOKEN_ROLE_RUNNER', 'try again when the earlier job has finished'],
     ['bufferFull', 'TOKEN_ROLE_RUNNER', 'try again when the earlier job has finished'],
-    ['tooManyJobs', undefined, 'the cluster has too many unfinished jobs: try again when some have finished'],
+    [
+      'tooManyJobs',
+      undefined,
+      'the queue or the cluster has too many unfinished jobs: try again when some have finished',
+    ],
   ] as const)('a trigger skipped for %s gives the role %s advice that it can follow', async (reason, role, advice) => {
     await run('schedule', 'create', 'x', '--every', '1m', '--', 'true');
     cluster.skipReason = reason;

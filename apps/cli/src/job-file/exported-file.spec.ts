@@ -21,6 +21,9 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   tokens: undefined,
   nextTokenMs: undefined,
   oldestReadyMs: undefined,
+  unfinished: undefined,
+  share: undefined,
+  fairShare: undefined,
   ...more,
 });
 

@@ -65,6 +65,7 @@ function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
 export function queueFields(settings: QueueSettings): Fields {
   return fieldsOf('QueueSettings', settings, {
     rate: (rate) => rateText(rate as RateLimit),
+    ratePerKey: (rate) => rateText(rate as RateLimit),
     placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
   });
 }

@@ -14,6 +14,9 @@ const SET = described('The set that `synod apply` puts it in, in place of `--set
 
 const QUEUE = messageSchema('QueueSettings', {
   rate: described('How many attempts may start in a period, such as `100/1m`.', { type: 'string' }),
+  ratePerKey: described('How many attempts of each limit key may start in a period, such as `10/1s`.', {
+    type: 'string',
+  }),
   paused: PAUSED,
   set: SET,
 });

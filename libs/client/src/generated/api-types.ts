@@ -721,6 +721,25 @@ export interface QueueSettings {
    */
   readonly lostAfterMs?: number;
   readonly placementOptions?: PlacementOptions | undefined;
+  /**
+   * The queue's claim on shared workers, relative to other queues, from 1 to 1,000. Once any queue has a weight,
+   * queues share the workers by weight, and a queue without a weight counts as 1.
+   */
+  readonly weight?: number | undefined;
+  /** If true, the queue's limit keys take turns, so that the backlog of one key doesn't delay the other keys. */
+  readonly fair?: boolean;
+  /** A rate limit that applies to each `limitKey` separately. Jobs without a key are not limited. */
+  readonly ratePerKey?: RateLimit | undefined;
+  /**
+   * The number of unfinished jobs at which the queue refuses new jobs, at most 100,000,000. By default (0), there
+   * is no limit.
+   */
+  readonly maxUnfinished?: number;
+  /**
+   * The highest priority with which the queue's jobs compete against other queues and keys, from -1,000 to 1,000.
+   * If unset, there is no cap; 0 is a cap like any other.
+   */
+  readonly maxPriority?: number | undefined;
 }
 
 /**
@@ -1819,6 +1838,21 @@ export interface Queue {
    * ready.
    */
   readonly oldestReadyMs: number | undefined;
+  /**
+   * The number of jobs that count against `maxUnfinished`, including running workflows and arrays. Set only if
+   * the queue has that setting.
+   */
+  readonly unfinished: number | undefined;
+  /**
+   * The fraction of the cluster that the queue's running jobs use, from 0 to 1. Set only if some queue has a
+   * weight.
+   */
+  readonly share: number | undefined;
+  /**
+   * The fraction of the cluster that the queue's weight entitles it to among the queues that have work, from 0 to
+   * 1. Set only if some queue has a weight.
+   */
+  readonly fairShare: number | undefined;
   /** The set that the queue was applied under (see DefinitionService). Unset if it is in no set. */
   readonly set: string | undefined;
 }

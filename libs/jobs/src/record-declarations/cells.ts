@@ -185,12 +185,17 @@ export function optional<Value>(shape: Shape<Value>): OptionalShape<Value> {
 /**
  * Declares an optional field that was added to a record type after its release. An absent value doesn't affect the
  * record's hash, so records written before the field existed keep their hashes.
+ *
+ * Two neighbouring fields of this kind hash alike when a value moves from one to the other. Give each a `tag`, which is
+ * hashed with the value, to tell them apart. The tag of a released field must not change.
  */
-export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
+export function added<Value>(shape: Shape<Value>, tag?: string): OptionalShape<Value> {
   return {
     ...optional(shape),
     mix(lanes, value) {
-      if (value !== undefined) shape.mix(lanes.flag(true), value);
+      if (value === undefined) return;
+      if (tag !== undefined) text.mix(lanes, tag);
+      shape.mix(lanes.flag(true), value);
     },
   };
 }

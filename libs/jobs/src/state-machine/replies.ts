@@ -63,6 +63,17 @@ const commandRefusal = choice('code', {
   /** Applying or pruning the definition would overwrite somebody else's work. */
   definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
+  /** The queue has `unfinished` jobs, and `adding` more would exceed its `maxUnfinished`, which is `limit`. */
+  queueCapReached: record({
+    code: only('queueCapReached'),
+    queue: text,
+    limit: count,
+    unfinished: count,
+    adding: count,
+    retryAfterMs: count,
+  }),
+  /** The submission has more jobs for the queue than its `maxUnfinished`, so it wouldn't fit even an empty queue. */
+  queueCapTooSmall: record({ code: only('queueCapTooSmall'), queue: text, limit: count, adding: count }),
   /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
   sessionEvicted: record({ code: only('sessionEvicted') }),
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),

@@ -1286,6 +1286,9 @@ export interface ReadQueue {
   readonly tokens: number | undefined;
   readonly nextTokenMs: number | undefined;
   readonly oldestReadyMs: number | undefined;
+  readonly unfinished: number | undefined;
+  readonly share: number | undefined;
+  readonly fairShare: number | undefined;
   readonly set: string | undefined;
 }
 
@@ -1304,6 +1307,9 @@ export function readQueue(wire: WireQueue): ReadQueue {
     tokens: wire.tokens,
     nextTokenMs: wire.nextTokenMs === undefined ? undefined : Number(wire.nextTokenMs),
     oldestReadyMs: wire.oldestReadyMs === undefined ? undefined : Number(wire.oldestReadyMs),
+    unfinished: wire.unfinished,
+    share: wire.share,
+    fairShare: wire.fairShare,
     set: wire.set,
   };
 }
@@ -1315,6 +1321,11 @@ export interface ReadQueueSettings {
   readonly placement?: Word<'PlacementPolicy'>;
   readonly lostAfterMs: number;
   readonly placementOptions?: ReadPlacementOptions;
+  readonly weight?: number;
+  readonly fair?: boolean;
+  readonly ratePerKey?: ReadRateLimit;
+  readonly maxUnfinished?: number;
+  readonly maxPriority?: number;
 }
 
 export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
@@ -1323,6 +1334,11 @@ export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
   const placement = PLACEMENT_POLICY[wire.placement];
   if (placement !== undefined) read.placement = placement;
   if (wire.placementOptions) read.placementOptions = readPlacementOptions(wire.placementOptions);
+  if (wire.weight !== undefined) read.weight = wire.weight;
+  if (wire.fair) read.fair = wire.fair;
+  if (wire.ratePerKey) read.ratePerKey = readRateLimit(wire.ratePerKey);
+  if (wire.maxUnfinished) read.maxUnfinished = wire.maxUnfinished;
+  if (wire.maxPriority !== undefined) read.maxPriority = wire.maxPriority;
   return read;
 }
 
@@ -2890,6 +2906,11 @@ export interface GivenQueueSettings {
   readonly placement?: Word<'PlacementPolicy'> | undefined;
   readonly lostAfterMs?: number | undefined;
   readonly placementOptions?: GivenPlacementOptions | null | undefined;
+  readonly weight?: number | undefined;
+  readonly fair?: boolean | undefined;
+  readonly ratePerKey?: GivenRateLimit | null | undefined;
+  readonly maxUnfinished?: number | undefined;
+  readonly maxPriority?: number | undefined;
 }
 
 export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettingsInput {
@@ -2900,6 +2921,11 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
     placement: given.placement && ENUM_NAMES.PlacementPolicy[given.placement],
     lostAfterMs: given.lostAfterMs,
     placementOptions: given.placementOptions && writePlacementOptions(given.placementOptions),
+    weight: given.weight,
+    fair: given.fair,
+    ratePerKey: given.ratePerKey && writeRateLimit(given.ratePerKey),
+    maxUnfinished: given.maxUnfinished,
+    maxPriority: given.maxPriority,
   };
 }
 
@@ -3244,6 +3270,9 @@ export interface GivenQueue {
   readonly tokens?: number | undefined;
   readonly nextTokenMs?: number | string | undefined;
   readonly oldestReadyMs?: number | string | undefined;
+  readonly unfinished?: number | undefined;
+  readonly share?: number | undefined;
+  readonly fairShare?: number | undefined;
   readonly set?: string | undefined;
 }
 
@@ -3262,6 +3291,9 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     tokens: given.tokens,
     nextTokenMs: given.nextTokenMs,
     oldestReadyMs: given.oldestReadyMs,
+    unfinished: given.unfinished,
+    share: given.share,
+    fairShare: given.fairShare,
     set: given.set,
   };
 }

@@ -751,6 +751,18 @@ const schema: unknown = {
               }
             },
             "QueueSettings": {
+              "oneofs": {
+                "_weight": {
+                  "oneof": [
+                    "weight"
+                  ]
+                },
+                "_maxPriority": {
+                  "oneof": [
+                    "maxPriority"
+                  ]
+                }
+              },
               "fields": {
                 "maxRunning": {
                   "type": "uint32",
@@ -775,6 +787,32 @@ const schema: unknown = {
                 "placementOptions": {
                   "type": "PlacementOptions",
                   "id": 6
+                },
+                "weight": {
+                  "type": "uint32",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "fair": {
+                  "type": "bool",
+                  "id": 8
+                },
+                "ratePerKey": {
+                  "type": "RateLimit",
+                  "id": 9
+                },
+                "maxUnfinished": {
+                  "type": "uint32",
+                  "id": 10
+                },
+                "maxPriority": {
+                  "type": "sint32",
+                  "id": 11,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -793,6 +831,21 @@ const schema: unknown = {
                 "_oldestReadyMs": {
                   "oneof": [
                     "oldestReadyMs"
+                  ]
+                },
+                "_unfinished": {
+                  "oneof": [
+                    "unfinished"
+                  ]
+                },
+                "_share": {
+                  "oneof": [
+                    "share"
+                  ]
+                },
+                "_fairShare": {
+                  "oneof": [
+                    "fairShare"
                   ]
                 },
                 "_set": {
@@ -859,6 +912,27 @@ const schema: unknown = {
                 "oldestReadyMs": {
                   "type": "uint64",
                   "id": 13,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "unfinished": {
+                  "type": "uint32",
+                  "id": 14,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "share": {
+                  "type": "double",
+                  "id": 15,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "fairShare": {
+                  "type": "double",
+                  "id": 16,
                   "options": {
                     "proto3_optional": true
                   }

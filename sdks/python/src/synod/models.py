@@ -1018,6 +1018,20 @@ class QueueSettings(TypedDict, total=False):
     """How long a worker may miss heartbeats before its attempts count as lost. From 3,000 to 86,400,000, or
     0 for the cluster's default. Applies to newly submitted jobs that don't set their own value."""
     placement_options: PlacementOptions
+    weight: int
+    """The queue's claim on shared workers, relative to other queues, from 1 to 1,000. Once any queue has a
+    weight, queues share the workers by weight, and a queue without a weight counts as 1."""
+    fair: bool
+    """If true, the queue's limit keys take turns, so that the backlog of one key doesn't delay the other
+    keys."""
+    rate_per_key: RateLimit
+    """A rate limit that applies to each limit_key separately. Jobs without a key are not limited."""
+    max_unfinished: int
+    """The number of unfinished jobs at which the queue refuses new jobs, at most 100,000,000. By default
+    (0), there is no limit."""
+    max_priority: int
+    """The highest priority with which the queue's jobs compete against other queues and keys, from -1,000
+    to 1,000. If unset, there is no cap; 0 is a cap like any other."""
 
 
 class RateLimit(TypedDict, total=False):
@@ -1689,6 +1703,15 @@ class Queue:
     allows no starts."""
     oldest_ready: dt.timedelta | None = None
     """How long the queue's oldest ready job has been waiting for a worker. Unset if no job is ready."""
+    unfinished: int | None = None
+    """The number of jobs that count against max_unfinished, including running workflows and arrays. Set
+    only if the queue has that setting."""
+    share: float | None = None
+    """The fraction of the cluster that the queue's running jobs use, from 0 to 1. Set only if some queue
+    has a weight."""
+    fair_share: float | None = None
+    """The fraction of the cluster that the queue's weight entitles it to among the queues that have work,
+    from 0 to 1. Set only if some queue has a weight."""
     set: str | None = None
     """The set that the queue was applied under (see DefinitionService). Unset if it is in no set."""
 

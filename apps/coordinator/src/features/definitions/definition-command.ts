@@ -9,6 +9,7 @@ import type { GivenDefinition } from '@synod/contracts';
 import type { JobsView, SetDefinition } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { generatedSigningKey, setNotificationCommand } from '../notifications/index.js';
+import { refuseDroppedSettings } from '../queues/index.js';
 import { refuseDroppedFields, setScheduleCommand } from '../schedules/index.js';
 
 export interface PreparedDefinition {
@@ -45,14 +46,18 @@ async function prepare(
   submitter: string,
   call: CallContext,
 ): Promise<PreparedDefinition> {
+  const modules = { view, readPoint: () => Promise.resolve() };
   if (wire.workdays) return { command: setWorkdaysFromWire({ name, spec: wire.workdays }) };
-  if (wire.queue) return { command: setQueueFromWire({ queue: name, settings: wire.queue }) };
+  if (wire.queue) {
+    const command = setQueueFromWire({ queue: name, settings: wire.queue });
+    await refuseDroppedSettings(modules, command, call);
+    return { command };
+  }
   if (wire.notification) {
     const spec = notificationSpecFromWire({ name, spec: wire.notification });
     return { command: setNotificationCommand(notificationNameFromWire({ name }), spec) };
   }
   const request = { scheduleId: name, spec: wire.schedule ?? null, paused: wire.paused, submitter, file: wire.file };
-  const modules = { view, readPoint: () => Promise.resolve() };
   await refuseDroppedFields(modules, request, call);
   return setScheduleCommand(modules, request);
 }

@@ -4,6 +4,8 @@ import type { Feature } from '../feature.js';
 import { addQueueMetrics } from './queue-metrics.js';
 import { queueRpcs } from './queue-rpcs.js';
 
+export { refuseDroppedSettings } from './older-edits.js';
+
 /**
  * Implements the queue operations: listing queues, setting their limits, pausing them, and retrying all their failed
  * jobs (a redrive).

@@ -17,6 +17,7 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { headWaitsMs, readyForMs } from '../stats/index.js';
+import { refuseDroppedSettings } from './older-edits.js';
 
 /** The RPCs of QueueService. */
 export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'> & { readonly wallMs: () => number }) {
@@ -86,7 +87,12 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         problems: [409],
         example: { settings: { maxRunning: 4 } },
       },
-      handler: unary((request, call) => change(setQueueFromWire(request), call)),
+      handler: unary(async (request, call) => {
+        const command = setQueueFromWire(request);
+        const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
+        await refuseDroppedSettings({ view, readPoint }, command, call);
+        return change(command, call);
+      }),
     },
 
     pauseQueue: {

@@ -82,9 +82,6 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
   });
 });
 
-it.each(['SetQueueRequest', 'SetNotificationRequest'])(
-  '%s has no new field, which would need the same protection from older clients as a schedule',
-  (request) => {
-    expect(addedFieldsOf(request)).toEqual([]);
-  },
-);
+it('a notification has no new field, which would need the same protection from older clients as a schedule', () => {
+  expect(addedFieldsOf('SetNotificationRequest')).toEqual([]);
+});

@@ -1,6 +1,6 @@
 import { isOnRequest, scheduleSpecToWire } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
-import { droppedFields, failedPrecondition, fieldsUnknownTo, KNOWN_FIELDS_HEADER } from '@synod/rpc';
+import { clientTooOld, droppedFields, fieldsUnknownTo } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
@@ -33,9 +33,5 @@ export async function refuseDroppedFields(
   if (dropped.length === 0) return;
   // The message describes the stored schedule, so the caller must be allowed to see that schedule.
   checkSpec(call, spec.job);
-  throw failedPrecondition(
-    'CLIENT_TOO_OLD',
-    `Schedule ${scheduleId} uses ${dropped.join(', ')}, which this client doesn't know and would remove. Nothing was ` +
-      `changed: upgrade the client. Your own gRPC client can send the header "${KNOWN_FIELDS_HEADER}: ${dropped.join(',')}".`,
-  );
+  throw clientTooOld(`Schedule ${scheduleId}`, dropped);
 }

@@ -34,7 +34,8 @@ export function skipped(reason: FiringReason): HttpError {
     return new HttpError(problemOf(409, 'SCHEDULE_PAUSED', title, detail));
   }
   if (reason === 'tooManyJobs') {
-    const detail = 'The schedule or the cluster has too many unfinished jobs: send the delivery again later.';
+    const detail =
+      'The schedule, its queue or the cluster has too many unfinished jobs: send the delivery again later.';
     const retry = { retryAfterMs: TOO_MANY_JOBS_RETRY_MS };
     return new HttpError(problemOf(429, 'TOO_MANY_JOBS', 'Too much at the moment', detail, retry));
   }

@@ -180,3 +180,24 @@ describe('a replaced key', () => {
     expect(apply(DELETERS.schedule)).toBe('edited');
   });
 });
+
+describe('a queue whose value moves from one setting to another', () => {
+  const versions = [{ weight: 3 }, { maxUnfinished: 3 }, { maxPriority: 3 }].map((settings): SetDefinition => ({
+    type: 'setQueue',
+    queue: 'a',
+    settings: { ...NO_QUEUE_SETTINGS, ...settings },
+    ifRevision: undefined,
+  }));
+
+  it('is updated by an apply', () => {
+    expect(versions.map((version) => apply(version))).toEqual(['created', 'updated', 'updated']);
+  });
+
+  it('gets another revision, even if it was never applied', () => {
+    const revisions = versions.map((version) => {
+      driver.command(version);
+      return driver.machine.definitions.judge(SETTERS.queue(1), 'red').revision;
+    });
+    expect(new Set(revisions).size).toBe(versions.length);
+  });
+});

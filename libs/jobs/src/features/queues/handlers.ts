@@ -9,6 +9,7 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { QueueEntry } from './queue-entry.js';
 import type { StoredReply } from '../../state-machine/replies.js';
+import { refuseOverCaps } from './unfinished-cap.js';
 import { reopenJob } from '../jobs/transitions.js';
 
 export function setQueue(state: JobsState, entry: EntryContext, command: SetQueue): StoredReply {
@@ -48,7 +49,8 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
- * nor are jobs whose bundles have expired or whose unique key is taken.
+ * nor are jobs whose bundles have expired or whose unique key is taken. A redrive stops at the first job that a queue's
+ * cap has no room for, and is refused if it has retried nothing by then.
  */
 export function redriveQueue(
   state: JobsState,
@@ -84,10 +86,20 @@ export function redriveQueue(
     found.push(job);
     if (uniqueKey !== undefined) foundKeys.add(uniqueKey);
   }
-  for (const job of found) reopenJob(state, entry, job);
+  let redriven = 0;
+  for (const job of found) {
+    const refusal = refuseOverCaps(state, [job.spec]);
+    if (refusal !== undefined) {
+      if (redriven === 0) return refusal;
+      more = true;
+      break;
+    }
+    reopenJob(state, entry, job);
+    redriven += 1;
+  }
   return {
     type: 'queueRedriven',
-    redriven: found.length,
+    redriven,
     more,
     ...(filesExpired > 0 && { filesExpired }),
     ...(duplicates > 0 && { duplicates }),

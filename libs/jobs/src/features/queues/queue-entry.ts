@@ -65,6 +65,11 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     return this.counts.assigned + this.counts.running;
   }
 
+  /** The number of jobs that count against `maxUnfinished`. Running workflows and arrays are included. */
+  get unfinished(): number {
+    return this.counts.waiting + this.counts.ready + this.running;
+  }
+
   get isEmpty(): boolean {
     if (this.setup !== undefined) return false;
     for (const state in this.counts) if (this.counts[state as JobState] > 0) return false;
@@ -171,6 +176,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       waitingForKey: this.keys?.waiting ?? 0,
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,
+      ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
     };
   }
 }

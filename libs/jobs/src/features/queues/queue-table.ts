@@ -21,6 +21,7 @@ export class QueueTable implements SharingView {
   private weightedQueues = 0;
   /** The number of queues that are fair or cap priorities. */
   private reorderingQueues = 0;
+  private cappedQueues = 0;
   private lastServed = 0;
 
   constructor(
@@ -34,6 +35,11 @@ export class QueueTable implements SharingView {
   /** The number of queues that have settings. */
   get setupCount(): number {
     return this.setups;
+  }
+
+  /** Whether any queue has the setting `maxUnfinished`. */
+  get hasCaps(): boolean {
+    return this.cappedQueues > 0;
   }
 
   get isWeighted(): boolean {
@@ -204,8 +210,9 @@ export class QueueTable implements SharingView {
     return rate && new KeyRates(queue, rate, this.bucketRows, this.timers);
   }
 
-  private countSharing({ weight, fair, maxPriority }: QueueSettings, change: 1 | -1): void {
+  private countSharing({ weight, fair, maxPriority, maxUnfinished }: QueueSettings, change: 1 | -1): void {
     if (weight !== undefined) this.weightedQueues += change;
+    if (maxUnfinished !== undefined) this.cappedQueues += change;
     if (fair || maxPriority !== undefined) this.reorderingQueues += change;
   }
 

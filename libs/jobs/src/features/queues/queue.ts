@@ -38,15 +38,15 @@ export const queueSettings = record({
    * The queue's claim on shared workers, relative to other queues: 1 to 1,000, default 1. Weights decide the order
    * only once some queue has one. Available since feature level 11, like the fields below.
    */
-  weight: added(count),
+  weight: added(count, 'weight'),
   /** If true, the queue's limit keys take turns. */
-  fair: added(only(true)),
+  fair: added(only(true), 'fair'),
   /** A rate limit that applies to each limit key separately. Jobs without a key are not limited. */
-  ratePerKey: added(rateLimit),
+  ratePerKey: added(rateLimit, 'ratePerKey'),
   /** The number of unfinished jobs at which the queue refuses submissions. */
-  maxUnfinished: added(count),
+  maxUnfinished: added(count, 'maxUnfinished'),
   /** The highest priority with which the queue's jobs compete against other queues, and against other keys. */
-  maxPriority: added(integer),
+  maxPriority: added(integer, 'maxPriority'),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
@@ -82,6 +82,8 @@ export interface QueueRecord {
    * (`tokens` is 0).
    */
   readonly nextTokenMs: number | undefined;
+  /** The number of jobs that count against `maxUnfinished`. Present only if the queue has that setting. */
+  readonly unfinished?: number;
 }
 
 /** The reason why no more jobs of a queue may be assigned now. */

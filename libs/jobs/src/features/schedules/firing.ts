@@ -8,6 +8,7 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
+import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { RunInputs } from '../parameters/records.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 
@@ -99,12 +100,15 @@ export function dayOff(
 function applyOverlapPolicy(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId }: ScheduleEntry,
+  { scheduleId, job }: ScheduleEntry,
   { overlap }: WantedFiring,
 ): FiringReason {
   const { schedules, options } = state;
   if (state.unfinishedCount >= options.maxUnfinishedJobs) return 'tooManyJobs';
   const isAlone = schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) === 0;
+  // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
+  const replacesOthers = !isAlone && (overlap === 'cancelOther' || overlap === 'terminateOther');
+  if (!replacesOthers && refuseOverCaps(state, [job]) !== undefined) return 'tooManyJobs';
   if (isAlone) return 'due';
   switch (overlap) {
     case 'allowAll':

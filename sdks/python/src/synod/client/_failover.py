@@ -165,7 +165,8 @@ class Failover:
 
 def _is_retryable(error: SynodError) -> bool:
     if isinstance(error, ResourceExhaustedError):
-        return error.retry_after is not None
+        # A queue can stay at its cap for hours, so the caller decides whether to wait.
+        return error.retry_after is not None and error.reason != "QUEUE_CAP_REACHED"
     return isinstance(error, UnavailableError)
 
 

@@ -340,6 +340,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "placement": Field("placement", "PlacementPolicy"),
         "lost_after": Field("lostAfterMs", "duration"),
         "placement_options": Field("placementOptions", "PlacementOptions", has_presence=True),
+        "weight": Field("weight", "int32", has_presence=True),
+        "fair": Field("fair", "bool"),
+        "rate_per_key": Field("ratePerKey", "RateLimit", has_presence=True),
+        "max_unfinished": Field("maxUnfinished", "int32"),
+        "max_priority": Field("maxPriority", "int32", has_presence=True),
     },
     "RateLimit": {
         "tokens": Field("tokens", "int32"),
@@ -637,6 +642,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "tokens": Field("tokens", "int32", has_presence=True),
         "next_token": Field("nextTokenMs", "time", has_presence=True),
         "oldest_ready": Field("oldestReadyMs", "duration", has_presence=True),
+        "unfinished": Field("unfinished", "int32", has_presence=True),
+        "share": Field("share", "float", has_presence=True),
+        "fair_share": Field("fairShare", "float", has_presence=True),
         "set": Field("set", "string", has_presence=True),
     },
     "RedriveResult": {

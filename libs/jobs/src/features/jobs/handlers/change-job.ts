@@ -2,6 +2,7 @@ import type { ChangeJob, CommandEnvelope, RetryJob } from '../../../state-machin
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../../state-machine/entry-context.js';
 import { refuseExpiredBundles, refuseForeignBundles } from '../../bundles/check-bundles.js';
+import { refuseOverCap, refuseOverCaps } from '../../queues/unfinished-cap.js';
 import { changeDelay } from '../change-delay.js';
 import { FINAL_JOB_STATES } from '../job.js';
 import type { JobId, JobRecord, JobSpec } from '../job.js';
@@ -37,7 +38,9 @@ export function retryJob(
   } else if (FINAL_JOB_STATES.has(job.state)) {
     if (!hasRoom(state)) return tooManyJobs(state);
     const refused =
-      refuseByBundles(state, job.spec, command, envelope) ?? refuseTakenKey(state, command.corrected ?? job.terms);
+      refuseByBundles(state, job.spec, command, envelope) ??
+      refuseTakenKey(state, command.corrected ?? job.terms) ??
+      refuseOverCaps(state, [command.corrected ?? job.spec]);
     if (refused !== undefined) return refused;
     reopen(state, entry, job, command, envelope.principal);
   } else {
@@ -64,7 +67,9 @@ function runAgain(
   if (!mayRunAgain(ended, command)) return unfit(ended);
   if (!hasRoom(state)) return tooManyJobs(state);
   const refused =
-    refuseByBundles(state, ended.spec, command, envelope) ?? refuseTakenKey(state, command.corrected ?? ended.spec);
+    refuseByBundles(state, ended.spec, command, envelope) ??
+    refuseTakenKey(state, command.corrected ?? ended.spec) ??
+    refuseOverCaps(state, [command.corrected ?? ended.spec]);
   if (refused !== undefined) return refused;
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
@@ -97,13 +102,25 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   if (delayMs !== undefined && job.waitReason === 'signal') return awaitsSignal(job);
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { terms: before } = job;
-  const reply = refuseMoveToTakenKey(state, job, command) ?? changePriorityOrQueue(state, entry, job, command);
+  const reply =
+    refuseMoveToTakenKey(state, job, command) ??
+    refuseMoveOverCap(state, job, command) ??
+    changePriorityOrQueue(state, entry, job, command);
   if (reply.type === 'refused') return reply;
   if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
   // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
   releaseUniqueKey(state, entry, before);
   releaseUniqueKey(state, entry, job.terms);
   return changed(job);
+}
+
+/** Refuses to move a job or a step into a queue that is at its cap. */
+function refuseMoveOverCap(state: JobsState, job: JobEntry, { queue, part }: ChangeJob): StoredReply | undefined {
+  // A job that can't move at all gets a refusal that says so, and no advice to try again.
+  if (FINAL_JOB_STATES.has(job.state) || job.activeAttempt !== undefined) return undefined;
+  const moved = part === undefined ? job.spec : job.parts?.steps[part]?.job;
+  if (queue === undefined || moved === undefined || queue === moved.queue) return undefined;
+  return refuseOverCap(state, queue, 1);
 }
 
 function refuseMoveToTakenKey(

@@ -1,5 +1,6 @@
 import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
 import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
+import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../../state-machine/feature-levels.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
@@ -7,6 +8,7 @@ import { SpecsHasher } from '../specs-hash.js';
 import type { SpecsHash } from '../specs-hash.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { SharedSpec } from '../state/shared-specs.js';
+import type { StagedSlice } from '../state/staged-jobs.js';
 import { createOrMergeJobs, withoutDuplicates } from '../../unique-jobs/duplicates.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
@@ -33,7 +35,8 @@ export function submitJobs(
   const answer =
     answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
     refuseSubmittedBundles(state, command, { caller }) ??
-    (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST);
+    (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
+    refusalByCaps(state, command, slices);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
     return answer;
@@ -83,6 +86,14 @@ function refusalByLimits(state: JobsState, entry: EntryContext, count: number): 
   if (state.unfinishedCount + count > options.maxUnfinishedJobs) return tooManyJobs(options.maxUnfinishedJobs);
   if (entry.nextJobIndex + count > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
   return undefined;
+}
+
+function refusalByCaps(state: JobsState, command: SubmitJobs, slices: readonly StagedSlice[]): StoredReply | undefined {
+  if (!state.queues.hasCaps) return undefined;
+  return refuseOverCaps(
+    state,
+    [command, ...slices].flatMap(({ specs }) => specs),
+  );
 }
 
 function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {

@@ -56,6 +56,8 @@ export class StagedJobs {
   acceptedJobCount = 0;
   /** The uploaded batch of job specs that is due next, either to become jobs or to expire. */
   private first: StagedSlice | undefined = undefined;
+  /** `acceptedJobCount` by queue. It is computed on demand, because only queues with a cap need it. */
+  private acceptedByQueue: Map<string, number> | undefined = undefined;
   private readonly slices: KeyedRows<number, StagedSlice>;
 
   constructor(
@@ -80,6 +82,12 @@ export class StagedJobs {
   /** Returns all batches of job specs, in the order in which they were uploaded. */
   all(): readonly StagedSlice[] {
     return this.slices.all();
+  }
+
+  /** The part of `acceptedJobCount` that belongs to this queue. */
+  acceptedJobCountOf(queue: string): number {
+    this.acceptedByQueue ??= countAcceptedByQueue(this.all());
+    return this.acceptedByQueue.get(queue) ?? 0;
   }
 
   unclaimed(stagingId: string): readonly StagedSlice[] {
@@ -129,6 +137,7 @@ export class StagedJobs {
   private recount(): void {
     this.jobCount = 0;
     this.acceptedJobCount = 0;
+    this.acceptedByQueue = undefined;
     this.first = undefined;
     for (const slice of this.all()) {
       this.jobCount += slice.specs.length;
@@ -136,6 +145,15 @@ export class StagedJobs {
       if (this.first === undefined || dueMs(slice) < dueMs(this.first)) this.first = slice;
     }
   }
+}
+
+function countAcceptedByQueue(slices: readonly StagedSlice[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { accepted, specs } of slices) {
+    if (accepted === undefined) continue;
+    for (const { queue } of specs) counts.set(queue, (counts.get(queue) ?? 0) + 1);
+  }
+  return counts;
 }
 
 function dueMs({ atMs, accepted }: StagedSlice): number {

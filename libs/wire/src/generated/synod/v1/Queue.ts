@@ -17,10 +17,16 @@ export interface Queue {
   'tokens'?: (number) | undefined;
   'nextTokenMs'?: (number | string | Long) | undefined;
   'oldestReadyMs'?: (number | string | Long) | undefined;
+  'unfinished'?: (number) | undefined;
+  'share'?: (number | string) | undefined;
+  'fairShare'?: (number | string) | undefined;
   'set'?: (string) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
+  '_unfinished'?: "unfinished" | undefined;
+  '_share'?: "share" | undefined;
+  '_fairShare'?: "fairShare" | undefined;
   '_set'?: "set" | undefined;
 }
 
@@ -38,9 +44,15 @@ export interface Queue__Output {
   'tokens'?: (number);
   'nextTokenMs'?: (string);
   'oldestReadyMs'?: (string);
+  'unfinished'?: (number);
+  'share'?: (number);
+  'fairShare'?: (number);
   'set'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";
+  '_unfinished'?: "unfinished";
+  '_share'?: "share";
+  '_fairShare'?: "fairShare";
   '_set'?: "set";
 }

@@ -11,6 +11,13 @@ export interface QueueSettings {
   'placement'?: (_synod_v1_PlacementPolicy) | undefined;
   'lostAfterMs'?: (number) | undefined;
   'placementOptions'?: (_synod_v1_PlacementOptions | null) | undefined;
+  'weight'?: (number) | undefined;
+  'fair'?: (boolean) | undefined;
+  'ratePerKey'?: (_synod_v1_RateLimit | null) | undefined;
+  'maxUnfinished'?: (number) | undefined;
+  'maxPriority'?: (number) | undefined;
+  '_weight'?: "weight" | undefined;
+  '_maxPriority'?: "maxPriority" | undefined;
 }
 
 export interface QueueSettings__Output {
@@ -20,4 +27,11 @@ export interface QueueSettings__Output {
   'placement': (_synod_v1_PlacementPolicy__Output);
   'lostAfterMs': (number);
   'placementOptions': (_synod_v1_PlacementOptions__Output | null);
+  'weight'?: (number);
+  'fair': (boolean);
+  'ratePerKey': (_synod_v1_RateLimit__Output | null);
+  'maxUnfinished': (number);
+  'maxPriority'?: (number);
+  '_weight'?: "weight";
+  '_maxPriority'?: "maxPriority";
 }
