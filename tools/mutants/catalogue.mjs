@@ -16,6 +16,7 @@ import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
 import { SCHEDULER_RULE_MUTANTS } from './catalogue/scheduler-rules.mjs';
 import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
 import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
+import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 
@@ -38,6 +39,7 @@ export const MUTANTS = Object.freeze([
     ...FAIR_SHARE_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
     ...SIGNAL_MUTANTS,
+    ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...PREFETCH_MUTANTS,
     ...PARAMETER_MUTANTS,

@@ -12,7 +12,7 @@ import type { WorkerHandlers } from './worker/handlers.js';
 
 /**
  * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
- * and retries behave as they do with a cluster. Delays and retry backoff are skipped, and queue limits have no effect.
+ * and retries behave as they do with a cluster. Delays, snoozes and backoff are skipped, and queue limits have no effect.
  * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Methods that need a cluster reject with
  * `unimplemented`.
  */

@@ -53,6 +53,23 @@ export const RESULT_CASES = {
     },
   },
 
+  snooze: {
+    claim: 'a snooze, also of 0 ms, puts the job back without a failure or a loss',
+    async check(fixture) {
+      const hourMs = 3_600_000;
+      const jobId = await fixture.submit(handlerJob('snooze', [0, hourMs]));
+      expect((await fixture.untilJob(jobId, 'waiting')).waitReason).toBe('snooze');
+      await fixture.client.retry(jobId);
+      const { attempts } = await fixture.finished(jobId);
+      expect(attempts).toMatchObject([
+        { state: 'snoozed', snoozeMs: 0 },
+        { state: 'snoozed', snoozeMs: hourMs },
+        { state: 'succeeded' },
+      ]);
+      expect(textOf(attempts[0]?.stderrTail)).toBe('');
+    },
+  },
+
   largeResult: {
     claim: 'a result above the limit fails its attempt, and one at the limit does not',
     async check(fixture) {

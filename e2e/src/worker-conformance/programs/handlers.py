@@ -1,5 +1,6 @@
 """The handlers that docs/internals/worker-conformance.md asks for, except `hold`, which has two forms."""
 
+from datetime import timedelta
 from typing import Any
 
 import synod
@@ -17,6 +18,12 @@ def echo(payload: Any) -> Any:
 @synod.handler("fail")
 def fail(payload: dict[str, str]) -> None:
     raise ConformanceError(payload["message"])
+
+
+@synod.handler("snooze")
+def snooze(delays_ms: list[int], context: synod.Context) -> None:
+    if context.attempt <= len(delays_ms):
+        context.snooze(timedelta(milliseconds=delays_ms[context.attempt - 1]))
 
 
 @synod.handler("describe")

@@ -13,6 +13,11 @@ const fail = defineHandler<{ message: string }>('fail').handler(({ payload }) =>
   throw new ConformanceError(payload.message);
 });
 
+const snooze = defineHandler<number[]>('snooze').handler((context) => {
+  const delayMs = context.payload[context.attempt - 1];
+  if (delayMs !== undefined) context.snooze(delayMs);
+});
+
 const describe = defineHandler('describe').handler((context) => ({
   jobId: context.jobId,
   attempt: context.attempt,
@@ -41,7 +46,7 @@ const hold = defineHandler<{ port: number; stubborn: boolean }>('hold').handler(
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
-  handlers: [echo, fail, describe, hold],
+  handlers: [echo, fail, snooze, describe, hold],
 });
 process.once('SIGTERM', () => void worker.stop());
 Promise.all([worker.start(), worker.stopped]).catch((error: unknown) => {

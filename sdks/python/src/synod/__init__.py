@@ -3,7 +3,7 @@
 import importlib
 from typing import TYPE_CHECKING
 
-from synod.context import Cancelled, CancelReason, Context, WebhookDelivery
+from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.errors import (
     ClientClosedError,
     ConflictError,
@@ -58,6 +58,7 @@ __all__ = [
     "OutOfRangeError",
     "PermissionDeniedError",
     "ResourceExhaustedError",
+    "Snoozed",
     "Stream",
     "SynodError",
     "UnauthenticatedError",

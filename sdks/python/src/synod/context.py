@@ -10,7 +10,7 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any, Literal, NoReturn
 
 from synod.serialization import parse_result
 
@@ -20,9 +20,19 @@ if TYPE_CHECKING:
 CancelReason = Literal["cancelled", "timed_out", "lease_lapsed", "outdated", "stopped"]
 """Why an attempt is asked to stop before its handler has returned."""
 
+_MAX_SNOOZE = datetime.timedelta(days=366)
+
 
 class Cancelled(BaseException):
     """Ends a handler that was asked to stop. Like `asyncio.CancelledError`, it passes through `except Exception`."""
+
+
+class Snoozed(BaseException):
+    """Raised by `Context.snooze` to leave the handler. It passes through `except Exception`."""
+
+    def __init__(self, delay: datetime.timedelta) -> None:
+        super().__init__(delay)
+        self.delay = delay
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,6 +79,7 @@ class Context:
     def __post_init__(self) -> None:
         self._cancel_reason: CancelReason | None = None
         self._cancel_callbacks: list[Callable[[], object]] = []
+        self._snoozed_for: datetime.timedelta | None = None
         self._lock = threading.RLock()
 
     @cached_property
@@ -92,6 +103,26 @@ class Context:
         percent = round(min(1, max(0, fraction)) * 100, 1)
         one_line = re.sub(r"[\r\n]+", " ", text)
         self.log(f"[progress {percent:g}%] {one_line}".rstrip())
+
+    def snooze(self, delay: datetime.timedelta) -> NoReturn:
+        """Ends the attempt, and runs the job again after `delay` (at most 366 days) without using up a try.
+
+        Raises `Snoozed` to leave the handler. The job snoozes even if the handler catches that exception, and the
+        first call sets the delay. A job in the mode `atMostOnce` fails instead.
+        """
+        if not isinstance(delay, datetime.timedelta):
+            raise TypeError(f"delay must be a timedelta, such as timedelta(seconds=5), not {delay!r}")
+        if delay > _MAX_SNOOZE:
+            raise ValueError(f"a job can snooze for at most {_MAX_SNOOZE.days} days, not {delay}")
+        with self._lock:
+            if self._snoozed_for is None:
+                self._snoozed_for = max(delay, datetime.timedelta(0))
+            raise Snoozed(self._snoozed_for)
+
+    @property
+    def snoozed_for(self) -> datetime.timedelta | None:
+        """The delay that the handler passed to `snooze`, or None if it hasn't called it."""
+        return self._snoozed_for
 
     @property
     def cancelled(self) -> bool:

@@ -171,8 +171,9 @@ def _failed_attempt(job: Job) -> Attempt | None:
 
 def _describe_job(job: Job) -> str:
     outcome = "was cancelled" if job.state == "cancelled" else str(job.state)
-    if job.state == "failed" and len(job.attempts) > 1:
-        outcome += f" after {len(job.attempts)} attempts"
+    tries = sum(attempt.state != "snoozed" for attempt in job.attempts)
+    if job.state == "failed" and tries > 1:
+        outcome += f" after {tries} attempts"
 
     if job.parts and job.state != "cancelled":
         cause = job.parts.failure

@@ -13,10 +13,11 @@ from typing import Any
 from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._job_id import JobId, ResultDecoder
-from synod.context import Cancelled, Context
+from synod.context import Cancelled, Context, Snoozed
 from synod.errors import ConflictError, JobFailedError, NotFoundError
 from synod.handlers import Handler
 from synod.models import Attempt, CancelResult, HasSpec, Job, JobSpec, JobState, ListOptions
+from synod.testing.snooze import with_snooze
 
 _DEFAULT_MAX_ATTEMPTS = 3
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "page_size", "view"}
@@ -109,7 +110,11 @@ class InMemoryJobs:
         try:
             yield running
             record = replace(record, state="succeeded", result=running.result)
-        except (Exception, Cancelled, SystemExit) as error:
+        except BaseException as error:
+            # A task group wraps `Snoozed` in a BaseExceptionGroup.
+            has_snoozed = running.context.snoozed_for is not None and not isinstance(error, KeyboardInterrupt)
+            if not (has_snoozed or isinstance(error, Exception | Cancelled | Snoozed | SystemExit)):
+                raise
             record = replace(
                 record,
                 state="cancelled" if running.context.cancelled else "failed",
@@ -137,8 +142,12 @@ class InMemoryJobs:
 
     def _end(self, job_id: str, attempt: Attempt) -> None:
         with self._lock:
-            del self._running[job_id]
+            context = self._running.pop(job_id)
             job = self.get(job_id)
+            if context.snoozed_for is not None:
+                attempt = with_snooze(job, attempt, context.snoozed_for)
+            if attempt.state == "snoozed":
+                self._update(job_id, snoozed_attempts=(job.snoozed_attempts or 0) + 1)
             failures = job.failed_attempts + (attempt.state == "failed")
             self._update(job_id, state="ready", attempts=[*job.attempts, attempt], failed_attempts=failures)
             if attempt.state == "succeeded":

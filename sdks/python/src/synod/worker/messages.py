@@ -58,6 +58,7 @@ class Finished(NamedTuple):
     result: bytes | None = None
     error_type: str | None = None
     error_message: str = ""
+    snooze_ms: int | None = None
     saw_stop: bool = False
     threads_remain: bool = False
     """Set only with `saw_stop`: whether threads or asyncio tasks exist that handlers have started."""

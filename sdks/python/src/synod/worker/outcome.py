@@ -38,6 +38,9 @@ class ProcessExit:
 
 def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
     """A handler that was asked to stop may return half a result. Only a cancelled job keeps that result."""
+    if finished.snooze_ms is not None:
+        # A snooze frees the worker, which is all that a drain or a shutdown asks for.
+        return _of_snooze(finished.snooze_ms) if cause is None or cause in ("evicted", "stopped") else of_stop(cause)
     has_failed = finished.error_type is not None
     if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
         return of_stop(cause)
@@ -46,6 +49,16 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
             outcome=wire.ATTEMPT_STATE_FAILED, error_type=finished.error_type, message=finished.error_message
         )
     return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
+
+
+def _of_snooze(snooze_ms: int) -> wire.AttemptEnd:
+    """Only a cluster that ignores `snooze_ms` records the failure."""
+    return wire.AttemptEnd(
+        outcome=wire.ATTEMPT_STATE_FAILED,
+        error_type="SnoozeRefused",
+        message="it asked to snooze, which needs feature level 11: upgrade all coordinators",
+        snooze_ms=snooze_ms,
+    )
 
 
 def of_stop(cause: StopCause, detail: str = "") -> wire.AttemptEnd:

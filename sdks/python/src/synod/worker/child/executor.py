@@ -2,16 +2,18 @@
 
 import asyncio
 import contextvars
+import math
 import os
 import threading
 import time
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from synod.context import Cancelled, CancelReason, Context, WebhookDelivery
+from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
 from synod.serialization import InvalidResult
 from synod.worker import process_tree
@@ -149,7 +151,9 @@ class Executor:
         if self._link.is_inherited and isinstance(error, SystemExit):
             self._output.flush()
             os._exit(error.code if isinstance(error.code, int) else int(error.code is not None))
-        if not (context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)):
+        has_stopped = context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)
+        has_snoozed = context.snoozed_for is not None and isinstance(error, Snoozed)
+        if not (has_stopped or has_snoozed):
             with suppress(OSError):
                 self._output.write_line(run.key, errors.traceback_of(error), is_stderr=True)
         return Finished(run.key, error_type=errors.type_of(error), error_message=errors.message_of(error))
@@ -160,6 +164,8 @@ class Executor:
             # The handler has forked, and the fork has returned from the handler too.
             os._exit(0 if finished.error_type is None else 1)
         del self._contexts[finished.key]
+        if context.snoozed_for is not None:
+            finished = Finished(finished.key, snooze_ms=math.ceil(context.snoozed_for / timedelta(milliseconds=1)))
         if context.cancelled:
             finished = finished._replace(
                 saw_stop=True, threads_remain=self._threads_remain(), processes_remain=self._processes_remain()
