@@ -19,6 +19,7 @@ import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
+import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
 
 const number = ({ pitfall }) => Number(pitfall.slice(1));
 
@@ -41,6 +42,7 @@ export const MUTANTS = Object.freeze([
     ...SIGNAL_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,
+    ...UNIQUE_JOB_MUTANTS,
     ...PREFETCH_MUTANTS,
     ...PARAMETER_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),

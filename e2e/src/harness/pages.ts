@@ -19,6 +19,7 @@ export const FOLLOWED = {
     'docs/using/notifications.md',
     'docs/using/queues.md',
     'docs/using/scripts.md',
+    'docs/using/unique-jobs.md',
     'docs/using/parameters.md',
     'docs/using/files.md',
     'docs/using/placement.md',

@@ -15,6 +15,7 @@ import {
   writeShowPlacementRequest,
   writeSimulatePlacementRequest,
 } from '@synod/wire';
+import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { AccessClient } from './access.js';
 import { addressesOr, tokenOr } from './addresses.js';
@@ -72,6 +73,7 @@ import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } 
 import { JobWaits, type WaitOptions } from './wait.js';
 import { watch } from './watch.js';
 import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './workers.js';
+import { submitResultOf, submitResultsOf, type SubmitResult } from './submit/submit-results.js';
 
 export interface SynodClientOptions {
   /**
@@ -142,15 +144,6 @@ export interface RetryOptions extends CallOptions {
   readonly spec?: JobSpec;
   /** The file that `spec` comes from. */
   readonly file?: string;
-}
-
-export interface SubmitResult {
-  readonly jobId: string;
-  /**
-   * True if nothing new was submitted, because an earlier submission used the same idempotency key. The result is then
-   * that of the earlier submission.
-   */
-  readonly replayed: boolean;
 }
 
 const DEFAULT_DEADLINE_MS = 30_000;
@@ -237,30 +230,38 @@ export class SynodClient {
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
-      const { jobIds, replayed } = await submitUnderKey(
+      const { jobIds, replayed, duplicates } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
         withSubmitTimeout([spec], options),
         ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
       );
-      return { jobId: jobIds[0] ?? '', replayed };
+      return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
     }
     return this.singleJobs.submit(request, options);
   }
 
   /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
-  async submitMany(
+  async submitMany(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly string[]> {
+    return (await this.submitJobs(specs, options)).jobIds;
+  }
+
+  /** Like {@link submitMany}, but resolves with a result for each job, which says whether it was a duplicate. */
+  async submitBatch(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
+    return submitResultsOf(await this.submitJobs(specs, options));
+  }
+
+  private submitJobs(
     specs: readonly JobSpec[],
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
-  ): Promise<readonly string[]> {
+  ): Promise<WireSubmitJobsResponse> {
     warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
-    const { jobIds } = await submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
+    return submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
     );
-    return jobIds;
   }
 
   /**
@@ -284,7 +285,7 @@ export class SynodClient {
     const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey, undefined) };
     return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'resubmitJob', request, once),
-    );
+    ).then(submitResultOf);
   }
 
   /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */

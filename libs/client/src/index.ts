@@ -1,7 +1,8 @@
 export type { CallOptions, UnavailableNotice } from './calls.js';
 export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
-export type { RetryOptions, SubmitOptions, SubmitResult, SynodClientOptions } from './client.js';
+export type { SubmitResult } from './submit/submit-results.js';
+export type { RetryOptions, SubmitOptions, SynodClientOptions } from './client.js';
 export { container } from './container.js';
 export { script } from './script.js';
 export type {

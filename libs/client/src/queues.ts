@@ -73,16 +73,27 @@ export class QueuesClient {
   /**
    * Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call.
    * `filesExpired` counts the jobs that were left out because their files have expired, if there are any.
+   * `duplicates` counts those that were left out because an unfinished job has their unique key.
    */
   async redrive(
     queue: string,
     { limit = 0, ...options }: CallOptions & { readonly limit?: number } = {},
-  ): Promise<{ readonly redriven: number; readonly more: boolean; readonly filesExpired?: number }> {
-    const { redriven, more, filesExpired } = await this.calls.change(
+  ): Promise<{
+    readonly redriven: number;
+    readonly more: boolean;
+    readonly filesExpired?: number;
+    readonly duplicates?: number;
+  }> {
+    const { redriven, more, filesExpired, duplicates } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );
-    return { redriven, more, ...(filesExpired !== undefined && { filesExpired }) };
+    return {
+      redriven,
+      more,
+      ...(filesExpired !== undefined && { filesExpired }),
+      ...(duplicates !== undefined && { duplicates }),
+    };
   }
 }
 

@@ -87,6 +87,8 @@ interface Batch {
    * so the batch is sent as a call of its own, which such a coordinator refuses.
    */
   readonly isStreamed: boolean;
+  /** True if a job has a unique key. Such batches are sent one at a time, so that duplicates are merged in order. */
+  readonly isOrdered: boolean;
 }
 
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
@@ -108,6 +110,8 @@ export class Submitter {
   private nextRequest = 1;
   private readonly waiting = new UnitQueue();
   private readonly inFlight = new Map<string, Batch>();
+  /** Resolves when the latest ordered batch has been answered. */
+  private lastOrderedCall = Promise.resolve();
   private pendingJobs = 0;
   private stream: Stream | undefined;
   private connecting = false;
@@ -179,10 +183,12 @@ export class Submitter {
     if (this.waiting.size === 0 || this.connecting) return;
     this.stream ??= this.open();
     const batches: Batch[] = [];
-    while (this.waiting.size > 0 && this.inFlight.size < this.maxInFlightBatches) {
+    let isBlocked = [...this.inFlight.values()].some(({ isOrdered }) => isOrdered);
+    while (this.waiting.size > 0 && this.inFlight.size < this.maxInFlightBatches && !isBlocked) {
       const batch = this.nextBatch();
       this.inFlight.set(batch.requestId, batch);
       batches.push(batch);
+      isBlocked = batch.isOrdered;
     }
     this.start(batches);
   }
@@ -190,11 +196,16 @@ export class Submitter {
   /** Sends batches for the first time. */
   private start(batches: readonly Batch[]): void {
     this.write(batches);
-    for (const batch of batches) if (!batch.isStreamed) void this.call(batch);
+    for (const batch of batches) {
+      if (batch.isOrdered) this.lastOrderedCall = this.lastOrderedCall.then(() => this.call(batch));
+      else if (!batch.isStreamed) void this.call(batch);
+    }
   }
 
   /** Submits a batch outside the stream, with retries of its own. */
   private async call(batch: Batch): Promise<void> {
+    // An ordered batch may have failed with all others while it waited for its turn.
+    if (!this.inFlight.has(batch.requestId)) return;
     const request = submissionOf(batch, this.submittedBy);
     try {
       const { jobIds } = await this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
@@ -240,7 +251,8 @@ export class Submitter {
     const requestId = String(this.nextRequest);
     this.nextRequest += 1;
     const isStreamed = units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
-    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed };
+    const isOrdered = !isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey)));
+    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed, isOrdered };
   }
 
   private open(): Stream {

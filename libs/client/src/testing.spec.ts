@@ -70,3 +70,20 @@ describe('a client for tests', () => {
     await expect(client.get('j99')).rejects.toMatchObject({ code: 'notFound' });
   });
 });
+
+describe('a test client with unique jobs', () => {
+  const echo = defineHandler<number, number>('echo', { uniqueKey: 'k' });
+
+  it.each([
+    [{}, [1, 2]],
+    [{ onDuplicate: 'replace' }, [1, 3]],
+    [{ onDuplicate: 'replace', delayMs: 60_000 }, [3]],
+  ] as const)('merges the submissions that have not started: %j', async (options, expected) => {
+    const runs: number[] = [];
+    const client = new TestClient({ handlers: [echo.handler(({ payload }) => runs.push(payload))] });
+    const results = await Promise.all([1, 2, 3].map((payload) => client.submit(echo.job(payload, options))));
+    for (const { jobId } of results) await client.wait(jobId);
+    expect(runs).toEqual(expected);
+    expect(results.filter(({ duplicate }) => !duplicate)).toHaveLength(expected.length);
+  });
+});

@@ -1,8 +1,9 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
-import type { SubmitOptions, SubmitResult } from './client.js';
+import type { SubmitOptions } from './client.js';
 import type { Bundle, Job, JobFilter, LogChunk } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
+import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
 import { TestJobs } from './testing/test-jobs.js';
@@ -25,15 +26,21 @@ export class TestClient extends SynodClient {
   }
 
   override async submit(spec: JobSpec, { idempotencyKey }: SubmitOptions = {}): Promise<SubmitResult> {
-    const { jobIds, replayed } = this.jobs.submit([spec], idempotencyKey);
-    return { jobId: jobIds[0] ?? '', replayed };
+    return this.jobs.submit([spec], idempotencyKey)[0] as SubmitResult;
   }
 
   override async submitMany(
     specs: readonly JobSpec[],
     { idempotencyKey }: SubmitOptions = {},
   ): Promise<readonly string[]> {
-    return this.jobs.submit(specs, idempotencyKey).jobIds;
+    return this.jobs.submit(specs, idempotencyKey).map(({ jobId }) => jobId);
+  }
+
+  override async submitBatch(
+    specs: readonly JobSpec[],
+    { idempotencyKey }: SubmitOptions = {},
+  ): Promise<readonly SubmitResult[]> {
+    return this.jobs.submit(specs, idempotencyKey);
   }
 
   /** Packs and checks the files, but stores nothing. */

@@ -5,6 +5,7 @@ import { anyDelay } from '../flags/time-flags.js';
 import { explanationText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
 import { retryNotices } from './workflow-retry.js';
+import { duplicateText } from '../output/duplicate-text.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
 
@@ -62,8 +63,9 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
   withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
-    const { jobId } = await session.client.resubmit(likeId, flags);
-    await session.show({ jobId }, () => `${jobId}\n`);
+    const { jobId, duplicate } = await session.client.resubmit(likeId, flags);
+    if (duplicate) session.note(duplicateText(jobId));
+    await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
   });
 }
 

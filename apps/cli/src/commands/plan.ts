@@ -14,6 +14,7 @@ import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { placed } from './submit-files.js';
 import { filesOf, specOf } from './submit.js';
 import type { SubmitFlags } from './submit.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
 
 const COLUMNS = [
   { title: 'job', value: ({ index, step }: PlannedJob) => step || String(index + 1) },
@@ -37,6 +38,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     .option('-f, --file <file>', 'plan the jobs in this file; - reads standard input');
   command.addOption(parameterFlag('the job file'));
   addJobFlags(addHttpFlags(command));
+  addUniqueFlags(command);
   addSecretFlags(command, session.io.env);
   withExamples(command, [
     ['synod plan --resource gpu=1 --array 100 -- ./train.sh', 'show how many array tasks would start at once'],

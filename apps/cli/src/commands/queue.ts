@@ -189,6 +189,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   redrive.action(async (name: string, { limit: most = Infinity }: { readonly limit?: number }) => {
     let redriven = 0;
     let filesExpired: number | undefined;
+    let duplicates: number | undefined;
     for (let more = true; more && redriven < most;) {
       const answer = await session.client.queues
         .redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) })
@@ -197,14 +198,25 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
         });
       redriven += answer.redriven;
       filesExpired = answer.filesExpired;
+      duplicates = answer.duplicates;
       more = answer.more && answer.redriven > 0;
+    }
+    if (duplicates !== undefined) {
+      session.note(
+        `${counted(duplicates, 'job was', 'jobs were')} left out: an unfinished job has the same unique key`,
+      );
     }
     const leftOut =
       filesExpired === undefined
         ? ''
         : `${counted(filesExpired, 'job was', 'jobs were')} left out: the files have expired, so submit again\n`;
     await session.show(
-      { queue: name, redriven, ...(filesExpired !== undefined && { filesExpired }) },
+      {
+        queue: name,
+        redriven,
+        ...(filesExpired !== undefined && { filesExpired }),
+        ...(duplicates !== undefined && { duplicates }),
+      },
       () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}`,
     );
   });

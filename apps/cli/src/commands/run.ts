@@ -19,6 +19,8 @@ import { IdleTimeout } from '../waiting/idle-timeout.js';
 import { reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 import { bytesToPrint, goneText } from './job-logs.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
+import { duplicateText } from '../output/duplicate-text.js';
 
 /**
  * After the job has finished, the CLI stops waiting for the remaining output if none arrives for this long. The value
@@ -45,6 +47,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     .argument('[command...]', 'the command and its arguments, after --')
     .option('--stdin', 'read standard input to its end and pass it to the command');
   addJobFlags(addHttpFlags(command));
+  addUniqueFlags(command);
   addSecretFlags(command, session.io.env);
   withExamples(command, [
     ["synod run -- sh -c 'echo hello; exit 3'", 'print hello and exit with 3'],
@@ -90,7 +93,8 @@ class JobRun {
       io.onBrokenPipe((status) => this.outputLost(status)),
     ];
     try {
-      const { jobId } = await client.submit(spec, { signal: this.leaving.signal, ...key });
+      const { jobId, duplicate } = await client.submit(spec, { signal: this.leaving.signal, ...key });
+      if (duplicate) this.session.note(duplicateText(jobId, spec.onDuplicate));
       this.jobId = jobId;
       if (this.interrupts > 0) this.cancel();
       return await this.follow();

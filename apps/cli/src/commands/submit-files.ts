@@ -47,12 +47,21 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   const jobs = files.flatMap((file) => file.jobs);
   const placeOf = placesOf(files);
-  const jobIds =
+  const results =
     jobs.length === 0
       ? []
-      : await placed(session.client.submitMany(jobs, { ...key, file: sourceText(...names) }), placeOf);
-  await session.show({ jobIds }, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
-  if (flags.wait === true) session.exitStatus = await waitForAll(session, jobIds);
+      : await placed(session.client.submitBatch(jobs, { ...key, file: sourceText(...names) }), placeOf);
+  const jobIds = results.map(({ jobId }) => jobId);
+  const duplicates = results.flatMap(({ duplicate }, position) => (duplicate ? [position] : []));
+  if (duplicates.length > 0) {
+    session.note(
+      `duplicates: ${duplicates.length} of ${jobs.length}, merged into pending jobs with the same unique key`,
+    );
+  }
+  await session.show({ jobIds, ...(duplicates.length > 0 && { duplicates }) }, () =>
+    jobIds.map((jobId) => `${jobId}\n`).join(''),
+  );
+  if (flags.wait === true) session.exitStatus = await waitForAll(session, [...new Set(jobIds)]);
 }
 
 function namesSet({ queues, schedules, notifications, workdays }: JobFile): boolean {

@@ -16,6 +16,8 @@ import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
+import { duplicateText } from '../output/duplicate-text.js';
 
 export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags {
   readonly handler?: string;
@@ -49,6 +51,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .addOption(parameterFlag('the job file'))
     .option('--wait', 'wait for the jobs to finish');
   addJobFlags(addHttpFlags(command));
+  addUniqueFlags(command);
   addSecretFlags(command, session.io.env);
   withExamples(command, [
     ["synod submit -- sh -c 'echo hello'", 'submit a command and print the job id'],
@@ -129,8 +132,9 @@ function conflict(option: string, what: string): UsageError {
 async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags): Promise<void> {
   for (const notice of engineRunNotices(spec)) session.note(notice);
   await uploadBundles(session.client, [spec]);
-  const { jobId } = await session.client.submit(spec, keyOptions(flags));
-  await session.show({ jobId }, () => `${jobId}\n`);
+  const { jobId, duplicate } = await session.client.submit(spec, keyOptions(flags));
+  if (duplicate) session.note(duplicateText(jobId, spec.onDuplicate));
+  await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
   if (flags.wait !== true) return;
   session.exitStatus = await reportOutcomeAndTail(session, await jobEnd(session, jobId, session.client.wait(jobId)));
 }

@@ -77,6 +77,9 @@ export const WORKFLOW_KEYS: readonly string[] = [
   'timeout',
   'delay',
   'runAt',
+  'uniqueKey',
+  'onDuplicate',
+  'maxDelay',
   'onFailure',
   'waitForWorker',
 ];

@@ -80,6 +80,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   const wait = waitText(job);
   if (wait !== undefined) lines.push(['waits for', wait]);
   if (job.snoozedAttempts !== undefined) lines.push(['snoozes', String(job.snoozedAttempts)]);
+  if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
@@ -144,6 +145,7 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
 function waitText({ waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
   if (waitReason === undefined || waitReason === 'signal') return undefined;
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
+  if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {
     delay: 'its time',
     backOff: `next try, after ${failedAttempts} failed`,

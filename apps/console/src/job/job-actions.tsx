@@ -40,7 +40,11 @@ export function JobActions({ job }: { job: Job }) {
       If it runs, it is asked to end, and killed when its grace is over.
     </ReasonDialog>
   );
-  const canRunNow = state === 'waiting' && job.waitReason !== undefined && job.waitReason !== 'signal';
+  const canRunNow =
+    state === 'waiting' &&
+    job.waitReason !== undefined &&
+    job.waitReason !== 'signal' &&
+    job.waitReason !== 'uniqueKey';
   const canRetry = canRunNow || (hasEnded(job) && state !== 'succeeded');
   return (
     <>

@@ -141,6 +141,7 @@ function Origin({ job }: { job: Job }) {
             .join(', '),
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
+          'Unique key': spec?.uniqueKey,
         }}
       />
     </Card>

@@ -11,6 +11,8 @@ const JOB_HINTS: ReadonlyMap<string, string> = new Map([
   ['timeout', 'write startToCloseTimeoutMs, in milliseconds'],
   ['timeoutMs', 'write startToCloseTimeoutMs'],
   ['startWithin', 'write scheduleToStartTimeoutMs, in milliseconds'],
+  ['deduplication', 'write uniqueKey'],
+  ['debounce', "write uniqueKey, onDuplicate: 'replace' and delayMs"],
   ['retries', RETRY],
   ['attempts', RETRY],
 ]);

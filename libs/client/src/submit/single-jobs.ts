@@ -6,6 +6,7 @@ import type { Coordinator } from '../channels.js';
 import { clientError, SynodClientError } from '../errors.js';
 import { submitUnderKey } from '../own-keys.js';
 import { SharedStream, type EncodedSubmission } from './shared-stream.js';
+import { submitResultOf, type SubmitResult } from './submit-results.js';
 
 /** A larger job gains little from sharing a message, and would delay the other jobs. */
 const MAX_SHARED_BYTES = 64 * 1024;
@@ -52,7 +53,7 @@ export class SingleJobs {
   constructor(private readonly calls: Calls) {}
 
   /** @throws SynodClientError */
-  async submit(request: SingleJobRequest, options: CallOptions): Promise<WireSubmitJobResponse> {
+  async submit(request: SingleJobRequest, options: CallOptions): Promise<SubmitResult> {
     let mayShare = this.isBusy;
     this.callsInProgress += 1;
     this.callsInARow += 1;
@@ -64,7 +65,7 @@ export class SingleJobs {
         return this.submitOn(this.streamFor(coordinator, once.deadlineMs), submission, request.idempotencyKey);
       });
       this.isAuthorized = true;
-      return { jobId: response.jobId, replayed: response.replayed };
+      return submitResultOf(response);
     } catch (error) {
       if (isUnauthenticated(error)) this.isAuthorized = false;
       throw error;

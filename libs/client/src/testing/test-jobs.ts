@@ -17,6 +17,7 @@ import { jobFromWire } from '../convert/job.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
+import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../wait.js';
@@ -33,8 +34,8 @@ const MAX_CHUNK_BYTES = 64 * 1024;
 const methods = () => services.JobService.service;
 
 interface TestJob {
-  readonly spec: WireJobSpec;
-  readonly job: WireJobInput & { attempts: WireAttemptInput[] };
+  spec: WireJobSpec;
+  readonly job: WireJobInput & { jobId: string; attempts: WireAttemptInput[] };
   readonly ended: Promise<void>;
   readonly end: () => void;
 }
@@ -42,7 +43,7 @@ interface TestJob {
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
   private readonly jobs = new Map<string, TestJob>();
-  private readonly keys = new Map<string, readonly string[]>();
+  private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
   private nextToken = 1;
   private stopSweep: (() => void) | undefined;
@@ -56,10 +57,10 @@ export class TestJobs {
     });
   }
 
-  submit(specs: readonly JobSpec[], key?: string): { readonly jobIds: readonly string[]; readonly replayed: boolean } {
+  submit(specs: readonly JobSpec[], key?: string): readonly SubmitResult[] {
     const known = key === undefined ? undefined : this.keys.get(key);
-    if (known !== undefined) return { jobIds: known, replayed: true };
-    const jobIds = specsToWire(specs).map((given) => {
+    if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
+    const checked = specsToWire(specs).map((given) => {
       const { SubmitJob } = methods();
       const { spec } = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given }));
       delete spec?.workerLabels[NEEDS_SECRETS_LABEL];
@@ -67,10 +68,12 @@ export class TestJobs {
       if (spec?.workflow || spec?.array || spec?.broadcast)
         throw clientError('unimplemented', 'a TestClient runs no workflows, arrays or broadcasts: use synod dev');
       if (spec?.wait) throw invalid('wait', 'is only for the steps of a workflow: make it a named step');
-      return this.add(spec as WireJobSpec);
+      return spec as WireJobSpec;
     });
-    if (key !== undefined) this.keys.set(key, jobIds);
-    return { jobIds, replayed: false };
+    const results = checked.map((spec) => this.addOrMerge(spec));
+    if (key !== undefined) this.keys.set(key, results);
+    for (const { jobId } of results) this.begin(jobId);
+    return results;
   }
 
   get(jobId: string): Job {
@@ -111,7 +114,9 @@ export class TestJobs {
   }
 
   async *logs(jobId: string, { attempt, follow = false }: LogOptions): AsyncGenerator<LogChunk, void, undefined> {
-    const { job } = this.find(jobId);
+    const { spec, job, ended } = this.find(jobId);
+    // A unique job may not have started yet.
+    if (follow && spec.handler && job.attempts.length === 0) await ended;
     for (let number = attempt ?? (follow ? 1 : job.attempts.length); ; number += 1) {
       const reading = this.runner.logOf(jobId, number)?.readingFrom(0);
       while (reading !== undefined) {
@@ -133,6 +138,25 @@ export class TestJobs {
     return found;
   }
 
+  /** Returns the unfinished jobs that have the spec's queue and unique key. */
+  private withKeyOf({ queue, uniqueKey }: WireJobSpec): readonly TestJob[] {
+    if (uniqueKey === '') return [];
+    return [...this.jobs.values()].filter(
+      ({ spec, job }) =>
+        spec.uniqueKey === uniqueKey && spec.queue === (queue || 'default') && job.finishedAtMs === undefined,
+    );
+  }
+
+  private addOrMerge(spec: WireJobSpec): SubmitResult {
+    const pending = this.withKeyOf(spec).find(({ job }) => job.attempts.length === 0);
+    if (pending === undefined) return { jobId: this.add(spec), replayed: false };
+    if (spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE') {
+      pending.spec = { ...spec, queue: pending.spec.queue };
+      pending.job.spec = pending.spec;
+    }
+    return { jobId: pending.job.jobId, replayed: false, duplicate: true };
+  }
+
   private add(given: WireJobSpec): string {
     const spec = { ...given, queue: given.queue || 'default' };
     const jobId = `j${this.jobs.size + 1}`;
@@ -147,8 +171,28 @@ export class TestJobs {
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.jobs.set(jobId, { spec, job, ended, end });
-    if (spec.handler) this.start(jobId);
     return jobId;
+  }
+
+  private begin(jobId: string): void {
+    const { uniqueKey, delayMs, runAtMs } = this.find(jobId).spec;
+    // Delays are skipped, but a debounced job waits for one timer tick, so that a burst of submissions is merged.
+    const isDebounced = uniqueKey !== '' && (Number(delayMs) > 0 || runAtMs !== undefined);
+    if (isDebounced) systemTime.after(0, () => this.startIfFree(jobId));
+    else this.startIfFree(jobId);
+  }
+
+  /** Starts a handler job's first attempt, unless another job with its unique key has started. */
+  private startIfFree(jobId: string): void {
+    const { spec, job } = this.find(jobId);
+    if (!spec.handler || job.attempts.length > 0 || job.finishedAtMs !== undefined) return;
+    if (this.withKeyOf(spec).some((other) => other.job.attempts.length > 0)) {
+      job.state = 'JOB_STATE_WAITING';
+      job.waitReason = 'WAIT_REASON_UNIQUE_KEY';
+    } else {
+      delete job.waitReason;
+      this.start(jobId);
+    }
   }
 
   private start(jobId: string): void {
@@ -192,14 +236,15 @@ export class TestJobs {
 
   private finish(jobId: string, state: 'JOB_STATE_SUCCEEDED' | 'JOB_STATE_CANCELLED' | 'JOB_STATE_FAILED'): void {
     const { spec, job, end } = this.find(jobId);
-    Object.assign(job, { state, finishedAtMs: Date.now() });
+    Object.assign(job, { state, finishedAtMs: Date.now(), waitReason: undefined });
     end();
     if (this.runner.isEmpty) {
       this.stopSweep?.();
       this.stopSweep = undefined;
     }
     const next = state === 'JOB_STATE_FAILED' && spec.onFailure;
-    if (next) this.add({ ...next, labels: { ...next.labels, 'synod.failed-job': jobId } });
+    if (next) this.begin(this.add({ ...next, labels: { ...next.labels, 'synod.failed-job': jobId } }));
+    for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }
 }
 

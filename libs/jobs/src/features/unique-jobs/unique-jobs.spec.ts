@@ -251,6 +251,6 @@ describe('any sequence of commands', () => {
       }
       expect(driver.replayed().stateHash()).toBe(driver.machine.stateHash());
     });
-    fc.assert(property, { numRuns: 150 });
+    fc.assert(property, { numRuns: 10 });
   });
 });

@@ -42,13 +42,19 @@ class RunningAttempt:
     result: bytes = b""
 
 
+@dataclass
+class _Submission:
+    specs: list[JobSpec]
+    ids: list[JobId[Any]]
+
+
 class InMemoryJobs:
     """Stores jobs and decides their states. The test clients call the handlers."""
 
     def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
         self._handlers = handlers
         self._jobs: dict[str, Job] = {}
-        self._ids_by_key: dict[str, list[str]] = {}
+        self._submissions: dict[str, _Submission] = {}
         self._running: dict[str, Context] = {}
         self._lock = threading.RLock()
 
@@ -56,14 +62,14 @@ class InMemoryJobs:
         jobs = list(jobs)
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
-            earlier_ids = self._ids_by_key.get(key or "")
-            if earlier_ids and [self.get(job_id).spec for job_id in earlier_ids] != specs:
+            earlier = self._submissions.get(key or "")
+            if earlier and earlier.specs != specs:
                 raise ConflictError(f"the idempotency key {key!r} was used for a different submission")
-            ids = earlier_ids or [self._add(spec) for spec in specs]
+            ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
-                self._ids_by_key[key] = ids
+                self._submissions[key] = _Submission(specs, ids)
         return [
-            JobId(job_id, replayed=bool(earlier_ids), decoder=ResultDecoder.for_job(job))
+            JobId(job_id, replayed=bool(earlier), duplicate=job_id.duplicate, decoder=ResultDecoder.for_job(job))
             for job_id, job in zip(ids, jobs, strict=True)
         ]
 
@@ -133,6 +139,8 @@ class InMemoryJobs:
                 raise needs_cluster("running a command, a request, a workflow or an array")
             if job_id in self._running:
                 raise needs_cluster("waiting for one job in two places at once")
+            if job.wait_reason == "uniqueKey":
+                raise needs_cluster("waiting for a job while another with its unique key runs")
             call = job.spec["handler"]
             if call["handler"] not in self._handlers:
                 raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
@@ -161,13 +169,35 @@ class InMemoryJobs:
                     follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
                     self._add(follow_up)
 
+    def _with_key_of(self, spec: JobSpec) -> list[Job]:
+        """Returns the unfinished jobs that have the spec's queue and unique key."""
+        if not (key := spec.get("unique_key")):
+            return []
+        unfinished = (job for job in self._jobs.values() if job.finished_at is None)
+        return [job for job in unfinished if job.spec.get("unique_key") == key and job.spec["queue"] == spec["queue"]]
+
+    def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
+        others = self._with_key_of(spec)
+        for job in others:
+            if job.state != "running" and not job.attempts:
+                if spec.get("on_duplicate") == "replace":
+                    self._update(job.job_id, spec=spec)
+                return JobId(job.job_id, duplicate=True)
+        job_id = self._add(spec)
+        if others:
+            self._update(job_id, state="waiting", wait_reason="uniqueKey")
+        return JobId(job_id)
+
     def _add(self, spec: JobSpec) -> str:
         job_id = f"j{len(self._jobs) + 1}"
         self._jobs[job_id] = Job(job_id=job_id, spec=spec, state="ready", revision=1, submitted_at=_now())
         return job_id
 
     def _finish(self, job_id: str, state: JobState) -> None:
-        self._update(job_id, state=state, finished_at=_now())
+        self._update(job_id, state=state, finished_at=_now(), wait_reason=None)
+        for job in self._with_key_of(self.get(job_id).spec):
+            if job.wait_reason == "uniqueKey":
+                self._update(job.job_id, state="ready", wait_reason=None)
 
     def _update(self, job_id: str, **changes: Any) -> None:
         self._jobs[job_id] = replace(self._jobs[job_id], **changes)

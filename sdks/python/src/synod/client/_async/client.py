@@ -109,7 +109,12 @@ class AsyncClient:
         """
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = await self._calls.send(request)
-        return JobId(answer["jobId"], replayed=answer["replayed"], decoder=ResultDecoder.for_job(job))
+        return JobId(
+            answer["jobId"],
+            replayed=answer["replayed"],
+            duplicate=answer.get("duplicate", False),
+            decoder=ResultDecoder.for_job(job),
+        )
 
     async def submit_many(
         self,
@@ -124,9 +129,15 @@ class AsyncClient:
             return []
         body = {"jobs": [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]}
         answer = await self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
+        duplicates = set(answer.get("duplicates", ()))
         return [
-            JobId(job_id, replayed=answer["replayed"], decoder=ResultDecoder.for_job(job))
-            for job_id, job in zip(answer["jobIds"], jobs, strict=True)
+            JobId(
+                job_id,
+                replayed=answer["replayed"],
+                duplicate=position in duplicates,
+                decoder=ResultDecoder.for_job(job),
+            )
+            for position, (job_id, job) in enumerate(zip(answer["jobIds"], jobs, strict=True))
         ]
 
     async def run(
@@ -205,7 +216,12 @@ class AsyncClient:
         body = {"idempotencyKey": key, "submitter": self._submitter}
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = await self._calls.send(request)
-        return JobId(answer["jobId"], replayed=answer["replayed"], decoder=decoder_of(job_id))
+        return JobId(
+            answer["jobId"],
+            replayed=answer["replayed"],
+            duplicate=answer.get("duplicate", False),
+            decoder=decoder_of(job_id),
+        )
 
     async def change(self, job_id: str, **changes: Unpack[models.ChangeOptions]) -> None:
         """Change the `priority`, `queue` or `delay` of a job that no worker has yet."""

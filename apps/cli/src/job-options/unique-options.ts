@@ -1,0 +1,29 @@
+import { ENUM_NAMES } from '@synod/wire';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { checked } from '../flags/flags.js';
+import { anyDelay } from '../flags/time-flags.js';
+
+/** Adds the flags for unique jobs and debouncing. */
+export function addUniqueFlags(command: Command): void {
+  const options = [
+    new Option(
+      '--unique-key <key>',
+      "of a queue's jobs with this key, at most one runs and at most one waits",
+    ).argParser(uniqueKey),
+    new Option(
+      '--on-duplicate <policy>',
+      'what happens to the waiting job with the same key; replace with --delay is a debounce (default keep)',
+    ).choices(Object.keys(ENUM_NAMES.DuplicatePolicy)),
+    new Option(
+      '--max-delay <duration>',
+      'how long replacements may delay the job, counted from its first submission (default: no limit)',
+    ).argParser(checked('--max-delay', anyDelay)),
+  ];
+  for (const option of options) command.addOption(option.helpGroup('Unique jobs:'));
+}
+
+/** An empty key usually comes from an unset shell variable, and the cluster would read it as no key. */
+function uniqueKey(text: string): string {
+  if (text === '') throw new InvalidArgumentError('Give a key, or leave the flag out.');
+  return text;
+}

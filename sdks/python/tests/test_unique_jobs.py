@@ -1,0 +1,49 @@
+from datetime import timedelta
+
+import pytest
+
+import synod
+from synod.testing import TestClient
+
+
+@synod.handler("reindex", unique_key="index", delay=timedelta(hours=1))
+def reindex(version: int) -> int:
+    return version
+
+
+@pytest.fixture(params=["test client", "cluster"])
+def any_client(request: pytest.FixtureRequest) -> synod.Client:
+    client: synod.Client = (
+        request.getfixturevalue("synod_client") if request.param == "cluster" else TestClient(reindex)
+    )
+    return client
+
+
+def test_duplicates_are_merged_into_the_pending_job(any_client: synod.Client) -> None:
+    jobs = [reindex.job(1), reindex.job(2)]
+    first, dropped = any_client.submit_many(jobs, idempotency_key="reindex")
+    assert any_client.get(first).spec["handler"]["payload"] == b"1"
+
+    last = any_client.submit(reindex.job(3, on_duplicate="replace", max_delay=timedelta(hours=2)))
+    assert first == dropped == last
+    assert (first.duplicate, dropped.duplicate, last.duplicate) == (False, True, True)
+    assert any_client.get(first).spec["handler"]["payload"] == b"3"
+
+    any_client.cancel(first)
+    again = any_client.submit_many(jobs, idempotency_key="reindex")
+    assert [(job_id, job_id.duplicate) for job_id in again] == [(first, False), (first, True)]
+
+
+def test_a_submission_during_a_run_gets_its_own_run() -> None:
+    runs: list[int] = []
+
+    @synod.handler("refresh", unique_key="cache")
+    def refresh(version: int) -> None:
+        if version == 1:
+            assert client.get(client.submit(refresh.job(2))).wait_reason == "uniqueKey"
+        runs.append(version)
+
+    client = TestClient(refresh)
+    client.submit(refresh.job(1))
+    client.drain()
+    assert runs == [1, 2]

@@ -1,0 +1,99 @@
+// Deliberate bugs that the tests must catch, in unique jobs and debouncing (pitfall P22).
+import { edit, mutant } from '../mutant.mjs';
+import { tests, testsNamed } from '../places.mjs';
+
+const FEATURES = 'libs/jobs/src/features';
+const DUPLICATES = `${FEATURES}/unique-jobs/duplicates.ts`;
+const TRANSITIONS = `${FEATURES}/jobs/transitions.ts`;
+
+const IN_STATE = {
+  dies: [tests('libs/jobs', 'unique-jobs.spec')],
+  quiet: [testsNamed('libs/jobs', 'is free again when its job has finished', 'unique-jobs.spec')],
+};
+
+export const UNIQUE_JOB_MUTANTS = [
+  mutant({
+    id: 'p22-key-forgotten-on-restore',
+    title: 'unique keys are not indexed when a checkpoint is loaded',
+    quietBecause: 'no duplicate arrives after a restart',
+    edits: [
+      edit(
+        `${FEATURES}/jobs/state/job-table.ts`,
+        'this.unique.update(job);\n    this.index.add(job);',
+        'this.index.add(job);',
+      ),
+    ],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-started-only-while-active',
+    title: 'a job between two attempts counts as pending',
+    quietBecause: 'no attempt fails or is lost',
+    edits: [
+      edit(`${FEATURES}/unique-jobs/unique-keys.ts`, 'job.attempts.length > 0', 'job.activeAttempt !== undefined'),
+    ],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-merged-into-started-job',
+    title: 'a submission during a run is merged into the running job, and is lost',
+    quietBecause: 'nothing is submitted during a run',
+    edits: [edit(DUPLICATES, 'unique.pending(shared.spec)', 'unique.holder(shared.spec)')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-delay-ends-beside-started-job',
+    title: 'a job whose delay ends runs beside the started job',
+    quietBecause: 'runs are shorter than delays',
+    edits: [edit(TRANSITIONS, 'if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);', '')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-key-never-released',
+    title: 'the pending job keeps waiting after the started job has finished',
+    quietBecause: 'nothing is submitted during a run',
+    edits: [edit(TRANSITIONS, 'releaseUniqueKey(state, entry, job.terms);', '')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-longest-delay-slides',
+    title: 'the longest delay counts from the last submission',
+    quietBecause: 'bursts are short',
+    edits: [edit(DUPLICATES, 'job.submittedAtMs + (spec', 'nowMs + (spec')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-replacement-voids-assignment',
+    title: 'each replacement voids the assignment in flight, so the job starves',
+    quietBecause: 'replacements are rare',
+    edits: [edit(`${FEATURES}/placement/assign-jobs.ts`, ' && !acceptsEarlierPlan(job)', '')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-replay-forgets-duplicates',
+    title: 'a repeated submission is answered with ids of jobs that were never created',
+    quietBecause: 'no answer is lost',
+    edits: [edit(`${FEATURES}/jobs/handlers/submit-jobs.ts`, ', ...(duplicates && { duplicates })', '')],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-retry-ignores-key',
+    title: 'a job from the history is retried although its key is taken',
+    quietBecause: 'nobody retries a job',
+    edits: [
+      edit(
+        `${FEATURES}/jobs/handlers/change-job.ts`,
+        'refuseTakenKey(state, command.corrected ?? ended.spec)',
+        'undefined',
+      ),
+    ],
+    ...IN_STATE,
+  }),
+  mutant({
+    id: 'p22-redrive-doubles-key',
+    title: 'a redrive retries two dead letters with the same key',
+    quietBecause: 'no job fails',
+    edits: [edit(`${FEATURES}/queues/handlers.ts`, 'foundKeys.has(uniqueKey) || ', '')],
+    ...IN_STATE,
+  }),
+];
