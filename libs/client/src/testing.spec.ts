@@ -80,7 +80,7 @@ describe('a test client with unique jobs', () => {
     [{ onDuplicate: 'replace', delayMs: 60_000 }, [3]],
   ] as const)('merges the submissions that have not started: %j', async (options, expected) => {
     const runs: number[] = [];
-    const client = new TestClient({ handlers: [echo.handler(({ payload }) => runs.push(payload))] });
+    const client = new TestClient({ handlers: [echo.handler(async ({ payload }) => runs.push(payload))] });
     const results = await Promise.all([1, 2, 3].map((payload) => client.submit(echo.job(payload, options))));
     for (const { jobId } of results) await client.wait(jobId);
     expect(runs).toEqual(expected);
