@@ -41,12 +41,13 @@ describe('unique jobs', () => {
     expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
   });
 
-  it('a large submission is merged, and gets the same answer again', async () => {
-    const specs = Array.from({ length: 10_000 }, (_, index) => delayed(`large-${index % 100}`));
+  it('a submission of up to 1,000 jobs is merged, and gets the same answer again', async () => {
+    const specs = Array.from({ length: 1_000 }, (_, index) => delayed(`large-${index % 100}`));
     const results = await cluster.client.submitBatch(specs, { idempotencyKey: 'large' });
     expect(results.filter(({ duplicate }) => !duplicate)).toEqual(results.slice(0, 100));
     const again = await cluster.client.submitBatch(specs, { idempotencyKey: 'large' });
     expect(again).toEqual(results.map((result) => ({ ...result, replayed: true })));
+    await expect(cluster.client.submitMany([...specs, delayed('more')])).rejects.toThrow('at most 1000 jobs');
   });
 
   it("a submitter's last replacement wins, even if an earlier batch has to be sent again", async () => {

@@ -96,4 +96,13 @@ export const UNIQUE_JOB_MUTANTS = [
     edits: [edit(`${FEATURES}/queues/handlers.ts`, 'foundKeys.has(uniqueKey) || ', '')],
     ...IN_STATE,
   }),
+  mutant({
+    id: 'p22-duplicate-counts-against-cap',
+    title: 'a full queue refuses a duplicate',
+    quietBecause: 'no queue is full',
+    edits: [
+      edit(`${FEATURES}/jobs/handlers/submit-jobs.ts`, 'withoutDuplicates(state, command.specs)', 'command.specs'),
+    ],
+    ...IN_STATE,
+  }),
 ];

@@ -3,7 +3,7 @@ import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import { hasUniqueKey, SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
-import { ConcurrencyLimiter } from '@synod/rpc';
+import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../../api/access/caller.js';
 import { overloaded } from '../../kernel/commands/command-gateway.js';
@@ -56,10 +56,8 @@ export class Submissions {
   async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(call.remainingMs);
-    const { specs } = submission;
-    // The answer names the duplicates, so jobs with unique keys must be created by the command that submits them.
-    const isStaged =
-      specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL && !specs.some(hasUniqueKey);
+    const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
+    if (isStaged) refuseUniqueKeys(submission.specs);
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');
     const lastJobId = submitted.jobIds.at(-1);
@@ -137,6 +135,14 @@ export class Submissions {
   private remainingMs(endMs: number): number {
     return Math.max(1, Math.ceil(endMs - this.modules.clock.monotonicMs()));
   }
+}
+
+/** Staged jobs get their ids before they are created, so they can't be merged with their duplicates (ADR 0035). */
+function refuseUniqueKeys(specs: readonly JobSpec[]): void {
+  const index = specs.findIndex(hasUniqueKey);
+  if (index === -1) return;
+  const description = `is for submissions of at most ${MAX_UNSTAGED_JOBS} jobs, and this one has ${specs.length}: split it`;
+  throw invalidArgument([{ field: `specs[${index}].unique_key`, description }]);
 }
 
 async function hashInSlices(specs: readonly JobSpec[], pacer: Pacer): Promise<SpecsHash> {

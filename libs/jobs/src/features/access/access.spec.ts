@@ -161,3 +161,12 @@ describe('the audit', () => {
     expect(audit('queue').length).toBeLessThan(MAX_AUDIT_RECORDS);
   });
 });
+
+describe('a duplicate', () => {
+  it("can't replace a job that uses a queue outside its token", () => {
+    const { as } = group();
+    const unique = { queue: 'red', uniqueKey: 'k', onDuplicate: 'replace' } as const;
+    as('all', submit({ ...unique, onFailure: aSpec({ queue: 'blue' }) }));
+    expect(as('red', submit(unique))).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
+  });
+});

@@ -285,3 +285,16 @@ describe('knowing the hash of a bundle', () => {
     expect(as(driver, 'token 0', submission(withFiles('x')))).toMatchObject({ type: 'jobsSubmitted' });
   });
 });
+
+describe('a replaced unique job', () => {
+  it('keeps its new bundle, and lets go of its old one', () => {
+    const driver = begun();
+    for (const sha256 of ['old', 'new']) {
+      upload(driver, sha256);
+      driver.submit(withFiles(sha256, { uniqueKey: 'k', onDuplicate: 'replace' }));
+    }
+    pass(driver, 2 * RETENTION_MS);
+    expect(driver.command(submission(withFiles('old'))).type).toBe('refused');
+    expect(driver.command(submission(withFiles('new'))).type).toBe('jobsSubmitted');
+  });
+});

@@ -82,6 +82,7 @@ describe('a full worker', () => {
     { maxLostAttempts: 1 },
     { resources: { cpu: 1 } },
     { limitKey: 'customer' },
+    { uniqueKey: 'index' },
     { scheduleToStartTimeoutMs: 60_000 },
     { placement: 'consistentHash' },
     { array: { size: 5, maxRunning: 3, maxFailed: 0 } },

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import type { ChangeJob } from '../../state-machine/commands.js';
 import { anEnd, aSpec, refused, START_MS } from '../../testing/machine.spec-support.js';
 import type { JobId, JobSpec } from '../jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 
 const KEEP = { uniqueKey: 'k' } as const;
@@ -100,6 +101,14 @@ describe('a duplicate', () => {
     driver = new WorkflowDriver({ maxUnfinishedJobs: 1 });
     expect(submit([KEEP, KEEP])).toMatchObject({ duplicates: [1] });
     expect(submit([REPLACE])).toMatchObject({ duplicates: [0] });
+  });
+
+  it('is accepted by a full queue, unlike a job that would follow a started one', () => {
+    const settings = { ...NO_QUEUE_SETTINGS, maxUnfinished: 1 };
+    driver.command({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
+    expect(submit([KEEP, KEEP])).toMatchObject({ duplicates: [1] });
+    driver.assign(driver.submitOne(REPLACE), 'w1');
+    expect(submit([KEEP])).toMatchObject({ refusal: { code: 'queueCapReached' } });
   });
 
   it('replaces nothing if its submission is refused', () => {
@@ -216,6 +225,7 @@ describe('any sequence of commands', () => {
     { delayMs: 700 },
     { retry: RETRY },
     { priority: 3 },
+    { limitKey: 'customer' },
     { scheduleToStartTimeoutMs: 900 },
     anArray(1),
   ];
@@ -243,6 +253,8 @@ describe('any sequence of commands', () => {
   it('keeps the invariants, and leads to the same state when replayed', () => {
     const property = fc.property(fc.array(anyStep, { minLength: 20, maxLength: 30 }), (steps) => {
       driver = new WorkflowDriver();
+      const settings = { ...NO_QUEUE_SETTINGS, fair: true, maxRunningPerKey: 1 } as const;
+      driver.command({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
       const jobIds = new Set<JobId>();
       for (const [specs, act, age] of steps) {
         for (const jobId of driver.submit(...specs)) jobIds.add(jobId);

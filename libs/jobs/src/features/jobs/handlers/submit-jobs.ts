@@ -36,7 +36,7 @@ export function submitJobs(
     answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
     refuseSubmittedBundles(state, command, { caller }) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
-    refusalByCaps(state, command, slices);
+    refusalByCaps(state, newSpecs, slices);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
     return answer;
@@ -88,12 +88,13 @@ function refusalByLimits(state: JobsState, entry: EntryContext, count: number): 
   return undefined;
 }
 
-function refusalByCaps(state: JobsState, command: SubmitJobs, slices: readonly StagedSlice[]): StoredReply | undefined {
+function refusalByCaps(
+  state: JobsState,
+  newSpecs: SubmitJobs['specs'],
+  slices: readonly StagedSlice[],
+): StoredReply | undefined {
   if (!state.queues.hasCaps) return undefined;
-  return refuseOverCaps(
-    state,
-    [command, ...slices].flatMap(({ specs }) => specs),
-  );
+  return refuseOverCaps(state, [...newSpecs, ...slices.flatMap(({ specs }) => specs)]);
 }
 
 function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {
