@@ -191,13 +191,18 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     const settings = {
       lostAfterMs: 45_000,
       rate: { tokens: 5, perMs: 1_500, burst: 9 },
+      ratePerKey: { tokens: 2, perMs: 2_500, burst: 4 },
+      weight: 3,
+      fair: true,
+      maxUnfinished: 50,
+      maxPriority: 0,
       placement: 'boundedHash',
       placementOptions: { loadFactorPercent: 150 },
     } as const;
     await page.goto(`${base}/queues/rich`);
     await press(page, 'Edit');
     await queues.set('rich', settings);
-    await see(page, '5 in 1500ms');
+    await see(page, '5 in 1500ms', '2 in 2500ms', 'fair share at weight 3', '0 of at most 50');
     await press(page, 'Save');
     await see(page.getByRole('alert'), /./);
     await press(page, 'Close', 'Edit');

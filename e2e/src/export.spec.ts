@@ -23,6 +23,7 @@ describe('an export of a cluster', () => {
       ['schedule', 'create', 'by-hand', ...zone, '--retries', '3', '--memory', '1500k', '--', 'tar', '-c', '/srv'],
       ['schedule', 'pause', 'by-hand', '--reason', 'disk is being replaced'],
       ['queue', 'set', 'by-hand', '--rate', '10/1s/20'],
+      ['queue', 'set', 'shared', '--weight', '3', '--fair', '--rate-per-key', '10/1s/20', '--max-priority', '0'],
     ]) {
       expect(await old.cli(args)).toMatchObject({ status: 0 });
     }

@@ -133,6 +133,26 @@ const NEW_SYNTAX = [withSecondStep({ when: 'a == "x" and a != "y"' }), withSecon
     expect((await schedules.get('script')).spec.job.exec).toEqual({ command: 'true', args: [] });
   });
 
+  it('the CLI of 0.2 sets a queue unless it would drop a new setting', async () => {
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
+    const { queues } = cluster.client;
+    const edit = () => cluster.cli(['queue', 'set', 'mail', '--max-running', '2'], { apps: released });
+    const ratePerKey = { tokens: 1, perMs: 1_000 };
+    for (const settings of [{ weight: 1 }, { fair: true }, { ratePerKey }, { maxUnfinished: 3 }, { maxPriority: 0 }]) {
+      await queues.set('mail', settings);
+      expect((await edit()).stderr).toContain('upgrade the client');
+      expect((await queues.get('mail')).settings).toMatchObject(settings);
+    }
+    await queues.set('mail', { maxRunning: 1 });
+    expect(await edit()).toMatchObject({ status: 0 });
+  });
+
+  it('a cluster of 0.2 refuses a new setting of a queue, and accepts the old ones', async () => {
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0, apps: released });
+    await expect(cluster.client.queues.set('mail', { maxPriority: 0 })).rejects.toMatchObject(TOO_LOW);
+    expect(await cluster.cli(['queue', 'set', 'mail', '--max-running', '2', '--no-fair'])).toMatchObject({ status: 0 });
+  });
+
   it('the current CLI works with a cluster of 0.2, which refuses only what is new', async () => {
     cluster = await LocalCluster.start({ coordinators: 1, agents: 1, apps: released });
     const [workflow = ''] = await runWhatWasCorrected();

@@ -10,6 +10,7 @@ import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
+import { QUEUE_CAP_MUTANTS } from './catalogue/queue-caps.mjs';
 import { READ_MUTANTS } from './catalogue/reads.mjs';
 import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
 import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
@@ -39,6 +40,7 @@ export const MUTANTS = Object.freeze([
     ...LIVENESS_MUTANTS,
     ...FAIR_SHARE_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
+    ...QUEUE_CAP_MUTANTS,
     ...SIGNAL_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,

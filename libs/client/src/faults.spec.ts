@@ -15,3 +15,11 @@ describe('faults of calls', () => {
     expect([fault.code, isRetryable(fault)]).toEqual(['unavailable', true]);
   });
 });
+
+it.each([
+  ['OVERLOADED', true],
+  ['QUEUE_CAP_REACHED', false],
+])('whether the library itself waits and retries after %s: %s', (reason, isRetried) => {
+  const fault = toClientError(rpcError('RESOURCE_EXHAUSTED', reason, 'no room', { retryAfterMs: 1_000 }));
+  expect(isRetryable(fault)).toBe(isRetried);
+});

@@ -13,6 +13,7 @@ import { durationField, parseDuration } from '../text/durations.js';
 export function QueueEditor({ queue }: { queue?: Queue }) {
   const before = queue?.settings;
   const rate = before?.rate;
+  const keyRate = before?.ratePerKey;
   const text = (value: number | undefined) => (value ? String(value) : '');
   const [form, bind] = useFields({
     name: queue?.queue ?? '',
@@ -22,6 +23,13 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
     tokens: text(rate?.tokens),
     per: durationField(rate?.perMs) || '1m',
     burst: rate?.burst === rate?.tokens ? '' : text(rate?.burst),
+    keyTokens: text(keyRate?.tokens),
+    keyPer: durationField(keyRate?.perMs) || '1m',
+    keyBurst: keyRate?.burst === keyRate?.tokens ? '' : text(keyRate?.burst),
+    weight: text(before?.weight),
+    keyOrder: before?.fair ? 'turns' : 'age',
+    maxUnfinished: text(before?.maxUnfinished),
+    maxPriority: String(before?.maxPriority ?? ''),
   });
   const save = async () => {
     const placement = form.placement || undefined;
@@ -33,6 +41,18 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
         form.tokens === ''
           ? undefined
           : { tokens: Number(form.tokens), perMs: parseDuration(form.per, 'In'), burst: Number(form.burst) },
+      ratePerKey:
+        form.keyTokens === ''
+          ? undefined
+          : {
+              tokens: Number(form.keyTokens),
+              perMs: parseDuration(form.keyPer, 'Period by key'),
+              burst: Number(form.keyBurst),
+            },
+      weight: form.weight === '' ? undefined : Number(form.weight),
+      fair: form.keyOrder === 'turns',
+      maxUnfinished: Number(form.maxUnfinished),
+      maxPriority: form.maxPriority === '' ? undefined : Number(form.maxPriority),
       // Placement options belong to one policy, so clear them when the policy changes.
       ...(placement !== before?.placement && { placement, placementOptions: undefined }),
     };
@@ -50,6 +70,17 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
         <Field label="Starts" type="number" placeholder="no limit" {...bind('tokens')} />
         <Field label="In" hint="Such as 1s or 1h." {...bind('per')} />
         <Field label="Burst" type="number" placeholder="as many as starts" {...bind('burst')} />
+        <Field label="Starts by key" type="number" placeholder="no limit" {...bind('keyTokens')} />
+        <Field label="Period by key" {...bind('keyPer')} />
+        <Field label="Burst by key" type="number" placeholder="as many as starts" {...bind('keyBurst')} />
+        <Field label="Weight" type="number" placeholder="none" {...bind('weight')} />
+        <Select
+          label="Order of keys"
+          options={{ age: 'Oldest job first', turns: 'Take turns' }}
+          {...bind('keyOrder')}
+        />
+        <Field label="Priority cap" type="number" placeholder="no limit" {...bind('maxPriority')} />
+        <Field label="Unfinished jobs" type="number" placeholder="no limit" {...bind('maxUnfinished')} />
       </div>
     </Dialog>
   );

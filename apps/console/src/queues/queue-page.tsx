@@ -10,7 +10,7 @@ import { Badge } from '../components/marks.js';
 import { POLICIES } from '../placement/policies.js';
 import { parameter } from '../shell/router.js';
 import { exactly, roughly } from '../text/durations.js';
-import { number } from '../text/format.js';
+import { number, percent } from '../text/format.js';
 import { QueueActions } from './queue-actions.js';
 
 export function QueuePage({ name }: { name: string }) {
@@ -48,6 +48,7 @@ async function loadQueue(queue: string, stop: AbortSignal): Promise<Queue> {
 
 function Standing({ settings, ...it }: Queue) {
   const rate = settings?.rate;
+  const keyRate = settings?.ratePerKey;
   return (
     <>
       <Facts
@@ -69,6 +70,14 @@ function Standing({ settings, ...it }: Queue) {
           Rate: rate
             ? `${number(rate.tokens)} in ${exactly(rate.perMs)}; ${number(it.tokens ?? 0)} may start now`
             : 'no limit',
+          'Rate by key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
+          'Order of keys': settings?.fair && 'they take turns',
+          Share:
+            it.share !== undefined &&
+            `${percent(it.share)}; its fair share at weight ${settings?.weight ?? 1} is ${percent(it.fairShare ?? 0)}`,
+          'Priority cap': settings?.maxPriority?.toString(),
+          Unfinished:
+            settings?.maxUnfinished && `${number(it.unfinished ?? 0)} of at most ${number(settings.maxUnfinished)}`,
           Placement: POLICIES[settings?.placement ?? 'leastLoaded'],
         }}
       />

@@ -57,3 +57,23 @@ def test_the_life_of_a_queue(client: Client, name: str) -> None:
 
     queues.reset(name)
     assert queues.get(name).settings == {}
+
+
+def test_a_queue_keeps_its_sharing_settings(client: Client, name: str) -> None:
+    client.queues.set(name, weight=3, fair=True, rate_per_key={"tokens": 10, "per": 1}, max_priority=0)
+    client.queues.set(name, **client.queues.get(name).settings)
+    queue = client.queues.get(name)
+    client.queues.reset(name)
+    assert (queue.settings["weight"], queue.settings["fair"], queue.settings["max_priority"]) == (3, True, 0)
+    assert queue.settings["rate_per_key"]["per"] == timedelta(seconds=1)
+    assert queue.share == 0
+
+
+def test_a_queue_at_its_cap_says_when_to_try_again(client: Client, name: str) -> None:
+    client.queues.set(name, max_unfinished=1)
+    client.queues.pause(name)
+    job_id = client.submit({"queue": name, "exec": {"command": "true"}})
+    with pytest.raises(errors.ResourceExhaustedError) as refusal:
+        client.submit({"queue": name, "exec": {"command": "true"}})
+    client.cancel(job_id)
+    assert (refusal.value.reason, refusal.value.retry_after) == ("QUEUE_CAP_REACHED", timedelta(minutes=1))

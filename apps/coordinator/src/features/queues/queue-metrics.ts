@@ -1,15 +1,17 @@
 import type { Clock, MetricLabels } from '@synod/base';
 import type { JobState, JobsView, QueueRecord } from '@synod/jobs';
 import type { ExposedMetrics, ObservedValue } from '@synod/observability';
-import { startableJobs } from '@synod/scheduling';
+import { queueShares, startableJobs } from '@synod/scheduling';
+import type { QueueShare } from '@synod/scheduling';
 import { headWaitsMs } from '../stats/index.js';
 
 export function addQueueMetrics(
   metrics: ExposedMetrics,
-  view: Pick<JobsView, 'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job'>,
+  view: Pick<JobsView, 'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job' | 'workers' | 'sharing'>,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
   addHeadMetric(metrics, view, clock);
+  addShareMetrics(metrics, view);
   const addQueueGauge = (name: string, help: string, read: (queue: QueueRecord) => number | undefined): void => {
     metrics.observed(name, help, ['queue'], () => eachQueue(view.queues(), read));
   };
@@ -60,7 +62,37 @@ export function addQueueMetrics(
     'Failed or expired jobs that can be redriven',
     ({ counts }) => counts.failed + counts.expired,
   );
+  addQueueGauge(
+    'synod_queue_unfinished_jobs',
+    'Jobs that count against the cap on unfinished jobs; absent without a cap',
+    ({ unfinished }) => unfinished,
+  );
+  addQueueGauge(
+    'synod_queue_unfinished_limit_jobs',
+    'Cap on unfinished jobs; absent without a cap',
+    ({ settings }) => settings.maxUnfinished,
+  );
   addQueueGauge('synod_queue_paused', '1 while the queue is paused', ({ paused }) => (paused ? 1 : 0));
+}
+
+function addShareMetrics(metrics: ExposedMetrics, view: Pick<JobsView, 'workers' | 'queues' | 'sharing'>): void {
+  const addShareGauge = (name: string, help: string, field: keyof QueueShare): void => {
+    metrics.observed(name, `${help}; absent until some queue has a weight`, ['queue'], () => {
+      if (!view.sharing.isWeighted) return [];
+      return [...queueShares(view)].map(([queue, share]) => ({ value: share[field], labels: { queue } }));
+    });
+  };
+  addShareGauge('synod_queue_weight', 'Weight of the queue', 'weight');
+  addShareGauge(
+    'synod_queue_share_ratio',
+    'Largest fraction of capacity or of a resource that the queue uses',
+    'share',
+  );
+  addShareGauge(
+    'synod_queue_fair_share_ratio',
+    'Weight of the queue as a fraction of the weights of all busy queues',
+    'fairShare',
+  );
 }
 
 function* eachQueue(

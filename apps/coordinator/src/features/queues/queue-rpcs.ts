@@ -11,6 +11,7 @@ import {
 import type { Command, QueueRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
+import { queueShares } from '@synod/scheduling';
 import { checkQueue, maySee } from '../../api/access/caller.js';
 import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
@@ -33,10 +34,13 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
     const heads = headWaitsMs(view, nowMs);
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));
+    const shares = view.sharing.isWeighted ? queueShares(view) : undefined;
     return records.map((record) => ({
       ...queueToWire(record),
       set: view.definitions.setOf({ kind: 'queue', name: record.queue }),
       oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
+      share: shares?.get(record.queue)?.share,
+      fairShare: shares?.get(record.queue)?.fairShare,
     }));
   };
   return defineRpcs({

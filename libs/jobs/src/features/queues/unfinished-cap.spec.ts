@@ -80,6 +80,14 @@ describe('a cap on unfinished jobs', () => {
     expect(submit(jobs(1), 'second')).toMatchObject({ replayed: false });
   });
 
+  it('accepts duplicates of a unique job, which add no job', () => {
+    setQueue({ maxUnfinished: 1 });
+    const unique = aSpec({ uniqueKey: 'a', onDuplicate: 'replace' });
+    expect(submit([unique, unique])).toMatchObject(ACCEPTED);
+    expect(submit([unique])).toMatchObject(ACCEPTED);
+    expect(submit([aSpec({ uniqueKey: 'b' })])).toMatchObject(AT_CAP);
+  });
+
   it('counts staged jobs from their acceptance on, and only once', () => {
     setQueue({ maxUnfinished: 5 });
     const first = stage(4, 'first');
