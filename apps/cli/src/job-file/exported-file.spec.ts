@@ -106,6 +106,7 @@ const HTTP = {
   ],
   requestTimeoutMs: 1_500,
   maxRedirects: 3,
+  maxSnoozes: 20,
 };
 const RETRY = {
   maxAttempts: 4,
