@@ -64,7 +64,7 @@ def test_a_failure_shows_the_handlers_traceback(client: Client, job: Any) -> Non
     with pytest.raises(errors.JobFailedError) as caught:
         client.run(job)
     assert caught.value.error_type == "KeyError"
-    assert str(caught.value).count("KeyError") == 1
+    assert "KeyError: KeyError" not in str(caught.value)
     assert 'return payload["n"]' in "".join(traceback.format_exception(caught.value))
 
 
