@@ -20,7 +20,7 @@ const NAMES: Readonly<Record<string, string>> = {
 /**
  * The fields that are written to the job file even when they are 0, because omitting them would mean something else.
  */
-const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
+const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent', 'maxPriority'];
 /** The start of the year 10000. Job files can't express later times as dates, so those are written as numbers. */
 const LAST_TIME_MS = Date.UTC(10_000, 0);
 
@@ -38,10 +38,19 @@ export function scheduleFile({ scheduleId, spec, paused }: Schedule): string {
 }
 
 export function queueFile({ queue, settings, paused }: Queue): string {
-  const { rate, placementOptions } = settings ?? {};
-  const rateText = rate && `${rate.tokens}/${exactly(rate.perMs)}${rate.burst === 0 ? '' : `/${rate.burst}`}`;
-  const fields = fieldsOf({ ...settings, rate: rateText, placementOptions: fieldsOf(placementOptions), paused });
+  const { rate, ratePerKey, placementOptions } = settings ?? {};
+  const fields = fieldsOf({
+    ...settings,
+    rate: rateText(rate),
+    ratePerKey: rateText(ratePerKey),
+    placementOptions: fieldsOf(placementOptions),
+    paused,
+  });
   return yamlOf({ queues: { [queue]: fields } });
+}
+
+function rateText(rate: NonNullable<Queue['settings']>['rate']): string | undefined {
+  return rate && `${rate.tokens}/${exactly(rate.perMs)}${rate.burst === 0 ? '' : `/${rate.burst}`}`;
 }
 
 export function jobFile(spec: JobSpec): string {

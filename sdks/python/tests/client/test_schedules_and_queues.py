@@ -60,7 +60,9 @@ def test_the_life_of_a_queue(client: Client, name: str) -> None:
 
 
 def test_a_queue_keeps_its_sharing_settings(client: Client, name: str) -> None:
-    client.queues.set(name, weight=3, fair=True, rate_per_key={"tokens": 10, "per": 1}, max_priority=0)
+    client.queues.set(
+        name, weight=3, fair=True, rate_per_key={"tokens": 10, "per": timedelta(seconds=1)}, max_priority=0
+    )
     client.queues.set(name, **client.queues.get(name).settings)
     queue = client.queues.get(name)
     client.queues.reset(name)
