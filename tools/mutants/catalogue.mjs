@@ -7,6 +7,7 @@ import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
+import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
@@ -45,6 +46,7 @@ export const MUTANTS = Object.freeze([
     ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...UNIQUE_JOB_MUTANTS,
+    ...WORKER_HOLD_MUTANTS,
     ...PREFETCH_MUTANTS,
     ...PARAMETER_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),

@@ -28,7 +28,7 @@ export const PITFALLS = Object.freeze({
   P23: 'a firing of a schedule is lost or doubled',
   P24: 'a group that was recovered or restored lacks what was kept, or mixes with what it was before',
   P25: 'a step or an index runs out of turn, twice or never',
-  P26: 'resources of a worker are oversold, or never freed',
+  P26: 'resources of a worker are oversold, never freed, or wrongly held',
   P27: 'prefetching overfills a worker, or delays or penalises a job',
   P28: 'an attempt gets other parameters or another date than its run was given',
 });
