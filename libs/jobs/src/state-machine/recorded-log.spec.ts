@@ -84,6 +84,7 @@ describe('the log of all basic commands', () => {
       'stageJobs',
       'release',
       'signalJob',
+      'setWorkerHolds',
       'setAccess',
       'createToken',
       'revokeToken',
