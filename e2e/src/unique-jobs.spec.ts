@@ -30,7 +30,10 @@ describe('unique jobs', () => {
 
   it('a submission during a run waits for that run, and says so', async () => {
     const { client } = cluster;
-    const first = await client.submit({ exec: { script: 'echo started; sleep 3600' }, uniqueKey: 'sync' });
+    const first = await client.submit({
+      exec: { command: 'sh', args: ['-c', 'echo started; sleep 3600'] },
+      uniqueKey: 'sync',
+    });
     for await (const _chunk of client.logs(first.jobId, { follow: true })) break;
     const { jobId } = await client.submit({ exec: { command: 'true' }, uniqueKey: 'sync' });
     expect(await client.resubmit(first.jobId)).toEqual({ jobId, replayed: false, duplicate: true });
