@@ -159,6 +159,11 @@ const SETTINGS = {
   lostAfterMs: 30_000,
   placement: 'powerOfChoices' as const,
   placementOptions: PLACEMENT,
+  weight: 3,
+  fair: true,
+  ratePerKey: { tokens: 2, perMs: 1_000, burst: 5 },
+  maxUnfinished: 100,
+  maxPriority: 0,
 };
 const RULES = {
   overlap: 'allowAll' as const,
