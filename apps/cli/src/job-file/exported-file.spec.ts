@@ -316,6 +316,11 @@ describe('an exported file', () => {
     ]);
   });
 
+  it('can be edited to turn a flag off', () => {
+    const edited = fileOf([queueOf({ fair: true })], []).replace('fair: true', 'fair: false');
+    expect(parseJobFile(edited, 'it').queues).toMatchObject([{ settings: { fair: false } }]);
+  });
+
   it('can be JSON, unless it contains binary data', () => {
     const asJson = (payload: string) => {
       const job = { handler: { handler: 'h', payload: Buffer.from(payload, 'latin1') } };

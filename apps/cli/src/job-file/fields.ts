@@ -189,6 +189,7 @@ function unixMs(value: unknown, place: FilePlace): number {
 
 function readerOf({ name, type, repeated, isMap }: FieldShape): Reader {
   if (isMap) return textMap;
+  if (type === 'bool') return flag;
   const item = name.endsWith('Ms') ? TIMES[type] : NUMBERS[type];
   return repeated ? (items, place) => listOf(items, place, item ?? scalar) : (item ?? scalar);
 }
