@@ -1,3 +1,4 @@
+import { ShardedMap } from '../../collections/sharded-map.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
 import type { JobSpec } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
@@ -27,8 +28,8 @@ export function hasStarted(job: JobEntry): boolean {
  * has never started. The index is derived from the jobs, so checkpoints don't store it.
  */
 export class UniqueKeys {
-  private readonly startedJobs = new Map<string, JobEntry>();
-  private readonly pendingJobs = new Map<string, JobEntry>();
+  private readonly startedJobs = new ShardedMap<JobEntry>();
+  private readonly pendingJobs = new ShardedMap<JobEntry>();
 
   get jobCount(): number {
     return this.startedJobs.size + this.pendingJobs.size;
