@@ -216,12 +216,14 @@ const CASES: readonly Case[] = [
 ];
 
 /**
- * The reason codes that this file must cover. The excluded codes, about child jobs and resources, are covered by
- * other tests.
+ * The reason codes that this file must cover. The excluded codes are covered by the tests of their features.
  */
 const CODES: Readonly<
   Record<
-    Exclude<PendingReason['code'], 'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal'>,
+    Exclude<
+      PendingReason['code'],
+      'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal' | 'snooze' | 'uniqueKey'
+    >,
     true
   >
 > = {

@@ -1,20 +1,16 @@
 import type { JobRecord, JobsView, TurnPlace } from '@synod/jobs';
 import { queueShares } from '../order/shares.js';
 
-const MAX_LISTED_QUEUES = 3;
-
-/** Compares the share of `queue` with the shares of the queues that compete with it, lowest for their weight first. */
+/** Describes the share of `queue`. Its rivals stay unnamed, because the caller's token may not cover their queues. */
 export function shareText(view: JobsView, queue: string, rivals: ReadonlySet<string>): string {
-  const shares = [...queueShares(view)].sort(
-    ([, left], [, right]) => left.share / left.weight - right.share / right.weight,
+  const shares = queueShares(view);
+  const { share = 0, weight = 1 } = shares.get(queue) ?? {};
+  const lower = [...shares].filter(([name, rival]) => rivals.has(name) && rival.share * weight < share * rival.weight);
+  const rank = lower.length === 0 ? 'the lowest' : `number ${lower.length + 1}`;
+  return (
+    `queue ${queue} has a share of ${Math.round(100 * share)}% with weight ${weight}: by share for its weight, ` +
+    `it is ${rank} of ${rivals.size + 1} competing queues, and the lowest goes next`
   );
-  const own = shares.filter(([name]) => name === queue);
-  const others = shares.filter(([name]) => rivals.has(name)).slice(0, MAX_LISTED_QUEUES);
-  const listed = [...own, ...others].map(
-    ([name, { share, weight }]) => `${name} has ${Math.round(100 * share)}% with weight ${weight}`,
-  );
-  const more = rivals.size > others.length ? `, and ${rivals.size - others.length} more compete` : '';
-  return `the queue with the lowest share for its weight goes next: ${listed.join(', ')}${more}`;
 }
 
 export function turnText({ spec, part }: JobRecord, { keys, keysBefore, rounds }: TurnPlace): string {

@@ -6,7 +6,7 @@ export interface JobOrder {
   readonly job: ReadyJob | undefined;
   /** The class of the current job: the jobs with the same queue and the same requirements for a worker. */
   readonly readyClass: ReadyClass | undefined;
-  /** Moves past the current job, whose assignment has been proposed in this run or an earlier run. */
+  /** Moves past the current job. For the rest of this run, its queue and its key count as just served. */
   advance(): void;
   /** Skips the current job and the rest of its class. */
   dropClass(): void;

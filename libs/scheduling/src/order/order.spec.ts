@@ -225,8 +225,9 @@ describe('explain', () => {
     cluster.submit(100, { queue: 'a' });
     cluster.settle();
     expect(ahead(cluster, cluster.submitOne({ queue: 'b' }))?.message).toBe(
-      'the queue with the lowest share for its weight goes next: b has 0% with weight 1, a has 100% with weight 3',
+      'queue b has a share of 0% with weight 1: by share for its weight, it is the lowest of 2 competing queues, and the lowest goes next',
     );
+    expect(ahead(cluster, cluster.submitOne({ queue: 'a' }))?.message).toMatch(/100% with weight 3: .* number 2 of 2/);
   });
 
   it("gives the key's turn", () => {
