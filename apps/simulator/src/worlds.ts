@@ -4,6 +4,9 @@ import { mixedWorld } from './mixed-world.js';
 import { parametersWorld } from './scheduler/parameters-world.js';
 import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
+import { fairShareWorld } from './scheduler/sharing/fair-share-world.js';
+import { keyLimitsWorld } from './scheduler/sharing/key-limits-world.js';
+import { largeJobsWorld } from './scheduler/sharing/large-jobs-world.js';
 import { signalsWorld } from './scheduler/signals-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
@@ -23,6 +26,9 @@ export const WORLDS: readonly World[] = [
   workflowsWorld(),
   parametersWorld(),
   prefetchWorld(),
+fairShareWorld(),
+largeJobsWorld(),
+keyLimitsWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },
     { world: scheduler, share: 1 },

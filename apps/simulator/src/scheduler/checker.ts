@@ -19,6 +19,7 @@ import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
 import { SignalChecker } from './signal-checker.js';
 import { WorkflowChecker } from './workflow-checker.js';
+import type { Workload } from './workload.js';
 
 /** What the checker knows about a job from the log entries that it has seen so far. */
 export interface KnownJob {
@@ -43,6 +44,7 @@ interface Slot {
 }
 
 export interface CheckerView {
+readonly workload?: Workload | undefined;
   readonly nowMs: () => number;
   /**
    * When this worker's guard (the process that runs and kills its jobs) last resumed from a pause. Infinity while it is
@@ -91,6 +93,7 @@ export class SchedulerChecker {
   readonly schedules: ScheduleChecker;
   readonly workflows: WorkflowChecker;
   readonly signals: SignalChecker;
+  private lastMs = 0;
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {
@@ -312,6 +315,15 @@ export class SchedulerChecker {
       if (isNew[index] !== true || body.type !== 'reportAttempts' || reply?.type !== 'attemptsReported') return;
       body.reports.forEach((report, at) => this.checkReport(report, reply.outcomes[at], current, assigned));
     });
+    this.view.workload?.learn({
+      ...applied,
+      envelopes,
+      isNew,
+      earliestMs: Math.max(this.lastMs, isNew[0] ? (envelopes[0]?.stampMs ?? 0) : 0),
+      reigns: this.reigns,
+      specOf: (jobId) => this.job(jobId).spec,
+    });
+    this.lastMs = applied.timeMs;
   }
 
   private isNew(command: string): boolean {
@@ -335,6 +347,7 @@ export class SchedulerChecker {
       () => `${report.jobId} with ${token}`,
     );
     if (outcome !== 'applied' || report.end?.outcome !== 'succeeded') return;
+    if (this.job(report.jobId).spec.task.kind === 'http') return;
     const end = this.byToken.get(token)?.end;
     this.expect(
       end?.code === 0,

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
-import { PLACEMENT_POLICIES } from '@synod/jobs';
-import type { JobSpec, PlacementPolicy, RetryPolicy } from '@synod/jobs';
+import { FINAL_JOB_STATES, PLACEMENT_POLICIES } from '@synod/jobs';
+import type { JobSpec, JobState, PlacementPolicy, RetryPolicy } from '@synod/jobs';
 import { jobSpecToWire } from '@synod/contracts';
 import type { RpcError } from '@synod/rpc';
 import { toRpcError } from '@synod/rpc';
@@ -21,10 +21,12 @@ import { shortArray, shortThenLong } from './short-jobs.js';
 import type { Streams } from './streams.js';
 import { runSignalClients } from './signal-clients.js';
 import { runWorkflowClients } from './workflow-clients.js';
+import type { Workload } from './workload.js';
 
 export interface ClientModules {
   /** Fails the run. Called when a client sees a broken guarantee. */
   readonly failed: (error: unknown) => void;
+  readonly workload: Workload | undefined;
   readonly plan: SchedulerPlan;
   readonly time: VirtualClock;
   readonly random: SeededRandom;
@@ -36,6 +38,7 @@ export interface ClientModules {
 
 const DEADLINE_MS = 3_000;
 const BURST_INTERVAL_MS = 3_000;
+const POLL_MS = 100;
 const MACHINE = 'clients';
 const POLICIES = Object.keys(PLACEMENT_POLICIES) as PlacementPolicy[];
 const OPERATORS_SALT = 0x5eed;
@@ -58,6 +61,7 @@ export class SchedulerClients {
   private submitted = 0;
   private submissions = 0;
   private stopped = false;
+  private isWorkloadDone = false;
   private underWay = 0;
   private readonly schedules: ScheduleClients;
 
@@ -89,6 +93,7 @@ export class SchedulerClients {
   }
 
   start(): void {
+if (this.modules.workload !== undefined) return this.go(this.runWorkload(this.modules.workload));
     this.operators.start();
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());
@@ -115,9 +120,9 @@ export class SchedulerClients {
     this.operators.stop();
   }
 
-  /** True once the schedule client has finished and no schedule fires any more. */
-  get schedulesAreQuiet(): boolean {
-    return this.schedules.quiet;
+  /** True once the workload has finished, or the schedule client has finished and no schedule fires any more. */
+  get areQuiet(): boolean {
+    return this.isWorkloadDone || this.schedules.quiet;
   }
 
   /** Runs a client task in the background. If the task throws, the run fails. */
@@ -136,6 +141,27 @@ export class SchedulerClients {
       if (random.chance(0.5)) this.go(this.read(jobId));
       if (random.chance(plan.cancelRate)) this.go(this.cancelLater(jobId));
     }
+  }
+
+  private async runWorkload(workload: Workload): Promise<void> {
+    const { random, checker } = this.modules;
+    const hasFinished = (jobId: string): boolean => FINAL_JOB_STATES.has(checker.jobs.get(jobId)?.state as JobState);
+    await workload.run({
+      random: random.fork(),
+      call: (method, request) => this.call(method, METHODS[method] as Callable, request, true),
+      submit: (specs, refusals) => {
+        this.submissions += 1;
+        const request = { specs: specs.map((spec) => jobSpecToWire(spec)), idempotencyKey: `key-${this.submissions}` };
+        return this.call('submit', METHODS.submit, request, true, DEADLINE_MS, refusals);
+      },
+      wait: (delayMs) => this.wait(delayMs),
+      untilFinished: async (jobIds) => {
+        for (const jobId of jobIds) this.acknowledged.add(jobId);
+        while (!jobIds.every(hasFinished)) await this.wait(POLL_MS);
+      },
+      isStopped: () => this.stopped,
+    });
+    this.isWorkloadDone = true;
   }
 
   private startRunsWithParameters(): Promise<void> {

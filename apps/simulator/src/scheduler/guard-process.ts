@@ -13,6 +13,7 @@ import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import { reportGuardEnded } from './final-report.js';
 import type { SimulatedProcess } from './process.js';
 import type { ProcessTable } from './process-table.js';
+import { simulatedRequester } from './requests.js';
 import type { Streams } from './streams.js';
 import type { WorkerFiles } from './worker-files.js';
 
@@ -99,6 +100,7 @@ export class GuardProcess {
         timers: process,
         log: modules.logger,
         host: this.host(),
+requests: simulatedRequester(process),
         report: (report, signal) => this.report(report, signal),
         exit: () => this.die(),
       },

@@ -21,6 +21,7 @@ import { MachineClock, SimulatedProcess } from './process.js';
 import { Streams } from './streams.js';
 import { Watchers } from './watchers.js';
 import { WorkerMachine } from './worker-machine.js';
+import type { CountEvent, Workload } from './workload.js';
 
 /** Hooks with which tests insert broken components, to check that the simulator detects them. */
 export interface SchedulerModules {
@@ -75,6 +76,7 @@ export class SchedulerRun {
   private readonly faults: SchedulerFaults;
   private readonly watchers: Watchers;
   private readonly random: SeededRandom;
+  private readonly workload: Workload | undefined;
   private failure: Failure | undefined;
   private healedAfterMs = 0;
   private leaderlessSinceMs: number | undefined;
@@ -82,11 +84,14 @@ export class SchedulerRun {
   constructor(
     readonly plan: SchedulerPlan,
     private readonly modules: SchedulerModules,
+    createWorkload?: (event: CountEvent) => Workload,
   ) {
     this.random = new SeededRandom(plan.seed).fork();
     const { time, random } = this;
     const event = (name: string, count?: number): void => this.events.add(name, count);
+    this.workload = createWorkload?.(event);
     this.checker = new SchedulerChecker({
+workload: this.workload,
       nowMs: () => time.nowMs,
       guardResumedAtMs: (workerId) => this.worker(workerId)?.guardResumedAtMs ?? 0,
       capacity: (workerId) => this.worker(workerId)?.facts.capacity ?? 0,
@@ -119,6 +124,7 @@ export class SchedulerRun {
     this.workers = plan.workers.map((_, index) => this.createWorker(index, ids, event));
     this.workersById = new Map(this.workers.map((worker) => [worker.workerId, worker]));
     this.clients = new SchedulerClients({
+workload: this.workload,
       plan,
       time,
       random: random.fork(),
@@ -244,9 +250,10 @@ export class SchedulerRun {
   }
 
   private isConverged(): boolean {
-    if (!this.clients.schedulesAreQuiet || !this.watchers.caughtUp) return false;
+    if (!this.clients.areQuiet || !this.watchers.caughtUp) return false;
     const { highestSlot, liveProcesses, openJobs } = this.checker;
-    if (this.clients.unanswered > 0 || liveProcesses > 0 || openJobs > 0) return false;
+    if (this.clients.unanswered > 0 || liveProcesses > 0) return false;
+if (openJobs > (this.workload?.abandonedJobs ?? 0)) return false;
     if (!this.coordinators.every(({ appliedSlot }) => appliedSlot === highestSlot)) return false;
     if (this.coordinators.filter(({ serving }) => serving).length !== 1) return false;
     return this.workers.every(({ unsettled }) => unsettled === 0);
@@ -268,9 +275,10 @@ export class SchedulerRun {
       const fresh = machine?.recomputeStateHash() === machine?.stateHash();
       checker.expect(fresh, 'the state hash is of the state', () => nodeId);
     }
-    checker.expect(checker.schedules.decided > 0, 'schedules fire', () => 'none did');
     const leaked = (): string => `${checker.queues.runningCount} held`;
     checker.expect(checker.queues.runningCount === 0, 'no limit of a queue leaks', leaked);
+    if (this.workload !== undefined) return;
+    checker.expect(checker.schedules.decided > 0, 'schedules fire', () => 'none did');
     checker.expect(clients.acknowledged.size > 0, 'a run acknowledges jobs', () => 'none');
   }
 

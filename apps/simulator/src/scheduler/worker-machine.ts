@@ -159,7 +159,7 @@ export class WorkerMachine {
           log: logger,
           onWelcome: () => undefined,
           runsParts: () => true,
-          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : ['params', 'prefetch']),
+          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : ['params', 'prefetch', 'snoozing']),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),

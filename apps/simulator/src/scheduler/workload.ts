@@ -1,0 +1,43 @@
+import type { AppliedEntry, CommandEnvelope, JobSpec } from '@synod/jobs';
+import type { SeededRandom } from '@synod/testkit';
+import type { WireSubmitJobsResponse } from '@synod/wire';
+import type { METHODS } from './methods.js';
+
+/** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
+export interface Workload {
+  /** Runs the clients. The run doesn't end before this has resolved. */
+  run(clients: WorkloadClients): Promise<void>;
+  /** Checks a log entry. Called once for each entry, in order. */
+  learn(entry: LearnedEntry): void;
+  /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
+  readonly abandonedJobs?: number;
+}
+
+/** Adds to one of the counters in the run's report. */
+export type CountEvent = (name: string, count?: number) => void;
+
+export interface LearnedEntry extends AppliedEntry {
+  readonly envelopes: readonly CommandEnvelope[];
+  /** For each command, false if the log has had it before, so that it changed nothing. */
+  readonly isNew: readonly boolean[];
+  /** The earliest time at which the entry's events can have happened. `timeMs` is the latest. */
+  readonly earliestMs: number;
+  /** The number of leaders that have served so far. */
+  readonly reigns: number;
+  readonly specOf: (jobId: string) => JobSpec;
+}
+
+export interface WorkloadClients {
+  readonly random: SeededRandom;
+  /** Sends a request until it succeeds. */
+  readonly call: (method: keyof typeof METHODS, request: unknown) => Promise<unknown>;
+  /** Submits jobs exactly once. Returns undefined if they are refused for one of `refusals`. */
+  readonly submit: (
+    specs: readonly JobSpec[],
+    refusals?: readonly string[],
+  ) => Promise<WireSubmitJobsResponse | undefined>;
+  readonly wait: (delayMs: number) => Promise<void>;
+  readonly untilFinished: (jobIds: readonly string[]) => Promise<void>;
+  /** True once the faults have ended. */
+  readonly isStopped: () => boolean;
+}
