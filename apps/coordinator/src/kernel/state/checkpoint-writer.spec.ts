@@ -20,6 +20,7 @@ class Harness {
   held: { resolve: () => void; reject: (error: Error) => void }[] = [];
   holds = false;
   mayWrite = true;
+  rest = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   readonly writer: CheckpointWriter;
 
   constructor() {
@@ -52,7 +53,7 @@ class Harness {
         },
         prepared: () => this.history,
         mayWrite: () => this.mayWrite,
-        newPacer: () => ({ rest: () => new Promise((resolve) => setImmediate(resolve)) }),
+        newPacer: () => ({ rest: () => this.rest() }),
         flushed: (slot) => this.flushed.push(slot),
         failed: (error) => this.failures.push(error),
         clock: this.clock,
@@ -220,6 +221,19 @@ describe('checkpoint writer', () => {
     harness.apply('a', 'b', 'c', 'd');
     await harness.writer.flush();
     expect(harness.encoded).toMatchObject({ total: 4, most });
+  });
+
+  it('a flush that fails during the encoding is handled at once, so that its rejection is never unhandled', async () => {
+    const harness = new Harness();
+    let failFlush: (error: Error) => void = () => undefined;
+    harness.history = new Promise((_resolve, reject) => (failFlush = reject));
+    harness.rest = () => new Promise(() => undefined);
+    harness.apply('a', 'b', 'c', 'd', 'e');
+    await settled();
+    failFlush(new Error('EIO'));
+    await settled();
+    expect(harness.failures).toHaveLength(1);
+    expect(harness.written).toEqual([]);
   });
 
   it('a failed write is reported as failed, and not as flushed', async () => {

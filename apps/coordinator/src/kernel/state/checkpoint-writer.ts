@@ -226,9 +226,7 @@ export class CheckpointWriter {
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
     try {
-      const ready = prepared(slot);
-      const changes = await this.encodeAll(taken, pacer);
-      await ready;
+      const [, changes] = await Promise.all([prepared(slot), this.encodeAll(taken, pacer)]);
       await store.write({ slot, stateHash, changes });
     } catch (error) {
       return failed(error);
