@@ -26,9 +26,9 @@ export const WORLDS: readonly World[] = [
   workflowsWorld(),
   parametersWorld(),
   prefetchWorld(),
-fairShareWorld(),
-largeJobsWorld(),
-keyLimitsWorld(),
+  fairShareWorld(),
+  largeJobsWorld(),
+  keyLimitsWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },
     { world: scheduler, share: 1 },

@@ -44,7 +44,7 @@ interface Slot {
 }
 
 export interface CheckerView {
-readonly workload?: Workload | undefined;
+  readonly workload?: Workload | undefined;
   readonly nowMs: () => number;
   /**
    * When this worker's guard (the process that runs and kills its jobs) last resumed from a pause. Infinity while it is
@@ -320,6 +320,7 @@ export class SchedulerChecker {
       envelopes,
       isNew,
       earliestMs: Math.max(this.lastMs, isNew[0] ? (envelopes[0]?.stampMs ?? 0) : 0),
+      nowMs: this.view.nowMs(),
       reigns: this.reigns,
       specOf: (jobId) => this.job(jobId).spec,
     });

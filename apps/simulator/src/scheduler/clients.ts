@@ -93,7 +93,7 @@ export class SchedulerClients {
   }
 
   start(): void {
-if (this.modules.workload !== undefined) return this.go(this.runWorkload(this.modules.workload));
+    if (this.modules.workload !== undefined) return this.go(this.runWorkload(this.modules.workload));
     this.operators.start();
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());

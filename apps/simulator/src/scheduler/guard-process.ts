@@ -100,7 +100,7 @@ export class GuardProcess {
         timers: process,
         log: modules.logger,
         host: this.host(),
-requests: simulatedRequester(process),
+        requests: simulatedRequester(process),
         report: (report, signal) => this.report(report, signal),
         exit: () => this.die(),
       },

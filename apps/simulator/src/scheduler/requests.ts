@@ -11,9 +11,9 @@ export function throttledRequest(refusals: number): JobSpec['task'] {
   return {
     kind: 'http',
     method: 'POST',
-    url: 'http://simulated.invalid/',
+    url: `http://simulated.invalid/?refusals=${refusals}`,
     headers: {},
-    body: String(refusals),
+    body: '',
     expectedStatuses: [{ from: 200, to: 299 }],
     requestTimeoutMs: 10_000,
     maxRedirects: 0,
@@ -30,7 +30,8 @@ export function simulatedRequester(process: SimulatedProcess): NonNullable<Guard
         process.after(RESPONSE_MS, resolve);
         signal.addEventListener('abort', () => resolve());
       });
-      if (attempt > Number(request.body)) return { outcome: 'succeeded', message: '', result: '' };
+      const refusals = Number(new URL(request.url).searchParams.get('refusals'));
+      if (attempt > refusals) return { outcome: 'succeeded', message: '', result: '' };
       const refused = { outcome: 'failed', message: 'HTTP status 429', result: '' } as const;
       return request.maySnooze ? { snoozeMs: RETRY_AFTER_MS, ...refused } : refused;
     },

@@ -91,7 +91,7 @@ export class SchedulerRun {
     const event = (name: string, count?: number): void => this.events.add(name, count);
     this.workload = createWorkload?.(event);
     this.checker = new SchedulerChecker({
-workload: this.workload,
+      workload: this.workload,
       nowMs: () => time.nowMs,
       guardResumedAtMs: (workerId) => this.worker(workerId)?.guardResumedAtMs ?? 0,
       capacity: (workerId) => this.worker(workerId)?.facts.capacity ?? 0,
@@ -124,7 +124,7 @@ workload: this.workload,
     this.workers = plan.workers.map((_, index) => this.createWorker(index, ids, event));
     this.workersById = new Map(this.workers.map((worker) => [worker.workerId, worker]));
     this.clients = new SchedulerClients({
-workload: this.workload,
+      workload: this.workload,
       plan,
       time,
       random: random.fork(),
@@ -253,7 +253,7 @@ workload: this.workload,
     if (!this.clients.areQuiet || !this.watchers.caughtUp) return false;
     const { highestSlot, liveProcesses, openJobs } = this.checker;
     if (this.clients.unanswered > 0 || liveProcesses > 0) return false;
-if (openJobs > (this.workload?.abandonedJobs ?? 0)) return false;
+    if (openJobs > (this.workload?.abandonedJobs ?? 0)) return false;
     if (!this.coordinators.every(({ appliedSlot }) => appliedSlot === highestSlot)) return false;
     if (this.coordinators.filter(({ serving }) => serving).length !== 1) return false;
     return this.workers.every(({ unsettled }) => unsettled === 0);

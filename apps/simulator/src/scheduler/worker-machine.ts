@@ -159,6 +159,7 @@ export class WorkerMachine {
           log: logger,
           onWelcome: () => undefined,
           runsParts: () => true,
+          runsHttp: () => true,
           features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : ['params', 'prefetch', 'snoozing']),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },

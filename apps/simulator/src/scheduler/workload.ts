@@ -22,6 +22,8 @@ export interface LearnedEntry extends AppliedEntry {
   readonly isNew: readonly boolean[];
   /** The earliest time at which the entry's events can have happened. `timeMs` is the latest. */
   readonly earliestMs: number;
+  /** The simulation's own time, which neither jumps nor stands still as the log's time can. */
+  readonly nowMs: number;
   /** The number of leaders that have served so far. */
   readonly reigns: number;
   readonly specOf: (jobId: string) => JobSpec;

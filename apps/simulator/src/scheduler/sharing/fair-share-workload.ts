@@ -67,5 +67,5 @@ async function fill(clients: WorkloadClients, queue: string, count: number): Pro
 }
 
 function workMs({ random }: WorkloadClients): number {
-  return random.integer(300, 400);
+  return random.integer(600, 800);
 }

@@ -6,7 +6,7 @@ import { FairShareWorkload } from './fair-share-workload.js';
 
 const NAME = 'fair-share';
 /** A multiple of 4, so that any number of workers can be divided 3 to 1. */
-const CAPACITY = 4;
+const CAPACITY = 8;
 
 const MUST_REACH = {
   queuePassedBacklog: 'the only job of a queue started ahead of the backlog of another queue',

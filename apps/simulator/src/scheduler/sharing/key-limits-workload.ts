@@ -44,7 +44,7 @@ export function keyLimitsWorkload(event: CountEvent): Workload {
       };
       await call('setQueue', { queue: 'rated', settings });
       const kinds = [ratedJob, keptJob, replacingJob, debouncedJob, snoozingJob];
-      await Promise.all([...kinds, ...kinds].map((create) => keepSubmitting(clients, create)));
+      await Promise.all(kinds.map((create) => keepSubmitting(clients, create)));
     },
   };
 }

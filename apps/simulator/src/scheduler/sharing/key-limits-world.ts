@@ -9,7 +9,7 @@ import { keyLimitsWorkload } from './key-limits-workload.js';
 
 const NAME = 'key-limits';
 const LEADER_FAULTS = ['leaderCrash', 'leaderCrash', 'leaderStopped', 'leaderIsolated'] as const;
-const LEADER_FAULT_INTERVAL_MS = 1_800;
+const LEADER_FAULT_INTERVAL_MS = 1_200;
 
 const MUST_REACH = {
   keyRateReachedAcrossLeaders: 'a key used all of its rate in a period with a change of leader',
@@ -41,7 +41,7 @@ export function keyLimitsWorld(leaderFaults = 70): World<SchedulerPlan> {
         ...plan,
         world: NAME,
         // The log's time stands still under a leader whose clock is behind, and little then reaches its rate or delay.
-        coordinators: plan.coordinators.map(({ rate, wallOffsetMs }) => ({
+        coordinators: plan.coordinators.slice(0, 3).map(({ rate, wallOffsetMs }) => ({
           rate,
           wallOffsetMs: Math.floor(wallOffsetMs / 10),
         })),
@@ -59,7 +59,7 @@ function planFaults(random: SeededRandom, count: number): Injection[] {
   const fault = (kind: SchedulerFault, atMs: number): Injection => ({
     kind,
     atMs,
-    durationMs: random.integer(700, 1_200),
+    durationMs: random.integer(600, 1_000),
     salt: random.nextUint32(),
   });
   return Array.from({ length: count }, (_, index) => (index + 1) * LEADER_FAULT_INTERVAL_MS).flatMap((atMs) => [

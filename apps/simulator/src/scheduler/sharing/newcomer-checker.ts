@@ -10,19 +10,21 @@ interface Newcomer {
   readonly reigns: number;
   /** The slots that were free when the job arrived. The leader may have planned other jobs for them already. */
   readonly freeSlots: number;
+  /** The queues that went first while they had nothing running. Each may win such a tie once. */
+  readonly tiedQueues: Set<string>;
   passedBy: number;
 }
 
 /**
  * Checks that a newcomer doesn't wait for a backlog. The job of a new queue must get the first slot that becomes free
- * after it arrives. A new key joins the end of the rotation, so the backlog's key may have one more turn. It may have
- * another under each new leader, whose rotation may have restarted.
+ * after it arrives, unless another queue has nothing running either. A new key joins the end of the rotation, so the
+ * backlog's key may have one more turn. It may have another under each new leader, whose rotation may have restarted.
  */
 export class NewcomerChecker {
   private readonly newcomers = new Map<string, Newcomer>();
   /** The unassigned jobs of each queue's backlog. */
   private readonly backlogs = new Map<string, Set<string>>();
-  private running = 0;
+  private readonly running = new Map<string, number>();
 
   constructor(
     private readonly sizes: { readonly slots: number; readonly minBacklog: number },
@@ -41,8 +43,9 @@ export class NewcomerChecker {
       if (!('jobId' in event)) continue;
       const { type, jobId } = event;
       const { queue, limitKey } = entry.specOf(jobId);
-      if (type === 'attemptAssigned') this.running += 1;
-      if (type === 'attemptFinished') this.running -= 1;
+      const running = this.running.get(queue) ?? 0;
+      if (type === 'attemptAssigned') this.running.set(queue, running + 1);
+      if (type === 'attemptFinished') this.running.set(queue, running - 1);
       if (limitKey !== BACKLOG_KEY) {
         if (type === 'jobSubmitted') arrivals.push(jobId);
         if (type === 'attemptAssigned') this.newcomerAssigned(jobId);
@@ -59,7 +62,15 @@ export class NewcomerChecker {
   private arrived(jobId: string, { specOf, reigns }: LearnedEntry): void {
     const { queue } = specOf(jobId);
     const kind = this.backlogs.has(queue) ? 'key' : 'queue';
-    this.newcomers.set(jobId, { kind, queue, reigns, freeSlots: this.sizes.slots - this.running, passedBy: 0 });
+    const taken = [...this.running.values()].reduce((sum, count) => sum + count, 0);
+    this.newcomers.set(jobId, {
+      kind,
+      queue,
+      reigns,
+      freeSlots: this.sizes.slots - taken,
+      passedBy: 0,
+      tiedQueues: new Set(),
+    });
   }
 
   private backlogAssigned(queue: string, reigns: number): void {
@@ -68,7 +79,8 @@ export class NewcomerChecker {
       if (kind === 'key' && newcomer.queue !== queue) continue;
       newcomer.passedBy += 1;
       this.event('backlogPassedNewcomer');
-      const turns = kind === 'key' ? 1 + reigns - newcomer.reigns : 0;
+      if (this.running.get(queue) === 1) newcomer.tiedQueues.add(queue);
+      const turns = kind === 'key' ? 1 + reigns - newcomer.reigns : newcomer.tiedQueues.size;
       expectThat(
         newcomer.passedBy <= freeSlots + turns,
         `the job of another ${kind} gets one of the next free slots`,

@@ -1,15 +1,15 @@
 import { expectThat } from '../../common/violation.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
-/** How long a job waits before a worker is held for it. */
+/** How long a job waits before a worker is held for it. A new leader starts this time again. */
 const HOLD_AFTER_MS = 3_000;
 /** One round may have been planned before the hold, and one more may pass when a fault moves the hold. */
 const MAX_ROUNDS = 2;
 
 interface LargeJob {
   readonly jobId: string;
-  readonly overdueAtMs: number;
-  readonly reigns: number;
+  overdueAtMs: number;
+  reigns: number;
   /** The workers that have been given a small job in the current round. */
   readonly refilled: Set<string>;
   rounds: number;
@@ -28,19 +28,23 @@ export class StarvationChecker {
     private readonly event: CountEvent,
   ) {}
 
-  learn({ events, specOf, timeMs, earliestMs, reigns }: LearnedEntry): void {
+  learn({ events, specOf, nowMs, reigns }: LearnedEntry): void {
+    if (this.waiting !== undefined && this.waiting.reigns < reigns) {
+      this.waiting.reigns = reigns;
+      this.waiting.overdueAtMs = nowMs + HOLD_AFTER_MS;
+      this.event('largeJobOutlivedLeader');
+    }
     for (const event of events) {
       if (!('jobId' in event)) continue;
       const { type, jobId } = event;
       const isLarge = specOf(jobId).queue === 'large';
       if (isLarge && (type === 'jobSubmitted' || type === 'jobRetried')) {
-        this.waiting = { jobId, overdueAtMs: timeMs + HOLD_AFTER_MS, reigns, refilled: new Set(), rounds: 0 };
+        this.waiting = { jobId, overdueAtMs: nowMs + HOLD_AFTER_MS, reigns, refilled: new Set(), rounds: 0 };
       }
       if (type !== 'attemptAssigned' || this.waiting === undefined) continue;
-      const isOverdue = earliestMs > this.waiting.overdueAtMs;
+      const isOverdue = nowMs > this.waiting.overdueAtMs;
       if (isLarge) {
         if (isOverdue) this.event('overdueJobStarted');
-        if (reigns > this.waiting.reigns) this.event('largeJobOutlivedLeader');
         this.waiting = undefined;
       } else if (isOverdue) {
         this.passed(this.waiting, event.workerId);

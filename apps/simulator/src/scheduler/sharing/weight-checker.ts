@@ -5,7 +5,7 @@ export const WEIGHTS = { heavy: 3, light: 1 } as const;
 
 const TOLERANCE = 0.05;
 /** The starts that it takes to replace the jobs that `heavy` started while it was alone. They are not counted. */
-const WARM_UP_STARTS = 50;
+const WARM_UP_STARTS = 60;
 const MIN_STARTS = 1_000;
 
 /**
