@@ -1,6 +1,7 @@
 import type {
   AttemptReport,
   Command,
+  CommandEnvelope,
   CommandReply,
   JobRecord,
   JobSpec,
@@ -30,10 +31,16 @@ export class Cluster {
     this.command({ type: 'advanceTime' });
   }
 
+  /** Returns the envelope that `body` gets if it is the next command. */
+  protected nextEnvelope(body: Command): CommandEnvelope {
+    const sequence = this.sequence + 1;
+    const origin = { nodeId: 'c1', incarnation: 1, sequence, acknowledgedBelow: sequence };
+    return { groupId: 0, version: 1, stampMs: this.nowMs, principal: '', traceContext: '', origin, body };
+  }
+
   command(body: Command): CommandReply {
+    const envelope = this.nextEnvelope(body);
     this.sequence += 1;
-    const origin = { nodeId: 'c1', incarnation: 1, sequence: this.sequence, acknowledgedBelow: this.sequence };
-    const envelope = { groupId: 0, version: 1, stampMs: this.nowMs, principal: '', traceContext: '', origin, body };
     const { replies, retired } = this.machine.apply(this.machine.appliedSlot + 1, [envelope]);
     for (const job of retired) this.retired.set(job.jobId, job);
     return replies[0] as CommandReply;
