@@ -5,13 +5,13 @@ import type { Violations } from './violations.js';
 export function checkUniqueness(spec: JobSpec, prefix: string, violations: Violations): void {
   const { uniqueKey, onDuplicate, maxDelayMs, delayMs = 0 } = spec;
   if (onDuplicate !== undefined && uniqueKey === undefined) {
-    violations.add(prefix, 'on_duplicate', 'needs unique_key, which says what counts as a duplicate');
+    violations.add(prefix, 'on_duplicate', 'needs a unique key, which says what counts as a duplicate');
   }
   if (maxDelayMs === undefined) return;
   if (onDuplicate !== 'replace') {
-    violations.add(prefix, 'max_delay_ms', 'limits a debounce: give unique_key, and set on_duplicate to replace');
+    violations.add(prefix, 'max_delay_ms', 'limits a debounce: give a unique key, and the duplicate policy replace');
   } else if (maxDelayMs < delayMs) {
-    violations.add(prefix, 'max_delay_ms', 'is shorter than delay_ms: raise it, or shorten the delay');
+    violations.add(prefix, 'max_delay_ms', 'is shorter than the delay: raise it, or shorten the delay');
   }
 }
 

@@ -134,6 +134,13 @@ describe('job retry, change and explain', () => {
 });
 
 describe('when and how often a job runs', () => {
+  it('is not left without a limit by --max-delay 0s', async () => {
+    const debounce = ['submit', '--unique-key', 'k', '--on-duplicate', 'replace', '--max-delay'];
+    await expect(run(...debounce, '0s', '--', 'true')).resolves.toBe(2);
+    await expect(run(...debounce, '1ms', '--', 'true')).resolves.toBe(0);
+    expect(cluster.submitted).toMatchObject([{ maxDelayMs: '1' }]);
+  });
+
   it('is said by flags', async () => {
     const when = ['--priority', '7', '--delay', '90s', '--start-within', '1h', '--expires-at', '2026-12-24T18:00:00Z'];
     const retry = ['--retries', '4', '--backoff', 'linear', '--retry-initial', '2s', '--final-exit', '2,64'];

@@ -201,7 +201,7 @@ function addTimingFlags(command: Command): void {
   add('--final-exit <codes>', 'exit statuses that are never retried, such as 2,64', exitCodes);
   add(
     '--limit-key <key>',
-    "concurrency key: jobs with the same key share the queue's --max-running-per-key",
+    "key, such as a customer, for the queue's --max-running-per-key, --rate-per-key and --fair",
     (text) => text,
   );
   add(

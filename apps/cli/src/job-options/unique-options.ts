@@ -1,11 +1,14 @@
-import { ENUM_NAMES } from '@synod/wire';
+import { option } from '@synod/config';
+import { DELAY_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { checked } from '../flags/flags.js';
-import { anyDelay } from '../flags/time-flags.js';
+
+/** The cluster would read 0 as no limit, which is the opposite of what it says. */
+const maxDelay = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
 
 /** Adds the flags for unique jobs and debouncing. */
 export function addUniqueFlags(command: Command): void {
-  const options = [
+  const flags = [
     new Option(
       '--unique-key <key>',
       "of a queue's jobs with this key, at most one runs and at most one waits",
@@ -17,9 +20,9 @@ export function addUniqueFlags(command: Command): void {
     new Option(
       '--max-delay <duration>',
       'how long replacements may delay the job, counted from its first submission (default: no limit)',
-    ).argParser(checked('--max-delay', anyDelay)),
+    ).argParser(checked('--max-delay', maxDelay)),
   ];
-  for (const option of options) command.addOption(option.helpGroup('Unique jobs:'));
+  for (const flag of flags) command.addOption(flag.helpGroup('Unique jobs:'));
 }
 
 /** An empty key usually comes from an unset shell variable, and the cluster would read it as no key. */
