@@ -136,6 +136,9 @@ describe('settings of a queue', () => {
     maxRunningPerKey: 2,
     lostAfterMs: 30_000,
     placementOptions: null,
+    fair: false,
+    ratePerKey: null,
+    maxUnfinished: 0,
     rate: { tokens: 10, perMs: 1_000, burst: 0 },
     placement: 'PLACEMENT_POLICY_SPREAD' as const,
   };
