@@ -18,7 +18,9 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
 
   it('run keeps stdout and stderr apart and exits with the status of the command', async () => {
     const run = await cluster.cli(['run', '--', 'sh', '-c', 'echo out; echo err >&2; exit 7']);
-    expect(run).toMatchObject({ status: 7, stdout: 'out\n', stderr: 'err\n' });
+    expect(run).toMatchObject({ status: 7, stdout: 'out\n' });
+    // On a busy machine, a new cluster may answer so slowly that the CLI first prints a notice.
+    expect(run.stderr).toMatch(/^(synod: .*still trying.*\n)?err\n$/);
   });
 
   it('run passes every byte of a long output, and stdin', async () => {
