@@ -70,7 +70,9 @@ describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', ()
     };
     writeFileSync(path, JSON.stringify(job));
     const submitted = await cluster.cli(['submit', path, '--param', 'region=north', '--wait']);
-    expect([submitted.status, submitted.stderr]).toEqual([0, '']);
+    // The CLI reports progress if the container is slow to start.
+    const errors = submitted.stderr.replace(/^synod: 0 of 1 jobs have ended.*\n/gm, '');
+    expect([submitted.status, errors]).toEqual([0, '']);
     const seen = readFileSync(join(folder('shared'), 'seen'), 'utf8');
     expect(seen).toBe('from-a-file north from-the-file marked-value an argument\n');
     const logs = await cluster.cli(['job', 'logs', submitted.stdout.trim()]);
