@@ -3,8 +3,10 @@ import { followChanges } from './live/changes.js';
 import { App } from './shell/app.js';
 import { followLinks } from './shell/router.js';
 import { followTheme } from './shell/theme.js';
+import { rememberTimeZone } from './shell/time-zone-picker.js';
 
 followTheme();
+rememberTimeZone();
 followLinks();
 followChanges();
 render(<App />, document.body.appendChild(document.createElement('div')));

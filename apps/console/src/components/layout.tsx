@@ -2,6 +2,8 @@ import type { ComponentChildren as Children } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { isCutOff } from '../api/coordinators.js';
 import type { Live } from '../live/use-live.js';
+import { Breadcrumbs, type Crumb } from './breadcrumbs.js';
+import { Copyable } from './copyable.js';
 
 interface Titled {
   readonly title: string;
@@ -9,26 +11,44 @@ interface Titled {
   readonly children: Children;
 }
 
+interface PageProps extends Titled {
+  readonly badge?: Children;
+  /** The pages above this page, outermost first. */
+  readonly crumbs?: readonly Crumb[] | undefined;
+  /** An id to show below the title, with a button that copies it. */
+  readonly id?: string | undefined;
+}
+
 let isFirstPage = true;
 
 /** The frame of a page. The heading takes the focus after navigation, so that screen readers announce the new page. */
-export function Page({ title, badge, actions, children }: Titled & { badge?: Children }) {
+export function Page({ title, badge, crumbs, id, actions, children }: PageProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => {
     document.title = `${title} · Synod`;
+  }, [title]);
+  useLayoutEffect(() => {
     if (!isFirstPage) heading.current?.focus({ preventScroll: true });
     isFirstPage = false;
-  }, [title]);
+  }, []);
   return (
     <>
-      <div class="row spread">
-        <div class="row">
-          <h1 ref={heading} tabIndex={-1}>
-            {title}
-          </h1>
-          <span role="status">{badge}</span>
+      <div class="page-header">
+        {crumbs && <Breadcrumbs crumbs={crumbs} />}
+        <div class="row spread">
+          <div class="row">
+            <h1 ref={heading} tabIndex={-1}>
+              {title}
+            </h1>
+            <span role="status">{badge}</span>
+          </div>
+          <div class="row">{actions}</div>
         </div>
-        <div class="row">{actions}</div>
+        {id && (
+          <p class="muted">
+            <Copyable text={id} />
+          </p>
+        )}
       </div>
       {children}
     </>

@@ -1,3 +1,5 @@
+import { parseTimeField } from '../text/times.js';
+
 /** The job filter in the page's URL, using the parameter names of `GET /v1/jobs`. Times are in ISO 8601. */
 export type JobFilter = ReturnType<typeof filterOf>;
 
@@ -21,8 +23,14 @@ export function filterOf(parameters: URLSearchParams) {
  * returned unchanged for the coordinator to reject.
  */
 export function isoOf(text: string): string {
-  const date = new Date(/^\d+$/.test(text) ? Number(text) * (text.length <= 10 ? 1_000 : 1) : text);
+  const date = new Date(parseTime(text));
   return Number.isNaN(date.getTime()) ? text : date.toISOString();
+}
+
+/** Parses Unix seconds, Unix milliseconds or ISO 8601. A time without an offset is in the page's time zone. */
+function parseTime(text: string): number {
+  if (/^\d+$/.test(text)) return Number(text) * (text.length <= 10 ? 1_000 : 1);
+  return /T[\d:.]+$/.test(text) ? parseTimeField(text) : Date.parse(text);
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. */

@@ -11,7 +11,8 @@ import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { DAY_MS } from '../text/durations.js';
 import { scheduleFile } from '../text/job-file.js';
-import { ownZone, timeField } from '../text/times.js';
+import { timeZone } from '../text/time-zone.js';
+import { parseTimeField, timeField } from '../text/times.js';
 import { counted } from '../text/format.js';
 import { ScheduleEditor } from './schedule-editor.js';
 import { OVERLAPS, reasonOf } from './schedule-text.js';
@@ -81,8 +82,8 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
     to: timeField(Date.now()),
     overlap: 'bufferAll',
   });
-  const fromMs = Date.parse(from);
-  const toMs = Date.parse(to);
+  const fromMs = parseTimeField(from);
+  const toMs = parseTimeField(to);
   const preview = useLivePost<{ nominalMs: string[] }>(
     '/v1/schedules:preview',
     fromMs > 0 ? { scheduleId, afterMs: fromMs - 1, count: MOST_PREVIEWED } : undefined,
@@ -103,7 +104,7 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
         <Field label="Through" type="datetime-local" required {...bind('to')} />
         <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
       </div>
-      <p>These times are in your browser's time zone, {ownZone()}.</p>
+      <p>These times are in the time zone {timeZone.value}.</p>
       <p role="status">
         {count === undefined
           ? 'Counting…'

@@ -1,7 +1,7 @@
 import type { ScheduleSpec } from '../api/types.js';
 import { durationField, parseDuration } from '../text/durations.js';
 import { shellLineOf, taskOf } from '../text/jobs.js';
-import { ownZone } from '../text/times.js';
+import { ownZone } from '../text/time-zone.js';
 
 export type ScheduleForm = Readonly<Record<keyof ReturnType<typeof formOf>, string>>;
 

@@ -2,7 +2,7 @@ import { read } from '../api/requests.js';
 import { useLive } from '../live/use-live.js';
 import { Loaded } from '../components/layout.js';
 import { HOUR_MS } from '../text/durations.js';
-import { ownZone } from '../text/times.js';
+import { ownZone } from '../text/time-zone.js';
 import { clockChanges } from './clock-changes.js';
 
 /**

@@ -5,7 +5,7 @@ import { useLive } from '../live/use-live.js';
 import { Card, Loaded } from '../components/layout.js';
 import { toneOf } from '../components/tones.js';
 import { here, parameter } from '../shell/router.js';
-import { dayOf, shortClockOf } from '../text/times.js';
+import { dayOf, shortClockOf, shortDayOf, startOfDay } from '../text/times.js';
 import { number, spaced } from '../text/format.js';
 import { timesOf, type CalendarTime } from './schedule-text.js';
 
@@ -18,9 +18,7 @@ const MOST_SHOWN = 3;
 /** A seven-day calendar of one schedule, initially centred on today. */
 export function Week({ scheduleId }: { scheduleId: string }) {
   const week = Math.trunc(Number(parameter('week'))) || 0;
-  const today = new Date();
-  const startOf = (day: number) =>
-    new Date(today.getFullYear(), today.getMonth(), today.getDate() + 7 * week - 3 + day).getTime();
+  const startOf = (day: number) => startOfDay(Date.now(), 7 * week - 3 + day);
   const live = useLive<Calendar>(
     withQuery('/v1/schedules:calendar', { scheduleId, from: startOf(0), to: startOf(7) }),
     ['schedules'],
@@ -66,7 +64,7 @@ function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs
   };
   return (
     <li aria-current={dayOf(startMs) === dayOf(Date.now()) ? 'date' : undefined}>
-      <h3>{new Date(startMs).toLocaleDateString('en-GB', { weekday: 'short', day: 'numeric', month: 'short' })}</h3>
+      <h3>{shortDayOf(startMs)}</h3>
       <div>
         {Number(row.knownFromMs) > startMs && <small>Older times are no longer in the ledger.</small>}
         {folded(past.slice(0, -MOST_SHOWN), 'earlier')}

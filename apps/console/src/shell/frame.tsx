@@ -7,7 +7,8 @@ import { Action } from '../components/action.js';
 import { Choice } from '../components/fields.js';
 import type { Tone } from '../components/tones.js';
 import { address } from './router.js';
-import { theme } from './theme.js';
+import { theme, THEMES } from './theme.js';
+import { TimeZonePicker } from './time-zone-picker.js';
 
 const SECTIONS = {
   Overview: '',
@@ -75,6 +76,7 @@ function Connection() {
       <button class="small" onClick={() => (isPaused.value = !isPaused.value)}>
         {isPaused.value ? 'Go live' : 'Freeze view'}
       </button>
+      <TimeZonePicker />
     </div>
   );
 }
@@ -104,7 +106,7 @@ export function Footer() {
   return (
     <footer class="row">
       <span class="grow">
-        Times are by this device’s clock. <a href={current.value + withBase('/docs')}>API reference</a>
+        <a href={current.value + withBase('/docs')}>API reference</a>
       </span>
       {token && (
         <>
@@ -115,12 +117,7 @@ export function Footer() {
           <Action run={signOut}>Sign out</Action>
         </>
       )}
-      <Choice
-        label="Theme"
-        options={{ system: 'System', light: 'Light', dark: 'Dark' }}
-        value={theme.value}
-        set={(name) => (theme.value = name)}
-      />
+      <Choice label="Theme" options={THEMES} value={theme.value} set={(name) => (theme.value = name)} />
     </footer>
   );
 }

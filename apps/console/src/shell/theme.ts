@@ -1,16 +1,12 @@
 import { signal } from '@preact/signals';
+import { remember } from './preferences.js';
 
-const KEY = 'synod-theme';
+export const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
 
 /** The selected colour theme: `system`, `light` or `dark`. */
 export const theme = signal('system');
 
 export function followTheme(): void {
+  remember('synod-theme', theme, (name) => Object.hasOwn(THEMES, name));
   theme.subscribe((name) => (document.documentElement.dataset['theme'] = name));
-  try {
-    theme.value = localStorage.getItem(KEY) ?? 'system';
-    theme.subscribe((name) => (name === 'system' ? localStorage.removeItem(KEY) : localStorage.setItem(KEY, name)));
-  } catch {
-    // The browser blocks localStorage, so the chosen theme lasts only until the tab is closed.
-  }
 }

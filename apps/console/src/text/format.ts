@@ -36,3 +36,8 @@ export function decoded(base64: string): string | Uint8Array {
     return bytes;
   }
 }
+
+/** Cuts a text to at most `maxLength` UTF-16 units, without splitting a surrogate pair, and marks the cut. */
+export function shortened(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1).replace(/[\ud800-\udbff]$/, '')}…`;
+}
