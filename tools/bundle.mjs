@@ -1,8 +1,8 @@
 // node tools/bundle.mjs APP: bundles an app (or bench) and its dependencies into dist/apps/APP/<entry>.cjs, which runs
 // with only Node installed. In the app's package.json, `synod.entries` lists the entry points, `synod.assets` lists
-// files to copy, and `synod.console` names the output folder for the console. Imported native packages and the app's
-// systemd unit files are copied next to the bundle too.
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+// files to copy from packages, `synod.folders` lists the app's own folders to copy, and `synod.console` names the
+// output folder for the console. Imported native packages and the app's systemd unit files are copied too.
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES, copyAssets, copyPackage, importedNativePackages, protoAssets } from './lib/bundle-assets.mjs';
@@ -53,6 +53,7 @@ const copied = new Set();
 for (const name of importedNativePackages(metafile))
   copyPackage(name, importerOf(name), join(outdir, 'node_modules'), copied);
 copyAssets(manifest.synod?.assets ?? {}, folder, outdir, copied);
+for (const name of manifest.synod?.folders ?? []) cpSync(join(folder, name), join(outdir, name), { recursive: true });
 const ofConsole =
   manifest.synod?.console === undefined ? {} : await bundleConsole(join(outdir, manifest.synod.console));
 writeFileSync(join(outdir, LICENCES_FILE), licencesOf({ inputs: { ...metafile.inputs, ...ofConsole } }, copied));

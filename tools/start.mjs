@@ -15,6 +15,7 @@ Starts a cluster (a registry, 3 coordinators, 2 agents) in .synod/, runs one job
 The cluster stays until Ctrl-C.
 
   --exit            stop after that job; the status is 0 if the start and the job succeeded
+  --demo            fill the cluster with example jobs that keep running, in .synod-demo/
   --data DIR        where the cluster keeps its state (default .synod)
   --base-port PORT  the registry's port; coordinator i gets gRPC PORT+i and HTTP PORT+100+i (default 7400)
   …                 every other option goes to \`synod dev\`: see \`npx --no-install synod dev --help\`
@@ -36,7 +37,7 @@ if (args.includes('--help') || args.includes('-h')) {
   process.exit(0);
 }
 
-const data = optionValue(passedOn, 'data') ?? '.synod';
+const data = optionValue(passedOn, 'data') ?? (passedOn.includes('--demo') ? '.synod-demo' : '.synod');
 const basePort = Number(optionValue(passedOn, 'base-port') ?? 7400);
 let cluster;
 let stopRequested = false;

@@ -1,9 +1,12 @@
-import { join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
 import { CAPACITY_MAX } from '@synod/wire';
+import { Option } from 'commander';
+import { Demo } from '../demo/demo.js';
 import { DevCluster } from '../dev/dev-cluster.js';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { checked, withExamples } from '../flags/flags.js';
+import type { CliIo } from '../io/io.js';
 import type { CliSession } from '../session/session.js';
 import { shellWord } from '../text/shell-word.js';
 
@@ -16,7 +19,13 @@ const access = option.choice({ summary: '', choices: ['open', 'tokens'] });
 const engine = option.choice({ summary: '', choices: ['podman', 'docker'] });
 const consul = option.url({ summary: '' });
 
+/** The demo has its own data directory, so that its schedules don't go on firing in the usual cluster. */
+const DEMO_DATA = '.synod-demo';
+/** The demo's commands mostly sleep, so an agent can run more of them than it has CPUs. */
+const DEMO_CAPACITY = 8;
+
 interface DevFlags {
+  readonly demo?: boolean;
   readonly coordinators: number;
   readonly agents: number;
   readonly data: string;
@@ -66,6 +75,12 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
         '"id", "pid", "address"}]}. The processes exit when dev does, even if dev is killed with SIGKILL. Closing ' +
         'the terminal does not stop them: in that case, send SIGTERM to dev.',
     )
+    .addOption(
+      new Option(
+        '--demo',
+        `fill the cluster with example jobs that keep running; --data defaults to ${DEMO_DATA}`,
+      ).implies({ data: DEMO_DATA, capacity: DEMO_CAPACITY }),
+    )
     .option('--coordinators <number>', 'number of coordinators, 1 to 9', checked('--coordinators', coordinators), 3)
     .option('--agents <number>', 'number of worker agents, 0 to 100', checked('--agents', agents), 2)
     .option('--data <dir>', 'data directory of the cluster', '.synod')
@@ -107,6 +122,7 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--restart', 'restart processes that exit, with exponential backoff');
   withExamples(command, [
     ['synod dev', 'start three coordinators and two agents, with state in .synod'],
+    ['synod dev --demo', 'start a cluster with example schedules and workflows to explore in the console'],
     ['synod dev --data /tmp/try --base-port 8400 --agents 4', 'start a second cluster on the same machine'],
     ['synod dev --node-store consul --consul http://127.0.0.1:8500', 'use Consul for service discovery'],
   ]);
@@ -124,6 +140,10 @@ async function runDev(
     const option = `--${store}`;
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
+  if (flags.demo && flags.agents === 0)
+    throw new UsageError({ code: 'invalidCombination', option: '--demo' }, '--demo needs --agents 1 or more');
+  const demo = flags.demo ? new Demo(session, join(modules.appsDir, 'cli', 'demo')) : undefined;
+  const env = flags.demo ? withNodeOnPath(session.io.env) : session.io.env;
   const { taskStore, recordCache, smtp, mailFrom, consoleUrl, otlpEndpoint, outputBytes } = flags;
   const coordinatorArgs = toFlags({
     taskStore,
@@ -157,7 +177,7 @@ async function runDev(
       capacity: flags.capacity,
       restart: flags.restart === true,
     },
-    { ...modules, env: session.io.env, note: (line) => session.note(line) },
+    { ...modules, env, note: (line) => session.note(line) },
   );
   session.io.runAsService();
   let stopping = false;
@@ -171,18 +191,24 @@ async function runDev(
   });
   const dropReader = session.io.onBrokenPipe(() => undefined);
   try {
-    const starting = cluster.start();
+    const starting = cluster.start().then(() => demo?.start(cluster.connection));
     starting.catch(() => undefined);
     await Promise.race([starting, stopAsked]);
     if (!stopping) {
-      await session.print(banner(cluster, resolve(flags.data)));
+      await session.print(banner(cluster, resolve(flags.data), demo));
       await stopAsked;
     }
   } finally {
+    await demo?.stop();
     await cluster.stop();
     stopListening();
     dropReader();
   }
+}
+
+/** Lets jobs run `node`, even if this program was started by a Node that is not on the PATH. */
+function withNodeOnPath(env: CliIo['env']): CliIo['env'] {
+  return { ...env, PATH: [dirname(process.execPath), env['PATH'] ?? '/bin:/usr/bin'].join(delimiter) };
 }
 
 function toFlags(values: Readonly<Record<string, string | undefined>>): readonly string[] {
@@ -191,7 +217,7 @@ function toFlags(values: Readonly<Record<string, string | undefined>>): readonly
   );
 }
 
-function banner(cluster: DevCluster, data: string): string {
+function banner(cluster: DevCluster, data: string, demo: Demo | undefined): string {
   const { processes } = cluster;
   const idWidth = Math.max(...processes.map(({ id }) => id.length));
   const addressWidth = Math.max(...processes.map(({ address }) => address.length));
@@ -207,5 +233,6 @@ function banner(cluster: DevCluster, data: string): string {
   const api = `  the console: ${url}/\n  the HTTP API, to read and to try: ${url}/docs\n`;
   const read = `require(${JSON.stringify(join(data, 'cluster.json'))}).adminToken`;
   const token = cluster.needsTokens ? `  it needs tokens: export SYNOD_TOKEN=$(node -p ${shellWord(read)})\n` : '';
-  return `${lines.join('')}  data and logs in ${data}\n${api}${token}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;
+  const jobFiles = demo === undefined ? '' : `  the demo's job files: ${demo.folder}\n`;
+  return `${lines.join('')}  data and logs in ${data}\n${jobFiles}${api}${token}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;
 }

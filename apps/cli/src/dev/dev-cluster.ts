@@ -34,6 +34,13 @@ export interface DevModules {
   readonly note: (line: string) => void;
 }
 
+/** What a client or worker needs to reach the development cluster. */
+export interface DevConnection {
+  readonly addresses: readonly string[];
+  /** The admin token. Empty if the cluster needs none, which keeps a client from reading `SYNOD_TOKEN`. */
+  readonly token: string;
+}
+
 interface Member {
   readonly plan: PlannedProcess;
   child: Child;
@@ -61,6 +68,13 @@ export class DevCluster {
 
   get needsTokens(): boolean {
     return this.files.listed().adminToken !== undefined;
+  }
+
+  get connection(): DevConnection {
+    return {
+      addresses: this.processes.filter(({ role }) => role === 'coordinator').map(({ address }) => address),
+      token: this.files.listed().adminToken ?? '',
+    };
   }
 
   /** Resolves when the cluster is ready for jobs. On failure, stops every process that was started. */

@@ -1,0 +1,48 @@
+import { SynodClient, SynodWorker } from '@synod/client';
+import { readDefinitions } from '../apply/file-definitions.js';
+import type { DevConnection } from '../dev/dev-cluster.js';
+import type { CliSession } from '../session/session.js';
+import { DEMO_HANDLERS } from './handlers.js';
+import { DEMO_SET, seedDemo } from './seed.js';
+
+const WORKER_ID = 'shop-app';
+const WORKER_CAPACITY = 8;
+
+/** Fills a development cluster with the job files in `folder`, and runs their handlers in this process. */
+export class Demo {
+  private client: SynodClient | undefined;
+  private worker: SynodWorker | undefined;
+  private stopped = false;
+
+  constructor(
+    private readonly session: CliSession,
+    readonly folder: string,
+  ) {}
+
+  /** Resolves when the first jobs are submitted. */
+  async start(connection: DevConnection): Promise<void> {
+    const { definitions } = await readDefinitions(this.session, [this.folder], { set: DEMO_SET });
+    if (this.stopped) return;
+    // The session's client is not used, because a saved login or SYNOD_ADDRESS may point it at another cluster.
+    this.client = new SynodClient({ ...connection, submitter: 'demo' });
+    this.worker = new SynodWorker({
+      ...connection,
+      workerId: WORKER_ID,
+      capacity: WORKER_CAPACITY,
+      handlers: DEMO_HANDLERS,
+    });
+    await this.worker.start();
+    this.worker.stopped.catch((error: Error) => this.session.note(`worker ${WORKER_ID} has ended: ${error.message}`));
+    await seedDemo(
+      this.client,
+      definitions.map(({ definition }) => definition),
+    );
+  }
+
+  /** Stops the worker. Safe to call before or during `start`. */
+  async stop(): Promise<void> {
+    this.stopped = true;
+    this.client?.close();
+    await this.worker?.stop({ graceMs: 0 });
+  }
+}
