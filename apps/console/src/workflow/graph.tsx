@@ -1,59 +1,108 @@
+import type { ComponentChildren as Children } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Step } from '../api/types.js';
+import { Field } from '../components/fields.js';
+import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
+import { number } from '../text/format.js';
 import { signalOf } from '../text/jobs.js';
 import { BOX, layOut } from './graph-layout.js';
+import { focusOf, neighbourhoodOf, type GraphStep } from './step-graph.js';
 
-const MOST_DRAWN = 200;
-const NAME_CHARACTERS = 16;
-/** A margin around the graph that leaves room for the focus outline. */
-const MARGIN = 4;
+/** The graph of a workflow with more steps than this shows only the surroundings of one step. */
+const MAX_DRAWN = 200;
+const NEIGHBOURHOOD_SIZE = 30;
 
-export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] }) {
-  if (steps.length > MOST_DRAWN)
-    return <p class="muted">More than {MOST_DRAWN} steps are not drawn. The list has them all.</p>;
-  const { width, height, boxes, edges } = layOut(steps);
+interface Props {
+  /** The steps of a run, or those that `stepsOfDefinition` returns. */
+  readonly steps: readonly GraphStep[];
+  /** The run whose steps the boxes link to. Absent for a definition. */
+  readonly jobId?: string | undefined;
+  readonly durationOf?: (name: string) => Children;
+}
+
+/** Draws a workflow's steps and dependencies. It opens on the step that failed, or else on the step in progress. */
+export function Graph(props: Props) {
+  if (props.steps.length > MAX_DRAWN) return <PartialGraph {...props} />;
+  return <Drawing {...props} focus={focusOf(props.steps)} />;
+}
+
+function PartialGraph({ steps, ...others }: Props) {
+  const [search, setSearch] = useState('');
+  const wanted = search.trim().toLowerCase();
+  const matches = steps.filter(({ name }) => name.toLowerCase().includes(wanted));
+  const focus = matches.find(({ name }) => name.toLowerCase() === wanted) ?? focusOf(matches) ?? matches[0];
+  const near = useMemo(() => (focus ? neighbourhoodOf(steps, focus.name, NEIGHBOURHOOD_SIZE) : []), [steps, focus]);
   return (
-    <div class="graph" role="group" aria-label="Steps">
-      <svg
-        width={width + 2 * MARGIN}
-        height={height}
-        viewBox={`${-MARGIN} ${-height / 2} ${width + 2 * MARGIN} ${height}`}
-      >
-        {edges.map(({ from, to, line }) => (
-          <path
-            key={`${from.name} ${to.name}`}
-            d={line}
-            class={to.state === 'running' ? 'flows' : `if-${to.needs[from.name]}`}
-          >
-            <title>
-              {to.name} needs {from.name} {to.needs[from.name]}
-            </title>
-          </path>
-        ))}
+    <>
+      <div class="row">
+        <Field label="Go to step" placeholder="Go to step" type="search" value={search} set={setSearch} />
+        <p class="muted grow">
+          {focus ? `${near.length} of ${number(steps.length)} steps, around ${focus.name}` : 'No step has such a name.'}
+        </p>
+      </div>
+      {focus && <Drawing key={focus.name} {...others} steps={near} focus={focus} />}
+    </>
+  );
+}
+
+function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep | undefined }) {
+  const { width, height, boxes, edges } = useMemo(() => layOut(steps), [steps]);
+  const viewport = useRef<HTMLDivElement>(null);
+  // Only a failure scrolls an open graph. Following each running step would take the view away from the user.
+  const failedName = focus?.state === 'failed' ? focus.name : undefined;
+  useLayoutEffect(() => {
+    const box = boxes.find(({ step }) => step.name === focus?.name) ?? boxes.find(({ x }) => x === 0);
+    if (box === undefined || viewport.current === null) return;
+    const { clientWidth, clientHeight } = viewport.current;
+    viewport.current.scrollTo(box.x + (BOX.width - clientWidth) / 2, box.y + (height - clientHeight) / 2);
+  }, [failedName]);
+  return (
+    <div ref={viewport} class="graph" role="group" aria-label="Steps" tabIndex={0}>
+      <div style={{ width, height }}>
+        <svg width={width} height={height} viewBox={`0 ${-height / 2} ${width} ${height}`} aria-hidden="true">
+          {edges.map(({ from, to, line }) => (
+            <path
+              key={`${from.name} ${to.name}`}
+              d={line}
+              class={`edge ${to.state === 'running' ? 'flows' : `if-${to.needs[from.name]}`}`}
+            >
+              <title>
+                {to.name} needs {from.name} {to.needs[from.name]}
+              </title>
+            </path>
+          ))}
+        </svg>
         {boxes.map(({ step, x, y }) => (
-          <a key={step.name} href={withBase(path`/jobs/${jobId}.${step.name}`)} class={toneOf(step.state)}>
-            <title>{labelOf(step)}</title>
-            <rect x={x} y={y - BOX.height / 2} {...BOX} rx="8" />
-            <text class="mono" x={x + 12} y={y - 4}>
-              {step.name.length > NAME_CHARACTERS ? `${step.name.slice(0, NAME_CHARACTERS - 1)}…` : step.name}
-            </text>
-            <text class="state" x={x + 12} y={y + 14}>
-              {step.awaitedSignal ? 'awaits a signal' : step.state}
-            </text>
+          <a
+            key={step.name}
+            href={jobId && withBase(path`/jobs/${jobId}.${step.name}`)}
+            class={`graph-step ${toneOf(step.state)}`}
+            style={{ left: x, top: y + (height - BOX.height) / 2, ...BOX }}
+            title={labelOf(step)}
+          >
+            <span class="mono">{step.name}</span>
+            {step.state && (
+              <small>
+                <span aria-hidden="true">
+                  <OutcomeMark state={step.state} />
+                </span>
+                {step.awaitedSignal ? 'awaits approval' : step.state} {durationOf?.(step.name)}
+              </small>
+            )}
           </a>
         ))}
-      </svg>
+      </div>
     </div>
   );
 }
 
-function labelOf({ name, state, needs, reason, always, awaitedSignal, signal }: Step): string {
+function labelOf({ name, needs, reason, always, awaitedSignal, signal }: GraphStep): string {
   return [
-    `${name} ${state ?? 'unknown'}`,
+    name,
     reason,
-    awaitedSignal && `awaits a signal ${awaitedSignal.prompt}`.trim(),
+    awaitedSignal?.prompt,
     signal && signalOf(signal),
     always && 'always runs',
     ...Object.entries(needs).map(([need, end]) => `needs ${need} ${end}`),
