@@ -12,6 +12,7 @@ const OF_NO_QUEUE = names(
 );
 const READER = [
   ...OF_NO_QUEUE,
+  ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue listQueues showPlacement simulatePlacement
   planJobs countJobs getStats getJobLines getCalendar listNotifications planDefinitions`),
@@ -106,7 +107,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
     );
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
-      ...only([...OF_NO_QUEUE, ...filtered, 'uploadBundle'], 'WRONG_QUEUE', 'WRONG_ROLE'),
+      ...only([...OF_NO_QUEUE, ...filtered, 'listStuckJobs', 'uploadBundle'], 'WRONG_QUEUE', 'WRONG_ROLE'),
       leaks: false,
     });
   });

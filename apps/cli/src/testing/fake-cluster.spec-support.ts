@@ -135,6 +135,9 @@ export class FakeCluster {
         return { revision: 2 };
       }),
       signalJob: unary(async () => ({ outcome: 'SIGNAL_OUTCOME_DELIVERED' as const })),
+      getJobTimeline: unary(async () => ({})),
+      getTaskMap: unary(async () => ({})),
+      listStuckJobs: unary(async () => ({})),
       ...JOB_SET_ANSWERS,
       getJobLines: unary(async () => {
         if (this.lines === undefined) throw notFound('OUTPUT_GONE', 'the output is gone');

@@ -136,6 +136,8 @@ export interface JobsView {
   partInput(part: ChildPlace): PartInput;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
+  /** The ids of up to `limit` running workflows and arrays, including workflow steps that have tasks. */
+  runningParentIds(limit: number): readonly JobId[];
   /** Counts this queue's active attempts per worker id. Workers without any are left out. */
   activeInQueue(queue: string): ReadonlyMap<string, number>;
   /**

@@ -287,6 +287,15 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.parents.running.get(parent)?.parts.live.get(index)?.toRecord();
   }
 
+  runningParentIds(limit: number): readonly JobId[] {
+    const jobIds: JobId[] = [];
+    for (const jobId of this.state.parents.running.keys()) {
+      if (jobIds.length >= limit) break;
+      jobIds.push(jobId);
+    }
+    return jobIds;
+  }
+
   activeInQueue(queue: string): ReadonlyMap<string, number> {
     return this.state.activeByQueue.of(queue);
   }

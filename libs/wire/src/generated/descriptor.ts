@@ -4331,6 +4331,18 @@ const schema: unknown = {
                   "requestType": "ExplainJobRequest",
                   "responseType": "ExplainJobResponse"
                 },
+                "GetJobTimeline": {
+                  "requestType": "GetJobTimelineRequest",
+                  "responseType": "GetJobTimelineResponse"
+                },
+                "GetTaskMap": {
+                  "requestType": "GetTaskMapRequest",
+                  "responseType": "GetTaskMapResponse"
+                },
+                "ListStuckJobs": {
+                  "requestType": "ListStuckJobsRequest",
+                  "responseType": "ListStuckJobsResponse"
+                },
                 "PlanJobs": {
                   "requestType": "PlanJobsRequest",
                   "responseType": "PlanJobsResponse"
@@ -5790,6 +5802,229 @@ const schema: unknown = {
                 "maxMs": {
                   "type": "uint64",
                   "id": 4
+                }
+              }
+            },
+            "GetJobTimelineRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "firstIndex": {
+                  "type": "uint32",
+                  "id": 2
+                }
+              }
+            },
+            "GetJobTimelineResponse": {
+              "oneofs": {
+                "_nextIndex": {
+                  "oneof": [
+                    "nextIndex"
+                  ]
+                }
+              },
+              "fields": {
+                "steps": {
+                  "rule": "repeated",
+                  "type": "StepTimes",
+                  "id": 1
+                },
+                "nextIndex": {
+                  "type": "uint32",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "StepTimes": {
+              "oneofs": {
+                "_readyAtMs": {
+                  "oneof": [
+                    "readyAtMs"
+                  ]
+                },
+                "_finishedAtMs": {
+                  "oneof": [
+                    "finishedAtMs"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "state": {
+                  "type": "PartState",
+                  "id": 2
+                },
+                "readyAtMs": {
+                  "type": "int64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "attempts": {
+                  "rule": "repeated",
+                  "type": "AttemptTimes",
+                  "id": 5
+                }
+              }
+            },
+            "AttemptTimes": {
+              "oneofs": {
+                "_attempt": {
+                  "oneof": [
+                    "attempt"
+                  ]
+                },
+                "_finishedAtMs": {
+                  "oneof": [
+                    "finishedAtMs"
+                  ]
+                }
+              },
+              "fields": {
+                "attempt": {
+                  "type": "uint32",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "state": {
+                  "type": "AttemptState",
+                  "id": 2
+                },
+                "startedAtMs": {
+                  "type": "int64",
+                  "id": 3
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "GetTaskMapRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "firstIndex": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "count": {
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
+            "GetTaskMapResponse": {
+              "fields": {
+                "ranges": {
+                  "rule": "repeated",
+                  "type": "TaskRange",
+                  "id": 1
+                }
+              }
+            },
+            "TaskRange": {
+              "fields": {
+                "firstIndex": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "size": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "waiting": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "succeeded": {
+                  "type": "uint32",
+                  "id": 6
+                },
+                "failed": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "cancelled": {
+                  "type": "uint32",
+                  "id": 8
+                },
+                "skipped": {
+                  "type": "uint32",
+                  "id": 9
+                }
+              }
+            },
+            "ListStuckJobsRequest": {
+              "fields": {}
+            },
+            "ListStuckJobsResponse": {
+              "fields": {
+                "jobs": {
+                  "rule": "repeated",
+                  "type": "StuckJob",
+                  "id": 1
+                },
+                "incomplete": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "StuckJob": {
+              "oneofs": {
+                "_childJob": {
+                  "oneof": [
+                    "childJob"
+                  ]
+                }
+              },
+              "fields": {
+                "job": {
+                  "type": "Job",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                },
+                "childJob": {
+                  "type": "string",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -218,6 +218,16 @@ export type { GetStatsRequest as WireGetStatsRequestInput, GetStatsRequest__Outp
 export type { GetStatsResponse as WireGetStatsResponseInput, GetStatsResponse__Output as WireGetStatsResponse } from './synod/v1/GetStatsResponse.js';
 export type { StatsPoint as WireStatsPointInput, StatsPoint__Output as WireStatsPoint } from './synod/v1/StatsPoint.js';
 export type { Durations as WireDurationsInput, Durations__Output as WireDurations } from './synod/v1/Durations.js';
+export type { GetJobTimelineRequest as WireGetJobTimelineRequestInput, GetJobTimelineRequest__Output as WireGetJobTimelineRequest } from './synod/v1/GetJobTimelineRequest.js';
+export type { GetJobTimelineResponse as WireGetJobTimelineResponseInput, GetJobTimelineResponse__Output as WireGetJobTimelineResponse } from './synod/v1/GetJobTimelineResponse.js';
+export type { StepTimes as WireStepTimesInput, StepTimes__Output as WireStepTimes } from './synod/v1/StepTimes.js';
+export type { AttemptTimes as WireAttemptTimesInput, AttemptTimes__Output as WireAttemptTimes } from './synod/v1/AttemptTimes.js';
+export type { GetTaskMapRequest as WireGetTaskMapRequestInput, GetTaskMapRequest__Output as WireGetTaskMapRequest } from './synod/v1/GetTaskMapRequest.js';
+export type { GetTaskMapResponse as WireGetTaskMapResponseInput, GetTaskMapResponse__Output as WireGetTaskMapResponse } from './synod/v1/GetTaskMapResponse.js';
+export type { TaskRange as WireTaskRangeInput, TaskRange__Output as WireTaskRange } from './synod/v1/TaskRange.js';
+export type { ListStuckJobsRequest as WireListStuckJobsRequestInput, ListStuckJobsRequest__Output as WireListStuckJobsRequest } from './synod/v1/ListStuckJobsRequest.js';
+export type { ListStuckJobsResponse as WireListStuckJobsResponseInput, ListStuckJobsResponse__Output as WireListStuckJobsResponse } from './synod/v1/ListStuckJobsResponse.js';
+export type { StuckJob as WireStuckJobInput, StuckJob__Output as WireStuckJob } from './synod/v1/StuckJob.js';
 export type { WorkerServiceClient, WorkerServiceDefinition } from './synod/v1/WorkerService.js';
 export type { WorkerState as WireWorkerStateInput, WorkerState__Output as WireWorkerState } from './synod/v1/WorkerState.js';
 export type { WorkerScheduling as WireWorkerSchedulingInput, WorkerScheduling__Output as WireWorkerScheduling } from './synod/v1/WorkerScheduling.js';

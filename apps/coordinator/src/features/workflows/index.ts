@@ -3,6 +3,7 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
 import { ChildReader, findingChildren } from './child-reader.js';
 import type { ReadChildren } from './child-reader.js';
+import { workflowRpcs } from './workflow-rpcs.js';
 
 export { cancelOfChild, changeOfChild, isChildName } from './change-children.js';
 export { checkStepsInSlices } from './check-steps.js';
@@ -12,13 +13,17 @@ export { retryOfChild } from './retry-child.js';
 export { signalStep } from './signal-step.js';
 export { listChildren } from './list-children.js';
 
-/** Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`. */
-export function workflowsFeature({ view, history }: Kernel, options: { readonly findJob: FindJob }) {
+/**
+ * Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`, and serves
+ * overviews of them.
+ */
+export function workflowsFeature({ view, history, reads, clock }: Kernel, options: { readonly findJob: FindJob }) {
   const modules = { view, history, findJob: options.findJob };
   const readChildren: ReadChildren = (parent, children) => new ChildReader(modules, parent, children);
+  const findJob = findingChildren(modules);
   return {
-    rpcs: {},
-    exports: { findJob: findingChildren(modules), readChildren },
+    rpcs: workflowRpcs({ view, reads, findJob, readChildren, wallMs: () => clock.wallMs() }),
+    exports: { findJob, readChildren },
   } satisfies Feature;
 }
 export { withPendingReasons } from './pending-reasons.js';

@@ -3,7 +3,7 @@ import { explainJob } from '@synod/scheduling';
 import type { WireJobInput } from '@synod/wire';
 
 /** How many jobs are explained before yielding to the event loop. An explanation looks at every worker. */
-const EXPLAINED_AT_ONCE = 5;
+export const EXPLAINED_AT_ONCE = 5;
 
 /**
  * Adds a pending reason to each running workflow or array of which no child job can start. Such a job is in the state

@@ -22,10 +22,16 @@ import type { GetJobLogsRequest as _synod_v1_GetJobLogsRequest, GetJobLogsReques
 import type { GetJobLogsResponse as _synod_v1_GetJobLogsResponse, GetJobLogsResponse__Output as _synod_v1_GetJobLogsResponse__Output } from '../../synod/v1/GetJobLogsResponse.js';
 import type { GetJobRequest as _synod_v1_GetJobRequest, GetJobRequest__Output as _synod_v1_GetJobRequest__Output } from '../../synod/v1/GetJobRequest.js';
 import type { GetJobResponse as _synod_v1_GetJobResponse, GetJobResponse__Output as _synod_v1_GetJobResponse__Output } from '../../synod/v1/GetJobResponse.js';
+import type { GetJobTimelineRequest as _synod_v1_GetJobTimelineRequest, GetJobTimelineRequest__Output as _synod_v1_GetJobTimelineRequest__Output } from '../../synod/v1/GetJobTimelineRequest.js';
+import type { GetJobTimelineResponse as _synod_v1_GetJobTimelineResponse, GetJobTimelineResponse__Output as _synod_v1_GetJobTimelineResponse__Output } from '../../synod/v1/GetJobTimelineResponse.js';
 import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from '../../synod/v1/GetStatsRequest.js';
 import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from '../../synod/v1/GetStatsResponse.js';
+import type { GetTaskMapRequest as _synod_v1_GetTaskMapRequest, GetTaskMapRequest__Output as _synod_v1_GetTaskMapRequest__Output } from '../../synod/v1/GetTaskMapRequest.js';
+import type { GetTaskMapResponse as _synod_v1_GetTaskMapResponse, GetTaskMapResponse__Output as _synod_v1_GetTaskMapResponse__Output } from '../../synod/v1/GetTaskMapResponse.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from '../../synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from '../../synod/v1/ListJobsResponse.js';
+import type { ListStuckJobsRequest as _synod_v1_ListStuckJobsRequest, ListStuckJobsRequest__Output as _synod_v1_ListStuckJobsRequest__Output } from '../../synod/v1/ListStuckJobsRequest.js';
+import type { ListStuckJobsResponse as _synod_v1_ListStuckJobsResponse, ListStuckJobsResponse__Output as _synod_v1_ListStuckJobsResponse__Output } from '../../synod/v1/ListStuckJobsResponse.js';
 import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from '../../synod/v1/PlanJobsRequest.js';
 import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from '../../synod/v1/PlanJobsResponse.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from '../../synod/v1/ResubmitJobRequest.js';
@@ -132,6 +138,15 @@ export interface JobServiceClient extends grpc.Client {
   getJobLogs(argument: _synod_v1_GetJobLogsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
   getJobLogs(argument: _synod_v1_GetJobLogsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
   
+  GetJobTimeline(argument: _synod_v1_GetJobTimelineRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  GetJobTimeline(argument: _synod_v1_GetJobTimelineRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  GetJobTimeline(argument: _synod_v1_GetJobTimelineRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  GetJobTimeline(argument: _synod_v1_GetJobTimelineRequest, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  getJobTimeline(argument: _synod_v1_GetJobTimelineRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  getJobTimeline(argument: _synod_v1_GetJobTimelineRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  getJobTimeline(argument: _synod_v1_GetJobTimelineRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  getJobTimeline(argument: _synod_v1_GetJobTimelineRequest, callback: grpc.requestCallback<_synod_v1_GetJobTimelineResponse__Output>): grpc.ClientUnaryCall;
+  
   GetStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   GetStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   GetStats(argument: _synod_v1_GetStatsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
@@ -141,6 +156,15 @@ export interface JobServiceClient extends grpc.Client {
   getStats(argument: _synod_v1_GetStatsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   getStats(argument: _synod_v1_GetStatsRequest, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   
+  GetTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  GetTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  GetTaskMap(argument: _synod_v1_GetTaskMapRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  GetTaskMap(argument: _synod_v1_GetTaskMapRequest, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  getTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  getTaskMap(argument: _synod_v1_GetTaskMapRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  getTaskMap(argument: _synod_v1_GetTaskMapRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  getTaskMap(argument: _synod_v1_GetTaskMapRequest, callback: grpc.requestCallback<_synod_v1_GetTaskMapResponse__Output>): grpc.ClientUnaryCall;
+  
   ListJobs(argument: _synod_v1_ListJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _synod_v1_ListJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _synod_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
@@ -149,6 +173,15 @@ export interface JobServiceClient extends grpc.Client {
   listJobs(argument: _synod_v1_ListJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _synod_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _synod_v1_ListJobsRequest, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListStuckJobs(argument: _synod_v1_ListStuckJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  ListStuckJobs(argument: _synod_v1_ListStuckJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  ListStuckJobs(argument: _synod_v1_ListStuckJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  ListStuckJobs(argument: _synod_v1_ListStuckJobsRequest, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
+  listStuckJobs(argument: _synod_v1_ListStuckJobsRequest, callback: grpc.requestCallback<_synod_v1_ListStuckJobsResponse__Output>): grpc.ClientUnaryCall;
   
   PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
   PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
@@ -246,9 +279,15 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   GetJobLogs: grpc.handleServerStreamingCall<_synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse>;
   
+  GetJobTimeline: grpc.handleUnaryCall<_synod_v1_GetJobTimelineRequest__Output, _synod_v1_GetJobTimelineResponse>;
+  
   GetStats: grpc.handleUnaryCall<_synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse>;
   
+  GetTaskMap: grpc.handleUnaryCall<_synod_v1_GetTaskMapRequest__Output, _synod_v1_GetTaskMapResponse>;
+  
   ListJobs: grpc.handleUnaryCall<_synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse>;
+  
+  ListStuckJobs: grpc.handleUnaryCall<_synod_v1_ListStuckJobsRequest__Output, _synod_v1_ListStuckJobsResponse>;
   
   PlanJobs: grpc.handleUnaryCall<_synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse>;
   
@@ -281,8 +320,11 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   GetJob: MethodDefinition<_synod_v1_GetJobRequest, _synod_v1_GetJobResponse, _synod_v1_GetJobRequest__Output, _synod_v1_GetJobResponse__Output>
   GetJobLines: MethodDefinition<_synod_v1_GetJobLinesRequest, _synod_v1_GetJobLinesResponse, _synod_v1_GetJobLinesRequest__Output, _synod_v1_GetJobLinesResponse__Output>
   GetJobLogs: MethodDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse__Output>
+  GetJobTimeline: MethodDefinition<_synod_v1_GetJobTimelineRequest, _synod_v1_GetJobTimelineResponse, _synod_v1_GetJobTimelineRequest__Output, _synod_v1_GetJobTimelineResponse__Output>
   GetStats: MethodDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsResponse, _synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse__Output>
+  GetTaskMap: MethodDefinition<_synod_v1_GetTaskMapRequest, _synod_v1_GetTaskMapResponse, _synod_v1_GetTaskMapRequest__Output, _synod_v1_GetTaskMapResponse__Output>
   ListJobs: MethodDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsResponse, _synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse__Output>
+  ListStuckJobs: MethodDefinition<_synod_v1_ListStuckJobsRequest, _synod_v1_ListStuckJobsResponse, _synod_v1_ListStuckJobsRequest__Output, _synod_v1_ListStuckJobsResponse__Output>
   PlanJobs: MethodDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsResponse, _synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse__Output>
   ResubmitJob: MethodDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse__Output>
   RetryJob: MethodDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobResponse, _synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse__Output>

@@ -1,0 +1,68 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { jobToWire, summaryOf } from '@synod/contracts';
+import type { JobSpec, JobsView } from '@synod/jobs';
+import { explainJob } from '@synod/scheduling';
+import type { PendingReason } from '@synod/scheduling';
+import type { WireListStuckJobsResponseInput, WireStuckJobInput } from '@synod/wire';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
+import { EXPLAINED_AT_ONCE } from './pending-reasons.js';
+
+const MAX_EXAMINED = 500;
+const MAX_LISTED = 20;
+/** How long a child job may wait for capacity before its idle parent counts as stuck. */
+export const MAX_CAPACITY_WAIT_MS = 5 * 60_000;
+
+type Codes = ReadonlySet<PendingReason['code']>;
+/** The obstacles that stay until somebody acts. */
+const LASTING: Codes = new Set(['queuePaused', 'noWorkers', 'workersUnfit', 'workersClosed', 'clusterFull']);
+/** The waits that the job's own definition asks for. */
+const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'signal']);
+
+interface Modules {
+  readonly view: JobsView;
+  /** Must also resolve the names of child jobs. */
+  readonly findJob: FindJob;
+}
+
+/** Lists the running workflows and arrays that have no child job on a worker, and don't wait on purpose. */
+export async function listStuckJobs(
+  modules: Modules,
+  isVisible: (spec: JobSpec) => boolean,
+  nowMs: number,
+): Promise<WireListStuckJobsResponseInput> {
+  const jobIds = modules.view.runningParentIds(MAX_EXAMINED + 1);
+  const jobs: WireStuckJobInput[] = [];
+  for (const [position, jobId] of jobIds.slice(0, MAX_EXAMINED).entries()) {
+    if (position % EXPLAINED_AT_ONCE === 0) await nextTurn();
+    const job = modules.view.job(jobId);
+    // A step with items is reported through its workflow.
+    if (job === undefined || job.part !== undefined || !isVisible(job.spec)) continue;
+    const obstacle = await obstacleOf(modules, jobId, nowMs);
+    if (obstacle === undefined) continue;
+    if (jobs.length === MAX_LISTED) return { jobs, incomplete: true };
+    jobs.push({ job: jobToWire(summaryOf(job)), reason: obstacle.message, childJob: obstacle.childJob });
+  }
+  return { jobs, incomplete: jobIds.length > MAX_EXAMINED };
+}
+
+async function obstacleOf(
+  { view, findJob }: Modules,
+  jobId: string,
+  nowMs: number,
+): Promise<PendingReason | undefined> {
+  const explanation = explainJob(view, jobId, undefined, nowMs);
+  if (explanation?.stalledBy === undefined) return undefined;
+  const { hindrances } = explanation;
+  const notDue = new Set(hindrances.filter(({ code }) => INTENDED.has(code)).map(({ childJob }) => childJob));
+  const obstacles = hindrances.filter(({ childJob }) => !notDue.has(childJob));
+  const lasting = obstacles.find(({ code }) => LASTING.has(code));
+  if (lasting !== undefined) return lasting;
+
+  const obstacle = obstacles.find(({ code }) => code !== 'ahead') ?? obstacles[0];
+  // A rate limit names the time of the next start, so the parent is slow but not stuck.
+  if (obstacle?.childJob === undefined || obstacle.untilMs !== undefined) return undefined;
+  const child = await findJob(obstacle.childJob);
+  if (child === undefined) return undefined;
+  const waitsSinceMs = Math.max(child.submittedAtMs, child.attempts.at(-1)?.finishedAtMs ?? 0);
+  return nowMs - waitsSinceMs >= MAX_CAPACITY_WAIT_MS ? obstacle : undefined;
+}

@@ -1,0 +1,79 @@
+import { jobIdFromWire, RequestRefusedError } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { findJobFor, maySeeSpec } from '../../api/access/caller.js';
+import { READ } from '../../api/access/permissions.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { runInSlices } from '../../kernel/slices.js';
+import type { ReadChildren } from './child-reader.js';
+import { listStuckJobs } from './stuck-jobs.js';
+import { mapTasks } from './task-map.js';
+import { readTimeline } from './timeline.js';
+
+interface Modules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
+  readonly readChildren: ReadChildren;
+  readonly wallMs: () => number;
+}
+
+export function workflowRpcs(modules: Modules) {
+  return defineRpcs({
+    getJobTimeline: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/timeline',
+        tag: 'jobs',
+        summary: 'Get the times at which the steps of a workflow waited and ran',
+        inPath: ['jobId'],
+        inQuery: ['firstIndex'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const workflow = await readJob(modules, jobIdFromWire(request), call);
+        return readTimeline(modules.readChildren, workflow, request.firstIndex);
+      }),
+    },
+
+    getTaskMap: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/tasks',
+        tag: 'jobs',
+        summary: 'Count the tasks of an array by state, in ranges of indexes',
+        inPath: ['jobId'],
+        inQuery: ['firstIndex', 'count'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const array = await readJob(modules, jobIdFromWire(request), call);
+        return { ranges: await runInSlices(mapTasks(array, request.firstIndex, request.count)) };
+      }),
+    },
+
+    listStuckJobs: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs:stuck',
+        tag: 'jobs',
+        summary: 'List the workflows and arrays that are stuck, and why',
+      },
+      handler: unary(async (_request, call) => {
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
+        const nowMs = Math.max(modules.wallMs(), modules.view.timeMs);
+        return listStuckJobs(modules, (spec) => maySeeSpec(call, spec), nowMs);
+      }),
+    },
+  });
+}
+
+async function readJob({ reads, findJob }: Modules, jobId: string, call: CallContext): Promise<JobRecord> {
+  await reads.pass(leaderWaitMs(call.remainingMs));
+  const job = await findJobFor(call, findJob)(jobId);
+  if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return job;
+}

@@ -1,0 +1,26 @@
+// Original file: synod/v1/workflow_views.proto
+
+
+export interface TaskRange {
+  'firstIndex'?: (number) | undefined;
+  'size'?: (number) | undefined;
+  'waiting'?: (number) | undefined;
+  'ready'?: (number) | undefined;
+  'running'?: (number) | undefined;
+  'succeeded'?: (number) | undefined;
+  'failed'?: (number) | undefined;
+  'cancelled'?: (number) | undefined;
+  'skipped'?: (number) | undefined;
+}
+
+export interface TaskRange__Output {
+  'firstIndex': (number);
+  'size': (number);
+  'waiting': (number);
+  'ready': (number);
+  'running': (number);
+  'succeeded': (number);
+  'failed': (number);
+  'cancelled': (number);
+  'skipped': (number);
+}
