@@ -13,10 +13,10 @@ describe('the timeline of a workflow', () => {
   const timeline = async (parent: TestParent, firstIndex = 0) =>
     readTimeline(parent.readChildren, await parent.job(), firstIndex);
 
-  it('has no times for a skipped step, and keeps the attempts from before a retry', async () => {
+  it('has no times for a step without a job, and keeps the attempts from before a retry', async () => {
     const workflow = new TestParent(aWorkflow(aStep('a'), aStep('b', ['a'])));
     await workflow.run('a', { outcome: 'failed' });
-    expect((await timeline(workflow)).steps?.[1]).toEqual({ name: 'b', state: 'PART_STATE_SKIPPED', attempts: [] });
+    expect((await timeline(workflow)).steps?.[1]).toEqual({ name: 'b', state: 'PART_STATE_CANCELLED', attempts: [] });
     workflow.nowMs = 50;
     workflow.apply({ type: 'retryJob', jobId: workflow.jobId, ifRevision: undefined });
     workflow.nowMs = 70;
