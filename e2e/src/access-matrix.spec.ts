@@ -12,6 +12,7 @@ const OF_NO_QUEUE = names(
 );
 const READER = [
   ...OF_NO_QUEUE,
+  ...names('listScheduleRuns getRecentRuns'),
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue listQueues showPlacement simulatePlacement
@@ -104,7 +105,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     // A token that is limited to one queue may call these methods, but gets no data of other queues. `previewSchedule`
     // is allowed because previewing a cron expression involves no queue.
     const filtered = names(
-      'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
+      'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar getRecentRuns',
     );
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
       ...only([...OF_NO_QUEUE, ...filtered, 'listStuckJobs', 'uploadBundle'], 'WRONG_QUEUE', 'WRONG_ROLE'),

@@ -107,7 +107,7 @@ export function createFeatures(
     transport,
     failed: (call, status) => gate.failed(call, status),
   });
-  const schedules = schedulesFeature(kernel, { propose, findJob });
+  const schedules = schedulesFeature(kernel, { propose, findJob, finishedJobs: taskStore.exports.history });
   const webhooks = webhooksFeature(kernel, options.webhooks?.ratePerSecond);
   const queues = queuesFeature(kernel, { propose });
   const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });

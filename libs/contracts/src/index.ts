@@ -90,6 +90,8 @@ export {
   timingToWire,
   triggerScheduleFromWire,
 } from './schedules.js';
+export { listScheduleRunsFromWire, recentRunsFromWire, runParamsToWire, runToWire } from './schedule-runs.js';
+export type { ScheduleRunsQuery } from './schedule-runs.js';
 export type { BackfillQuery, CalendarQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
 export { isOnRequest } from './schedule-timing.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';

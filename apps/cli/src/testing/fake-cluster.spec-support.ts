@@ -215,6 +215,8 @@ export class FakeCluster {
       backfillSchedule: unimplemented,
       previewSchedule: unimplemented,
       getCalendar: unimplemented,
+      listScheduleRuns: unimplemented,
+      getRecentRuns: unimplemented,
       setWorkdays: unimplemented,
       getWorkdays: unimplemented,
       listWorkdays: unimplemented,

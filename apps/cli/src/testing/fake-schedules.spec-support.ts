@@ -77,6 +77,8 @@ export class FakeSchedules {
         return this.backfilled;
       }),
       getCalendar: unimplemented,
+      listScheduleRuns: unimplemented,
+      getRecentRuns: unimplemented,
       setWorkdays: unary(async (set) => {
         this.workdays.set(set.name, set);
         return { change: 'created' };

@@ -27,6 +27,8 @@ import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarReq
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from './synod/v1/GetCalendarResponse.js';
 import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Output as _synod_v1_GetQueueRequest__Output } from './synod/v1/GetQueueRequest.js';
 import type { GetQueueResponse as _synod_v1_GetQueueResponse, GetQueueResponse__Output as _synod_v1_GetQueueResponse__Output } from './synod/v1/GetQueueResponse.js';
+import type { GetRecentRunsRequest as _synod_v1_GetRecentRunsRequest, GetRecentRunsRequest__Output as _synod_v1_GetRecentRunsRequest__Output } from './synod/v1/GetRecentRunsRequest.js';
+import type { GetRecentRunsResponse as _synod_v1_GetRecentRunsResponse, GetRecentRunsResponse__Output as _synod_v1_GetRecentRunsResponse__Output } from './synod/v1/GetRecentRunsResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from './synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from './synod/v1/GetScheduleResponse.js';
 import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from './synod/v1/GetWorkdaysRequest.js';
@@ -41,6 +43,8 @@ import type { ListNotificationsRequest as _synod_v1_ListNotificationsRequest, Li
 import type { ListNotificationsResponse as _synod_v1_ListNotificationsResponse, ListNotificationsResponse__Output as _synod_v1_ListNotificationsResponse__Output } from './synod/v1/ListNotificationsResponse.js';
 import type { ListQueuesRequest as _synod_v1_ListQueuesRequest, ListQueuesRequest__Output as _synod_v1_ListQueuesRequest__Output } from './synod/v1/ListQueuesRequest.js';
 import type { ListQueuesResponse as _synod_v1_ListQueuesResponse, ListQueuesResponse__Output as _synod_v1_ListQueuesResponse__Output } from './synod/v1/ListQueuesResponse.js';
+import type { ListScheduleRunsRequest as _synod_v1_ListScheduleRunsRequest, ListScheduleRunsRequest__Output as _synod_v1_ListScheduleRunsRequest__Output } from './synod/v1/ListScheduleRunsRequest.js';
+import type { ListScheduleRunsResponse as _synod_v1_ListScheduleRunsResponse, ListScheduleRunsResponse__Output as _synod_v1_ListScheduleRunsResponse__Output } from './synod/v1/ListScheduleRunsResponse.js';
 import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from './synod/v1/ListSchedulesRequest.js';
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
@@ -67,6 +71,7 @@ import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output
 import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
 import type { RateLimit as _synod_v1_RateLimit, RateLimit__Output as _synod_v1_RateLimit__Output } from './synod/v1/RateLimit.js';
+import type { RecentRuns as _synod_v1_RecentRuns, RecentRuns__Output as _synod_v1_RecentRuns__Output } from './synod/v1/RecentRuns.js';
 import type { RedriveNotificationRequest as _synod_v1_RedriveNotificationRequest, RedriveNotificationRequest__Output as _synod_v1_RedriveNotificationRequest__Output } from './synod/v1/RedriveNotificationRequest.js';
 import type { RedriveNotificationResponse as _synod_v1_RedriveNotificationResponse, RedriveNotificationResponse__Output as _synod_v1_RedriveNotificationResponse__Output } from './synod/v1/RedriveNotificationResponse.js';
 import type { RedriveQueueRequest as _synod_v1_RedriveQueueRequest, RedriveQueueRequest__Output as _synod_v1_RedriveQueueRequest__Output } from './synod/v1/RedriveQueueRequest.js';
@@ -81,6 +86,7 @@ import type { ResumeScheduleResponse as _synod_v1_ResumeScheduleResponse, Resume
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { Schedule as _synod_v1_Schedule, Schedule__Output as _synod_v1_Schedule__Output } from './synod/v1/Schedule.js';
 import type { ScheduleResult as _synod_v1_ScheduleResult, ScheduleResult__Output as _synod_v1_ScheduleResult__Output } from './synod/v1/ScheduleResult.js';
+import type { ScheduleRun as _synod_v1_ScheduleRun, ScheduleRun__Output as _synod_v1_ScheduleRun__Output } from './synod/v1/ScheduleRun.js';
 import type { ScheduleServiceClient as _synod_v1_ScheduleServiceClient, ScheduleServiceDefinition as _synod_v1_ScheduleServiceDefinition } from './synod/v1/ScheduleService.js';
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from './synod/v1/ScheduleSpec.js';
 import type { SetNotificationRequest as _synod_v1_SetNotificationRequest, SetNotificationRequest__Output as _synod_v1_SetNotificationRequest__Output } from './synod/v1/SetNotificationRequest.js';
@@ -94,6 +100,7 @@ import type { SetWorkdaysResponse as _synod_v1_SetWorkdaysResponse, SetWorkdaysR
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepHistory as _synod_v1_StepHistory, StepHistory__Output as _synod_v1_StepHistory__Output } from './synod/v1/StepHistory.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { TestNotificationRequest as _synod_v1_TestNotificationRequest, TestNotificationRequest__Output as _synod_v1_TestNotificationRequest__Output } from './synod/v1/TestNotificationRequest.js';
 import type { TestNotificationResponse as _synod_v1_TestNotificationResponse, TestNotificationResponse__Output as _synod_v1_TestNotificationResponse__Output } from './synod/v1/TestNotificationResponse.js';
@@ -151,6 +158,8 @@ export interface ProtoGrpcType {
       GetCalendarResponse: MessageTypeDefinition<_synod_v1_GetCalendarResponse, _synod_v1_GetCalendarResponse__Output>
       GetQueueRequest: MessageTypeDefinition<_synod_v1_GetQueueRequest, _synod_v1_GetQueueRequest__Output>
       GetQueueResponse: MessageTypeDefinition<_synod_v1_GetQueueResponse, _synod_v1_GetQueueResponse__Output>
+      GetRecentRunsRequest: MessageTypeDefinition<_synod_v1_GetRecentRunsRequest, _synod_v1_GetRecentRunsRequest__Output>
+      GetRecentRunsResponse: MessageTypeDefinition<_synod_v1_GetRecentRunsResponse, _synod_v1_GetRecentRunsResponse__Output>
       GetScheduleRequest: MessageTypeDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleRequest__Output>
       GetScheduleResponse: MessageTypeDefinition<_synod_v1_GetScheduleResponse, _synod_v1_GetScheduleResponse__Output>
       GetWorkdaysRequest: MessageTypeDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysRequest__Output>
@@ -167,6 +176,8 @@ export interface ProtoGrpcType {
       ListNotificationsResponse: MessageTypeDefinition<_synod_v1_ListNotificationsResponse, _synod_v1_ListNotificationsResponse__Output>
       ListQueuesRequest: MessageTypeDefinition<_synod_v1_ListQueuesRequest, _synod_v1_ListQueuesRequest__Output>
       ListQueuesResponse: MessageTypeDefinition<_synod_v1_ListQueuesResponse, _synod_v1_ListQueuesResponse__Output>
+      ListScheduleRunsRequest: MessageTypeDefinition<_synod_v1_ListScheduleRunsRequest, _synod_v1_ListScheduleRunsRequest__Output>
+      ListScheduleRunsResponse: MessageTypeDefinition<_synod_v1_ListScheduleRunsResponse, _synod_v1_ListScheduleRunsResponse__Output>
       ListSchedulesRequest: MessageTypeDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesRequest__Output>
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
@@ -198,6 +209,7 @@ export interface ProtoGrpcType {
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>
       RateLimit: MessageTypeDefinition<_synod_v1_RateLimit, _synod_v1_RateLimit__Output>
+      RecentRuns: MessageTypeDefinition<_synod_v1_RecentRuns, _synod_v1_RecentRuns__Output>
       RedriveNotificationRequest: MessageTypeDefinition<_synod_v1_RedriveNotificationRequest, _synod_v1_RedriveNotificationRequest__Output>
       RedriveNotificationResponse: MessageTypeDefinition<_synod_v1_RedriveNotificationResponse, _synod_v1_RedriveNotificationResponse__Output>
       RedriveQueueRequest: MessageTypeDefinition<_synod_v1_RedriveQueueRequest, _synod_v1_RedriveQueueRequest__Output>
@@ -212,6 +224,7 @@ export interface ProtoGrpcType {
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       Schedule: MessageTypeDefinition<_synod_v1_Schedule, _synod_v1_Schedule__Output>
       ScheduleResult: MessageTypeDefinition<_synod_v1_ScheduleResult, _synod_v1_ScheduleResult__Output>
+      ScheduleRun: MessageTypeDefinition<_synod_v1_ScheduleRun, _synod_v1_ScheduleRun__Output>
       ScheduleService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ScheduleServiceClient> & { service: _synod_v1_ScheduleServiceDefinition }
       ScheduleSpec: MessageTypeDefinition<_synod_v1_ScheduleSpec, _synod_v1_ScheduleSpec__Output>
       SetNotificationRequest: MessageTypeDefinition<_synod_v1_SetNotificationRequest, _synod_v1_SetNotificationRequest__Output>
@@ -225,6 +238,7 @@ export interface ProtoGrpcType {
       Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepHistory: MessageTypeDefinition<_synod_v1_StepHistory, _synod_v1_StepHistory__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       TestNotificationRequest: MessageTypeDefinition<_synod_v1_TestNotificationRequest, _synod_v1_TestNotificationRequest__Output>
       TestNotificationResponse: MessageTypeDefinition<_synod_v1_TestNotificationResponse, _synod_v1_TestNotificationResponse__Output>

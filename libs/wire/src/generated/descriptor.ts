@@ -2500,6 +2500,14 @@ const schema: unknown = {
                   "requestType": "GetCalendarRequest",
                   "responseType": "GetCalendarResponse"
                 },
+                "ListScheduleRuns": {
+                  "requestType": "ListScheduleRunsRequest",
+                  "responseType": "ListScheduleRunsResponse"
+                },
+                "GetRecentRuns": {
+                  "requestType": "GetRecentRunsRequest",
+                  "responseType": "GetRecentRunsResponse"
+                },
                 "SetWorkdays": {
                   "requestType": "SetWorkdaysRequest",
                   "responseType": "SetWorkdaysResponse"
@@ -3501,6 +3509,146 @@ const schema: unknown = {
                 },
                 "jobState": {
                   "type": "JobState",
+                  "id": 2
+                }
+              }
+            },
+            "ScheduleRun": {
+              "oneofs": {
+                "_date": {
+                  "oneof": [
+                    "date"
+                  ]
+                },
+                "_startedAtMs": {
+                  "oneof": [
+                    "startedAtMs"
+                  ]
+                },
+                "_durationMs": {
+                  "oneof": [
+                    "durationMs"
+                  ]
+                }
+              },
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "state": {
+                  "type": "JobState",
+                  "id": 2
+                },
+                "nominalMs": {
+                  "type": "int64",
+                  "id": 3
+                },
+                "date": {
+                  "type": "string",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "startedAtMs": {
+                  "type": "int64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "durationMs": {
+                  "type": "uint64",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "failedStep": {
+                  "type": "string",
+                  "id": 7
+                },
+                "params": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 8
+                }
+              }
+            },
+            "ListScheduleRunsRequest": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "ListScheduleRunsResponse": {
+              "fields": {
+                "runs": {
+                  "rule": "repeated",
+                  "type": "ScheduleRun",
+                  "id": 1
+                },
+                "steps": {
+                  "rule": "repeated",
+                  "type": "StepHistory",
+                  "id": 2
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "StepHistory": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "states": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "GetRecentRunsRequest": {
+              "fields": {
+                "scheduleIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetRecentRunsResponse": {
+              "fields": {
+                "schedules": {
+                  "rule": "repeated",
+                  "type": "RecentRuns",
+                  "id": 1
+                }
+              }
+            },
+            "RecentRuns": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "runs": {
+                  "rule": "repeated",
+                  "type": "ScheduleRun",
                   "id": 2
                 }
               }

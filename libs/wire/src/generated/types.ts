@@ -114,6 +114,13 @@ export type { GetCalendarRequest as WireGetCalendarRequestInput, GetCalendarRequ
 export type { GetCalendarResponse as WireGetCalendarResponseInput, GetCalendarResponse__Output as WireGetCalendarResponse } from './synod/v1/GetCalendarResponse.js';
 export type { CalendarRow as WireCalendarRowInput, CalendarRow__Output as WireCalendarRow } from './synod/v1/CalendarRow.js';
 export type { PastTime as WirePastTimeInput, PastTime__Output as WirePastTime } from './synod/v1/PastTime.js';
+export type { ScheduleRun as WireScheduleRunInput, ScheduleRun__Output as WireScheduleRun } from './synod/v1/ScheduleRun.js';
+export type { ListScheduleRunsRequest as WireListScheduleRunsRequestInput, ListScheduleRunsRequest__Output as WireListScheduleRunsRequest } from './synod/v1/ListScheduleRunsRequest.js';
+export type { ListScheduleRunsResponse as WireListScheduleRunsResponseInput, ListScheduleRunsResponse__Output as WireListScheduleRunsResponse } from './synod/v1/ListScheduleRunsResponse.js';
+export type { StepHistory as WireStepHistoryInput, StepHistory__Output as WireStepHistory } from './synod/v1/StepHistory.js';
+export type { GetRecentRunsRequest as WireGetRecentRunsRequestInput, GetRecentRunsRequest__Output as WireGetRecentRunsRequest } from './synod/v1/GetRecentRunsRequest.js';
+export type { GetRecentRunsResponse as WireGetRecentRunsResponseInput, GetRecentRunsResponse__Output as WireGetRecentRunsResponse } from './synod/v1/GetRecentRunsResponse.js';
+export type { RecentRuns as WireRecentRunsInput, RecentRuns__Output as WireRecentRuns } from './synod/v1/RecentRuns.js';
 export type { WorkdaysSpec as WireWorkdaysSpecInput, WorkdaysSpec__Output as WireWorkdaysSpec } from './synod/v1/WorkdaysSpec.js';
 export type { WorkdaySet as WireWorkdaySetInput, WorkdaySet__Output as WireWorkdaySet } from './synod/v1/WorkdaySet.js';
 export type { SetWorkdaysRequest as WireSetWorkdaysRequestInput, SetWorkdaysRequest__Output as WireSetWorkdaysRequest } from './synod/v1/SetWorkdaysRequest.js';

@@ -1,7 +1,9 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
+import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
+import { runRpcs } from './run-rpcs.js';
 import { ScheduleLoop } from './schedule-loop.js';
 import { addScheduleMetrics } from './schedule-metrics.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
@@ -18,15 +20,19 @@ export { timingOfRecord } from './schedule-timing.js';
 export interface SchedulesOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
+  readonly finishedJobs: Pick<History, 'list'>;
 }
 
 /** Cron and interval schedules. The leader fires them when they are due. */
-export function schedulesFeature(kernel: Kernel, { propose, findJob }: SchedulesOptions) {
+export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJobs }: SchedulesOptions) {
   const { view, reads, clock, timers, logger } = kernel;
   const loop = new ScheduleLoop({ view, clock: kernel.stampClock, timers, logger, propose: kernel.proposeAsLeader });
   kernel.onApplied((applied) => loop.applied(applied));
   return {
-    rpcs: scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),
+    rpcs: {
+      ...scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),
+      ...runRpcs({ view, reads, findJob, history: finishedJobs }),
+    },
     leaderTasks: [loop],
     metrics: (registry) => addScheduleMetrics(registry, view, clock),
   } satisfies Feature;

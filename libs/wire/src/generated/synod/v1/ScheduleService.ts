@@ -10,10 +10,14 @@ import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWo
 import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from '../../synod/v1/DeleteWorkdaysResponse.js';
 import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from '../../synod/v1/GetCalendarRequest.js';
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from '../../synod/v1/GetCalendarResponse.js';
+import type { GetRecentRunsRequest as _synod_v1_GetRecentRunsRequest, GetRecentRunsRequest__Output as _synod_v1_GetRecentRunsRequest__Output } from '../../synod/v1/GetRecentRunsRequest.js';
+import type { GetRecentRunsResponse as _synod_v1_GetRecentRunsResponse, GetRecentRunsResponse__Output as _synod_v1_GetRecentRunsResponse__Output } from '../../synod/v1/GetRecentRunsResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from '../../synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from '../../synod/v1/GetScheduleResponse.js';
 import type { GetWorkdaysRequest as _synod_v1_GetWorkdaysRequest, GetWorkdaysRequest__Output as _synod_v1_GetWorkdaysRequest__Output } from '../../synod/v1/GetWorkdaysRequest.js';
 import type { GetWorkdaysResponse as _synod_v1_GetWorkdaysResponse, GetWorkdaysResponse__Output as _synod_v1_GetWorkdaysResponse__Output } from '../../synod/v1/GetWorkdaysResponse.js';
+import type { ListScheduleRunsRequest as _synod_v1_ListScheduleRunsRequest, ListScheduleRunsRequest__Output as _synod_v1_ListScheduleRunsRequest__Output } from '../../synod/v1/ListScheduleRunsRequest.js';
+import type { ListScheduleRunsResponse as _synod_v1_ListScheduleRunsResponse, ListScheduleRunsResponse__Output as _synod_v1_ListScheduleRunsResponse__Output } from '../../synod/v1/ListScheduleRunsResponse.js';
 import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from '../../synod/v1/ListSchedulesRequest.js';
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from '../../synod/v1/ListSchedulesResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from '../../synod/v1/ListWorkdaysRequest.js';
@@ -68,6 +72,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   getCalendar(argument: _synod_v1_GetCalendarRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   getCalendar(argument: _synod_v1_GetCalendarRequest, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   
+  GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  getRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  getRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  getRecentRuns(argument: _synod_v1_GetRecentRunsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  getRecentRuns(argument: _synod_v1_GetRecentRunsRequest, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
+  
   GetSchedule(argument: _synod_v1_GetScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
   GetSchedule(argument: _synod_v1_GetScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
   GetSchedule(argument: _synod_v1_GetScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
@@ -85,6 +98,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   getWorkdays(argument: _synod_v1_GetWorkdaysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
   getWorkdays(argument: _synod_v1_GetWorkdaysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
   getWorkdays(argument: _synod_v1_GetWorkdaysRequest, callback: grpc.requestCallback<_synod_v1_GetWorkdaysResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  ListScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  ListScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  ListScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  listScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  listScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  listScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
+  listScheduleRuns(argument: _synod_v1_ListScheduleRunsRequest, callback: grpc.requestCallback<_synod_v1_ListScheduleRunsResponse__Output>): grpc.ClientUnaryCall;
   
   ListSchedules(argument: _synod_v1_ListSchedulesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
   ListSchedules(argument: _synod_v1_ListSchedulesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListSchedulesResponse__Output>): grpc.ClientUnaryCall;
@@ -169,9 +191,13 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
   
   GetCalendar: grpc.handleUnaryCall<_synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse>;
   
+  GetRecentRuns: grpc.handleUnaryCall<_synod_v1_GetRecentRunsRequest__Output, _synod_v1_GetRecentRunsResponse>;
+  
   GetSchedule: grpc.handleUnaryCall<_synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse>;
   
   GetWorkdays: grpc.handleUnaryCall<_synod_v1_GetWorkdaysRequest__Output, _synod_v1_GetWorkdaysResponse>;
+  
+  ListScheduleRuns: grpc.handleUnaryCall<_synod_v1_ListScheduleRunsRequest__Output, _synod_v1_ListScheduleRunsResponse>;
   
   ListSchedules: grpc.handleUnaryCall<_synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse>;
   
@@ -196,8 +222,10 @@ export interface ScheduleServiceDefinition extends grpc.ServiceDefinition {
   DeleteSchedule: MethodDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse__Output>
   DeleteWorkdays: MethodDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysRequest__Output, _synod_v1_DeleteWorkdaysResponse__Output>
   GetCalendar: MethodDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarResponse, _synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse__Output>
+  GetRecentRuns: MethodDefinition<_synod_v1_GetRecentRunsRequest, _synod_v1_GetRecentRunsResponse, _synod_v1_GetRecentRunsRequest__Output, _synod_v1_GetRecentRunsResponse__Output>
   GetSchedule: MethodDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleResponse, _synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse__Output>
   GetWorkdays: MethodDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysRequest__Output, _synod_v1_GetWorkdaysResponse__Output>
+  ListScheduleRuns: MethodDefinition<_synod_v1_ListScheduleRunsRequest, _synod_v1_ListScheduleRunsResponse, _synod_v1_ListScheduleRunsRequest__Output, _synod_v1_ListScheduleRunsResponse__Output>
   ListSchedules: MethodDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse__Output>
   ListWorkdays: MethodDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysRequest__Output, _synod_v1_ListWorkdaysResponse__Output>
   PauseSchedule: MethodDefinition<_synod_v1_PauseScheduleRequest, _synod_v1_PauseScheduleResponse, _synod_v1_PauseScheduleRequest__Output, _synod_v1_PauseScheduleResponse__Output>

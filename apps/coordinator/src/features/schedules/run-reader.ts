@@ -1,0 +1,82 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { MAX_KEPT_DECISIONS, stepsOf } from '@synod/jobs';
+import type { JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { HistoryPage } from '../../kernel/history/history-search.js';
+import type { History } from '../../kernel/history/history.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
+
+export interface RunSources {
+  readonly view: Pick<JobsView, 'findJobs'>;
+  readonly history: Pick<History, 'list'>;
+  readonly findJob: FindJob;
+}
+
+/** The most jobs in the state that one search examines. The history has a limit of its own. */
+const MAX_SCANNED_JOBS = 10_000;
+/** How many specs of jobs and steps are read before yielding to the event loop. */
+const SPECS_PER_TURN = 100;
+
+/**
+ * Reads the runs of schedules for one request, newest first. The indexes by schedule also hold every step and array
+ * task, which makes a search costly. So the runs that the ledger still names are looked up by id.
+ */
+export class RunReader {
+  private specsThisTurn = 0;
+
+  constructor(private readonly sources: RunSources) {}
+
+  /** Returns the last `limit` runs in the ledger, without those whose jobs are no longer kept. */
+  recent(schedule: ScheduleRecord, limit: number): Promise<JobRecord[]> {
+    return this.lookUp(ledgerJobIds(schedule).slice(0, limit));
+  }
+
+  /** Returns up to `limit` runs with ids below `beforeJobId`. More pages may follow even if this page isn't full. */
+  async page(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+    const named = ledgerJobIds(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
+    const records = await this.lookUp(named.slice(0, limit));
+    const isLedgerComplete = schedule.ledger.length < MAX_KEPT_DECISIONS;
+    if (isLedgerComplete && named.length <= limit) return { records, nextBeforeJobId: undefined };
+    if (named.length >= limit) return { records, nextBeforeJobId: named[limit - 1] };
+    const older = await this.search(schedule, named.at(-1) ?? beforeJobId, limit - records.length);
+    return { records: [...records, ...older.records], nextBeforeJobId: older.nextBeforeJobId };
+  }
+
+  private async lookUp(jobIds: readonly JobId[]): Promise<JobRecord[]> {
+    const jobs: JobRecord[] = [];
+    for (const jobId of jobIds) {
+      const job = await this.sources.findJob(jobId);
+      if (job !== undefined) jobs.push(job);
+      this.specsThisTurn += 1 + (job === undefined ? 0 : stepsOf(job.spec).length);
+      if (this.specsThisTurn < SPECS_PER_TURN) continue;
+      this.specsThisTurn = 0;
+      await yieldToEventLoop();
+    }
+    return jobs;
+  }
+
+  private async search(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+    const { view, history } = this.sources;
+    // Runs from before the schedule's creation belong to a deleted schedule of the same name.
+    const filter = { states: [], queue: '', schedule: schedule.scheduleId, sinceMs: schedule.createdAtMs };
+    // The state is read first, so that a job that moves to the history meanwhile is found at least once. The extra run
+    // shows whether another page follows.
+    const active = view.findJobs(filter, beforeJobId, limit + 1, MAX_SCANNED_JOBS);
+    const finished = await history.list(filter, beforeJobId, limit + 1);
+    // The page must end where the first of the two searches stopped, or it would skip runs.
+    const searchedThrough = [active.next, finished.nextBeforeJobId]
+      .filter((id) => id !== undefined)
+      .sort()
+      .at(-1);
+    // A retried run is in both lists, and its record in the state is the current one.
+    const byId = new Map([...finished.records, ...active.jobs].map((job) => [job.jobId, job]));
+    const found = [...byId.values()]
+      .filter(({ jobId }) => searchedThrough === undefined || jobId >= searchedThrough)
+      .sort((left, right) => (left.jobId < right.jobId ? 1 : -1));
+    const records = found.slice(0, limit);
+    return { records, nextBeforeJobId: found.length > limit ? records.at(-1)?.jobId : searchedThrough };
+  }
+}
+
+function ledgerJobIds({ ledger }: ScheduleRecord): JobId[] {
+  return ledger.flatMap(({ jobId }) => jobId ?? []).reverse();
+}

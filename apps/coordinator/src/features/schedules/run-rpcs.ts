@@ -1,0 +1,92 @@
+import {
+  CommandRefusedError,
+  listScheduleRunsFromWire,
+  recentRunsFromWire,
+  runParamsToWire,
+  runToWire,
+} from '@synod/contracts';
+import type { ScheduleRunsQuery } from '@synod/contracts';
+import { stepsOf } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireRecentRunsInput, WireScheduleRunInput } from '@synod/wire';
+import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { READ } from '../../api/access/permissions.js';
+import { leaderWaitMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { RunReader } from './run-reader.js';
+import type { RunSources } from './run-reader.js';
+import { MAX_CELLS, StepGrid } from './step-grid.js';
+
+type Modules = Pick<RpcContext, 'view' | 'reads'> & RunSources;
+
+const RECENT_RUNS = 20;
+
+/** The RPCs that read the run history. They check access for each run, because a schedule can change its queues. */
+export function runRpcs(modules: Modules) {
+  return defineRpcs({
+    listScheduleRuns: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/schedules/{scheduleId}/runs',
+        tag: 'schedules',
+        summary: 'List the runs of a schedule with the states of their steps',
+        inPath: ['scheduleId'],
+        inQuery: ['pageSize', 'pageToken'],
+        problems: [404],
+      },
+      handler: unary(async (request, call) => {
+        const query = listScheduleRunsFromWire(request);
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
+        return listRuns(modules, query, call);
+      }),
+    },
+
+    getRecentRuns: {
+      permission: READ,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules:recentRuns',
+        tag: 'schedules',
+        summary: 'Get the last runs of several schedules',
+        bodyRequired: true,
+        example: { scheduleIds: ['nightly'] },
+      },
+      handler: unary(async (request, call) => {
+        const scheduleIds = recentRunsFromWire(request);
+        await modules.reads.pass(leaderWaitMs(call.remainingMs));
+        return { schedules: await recentRuns(modules, scheduleIds, call) };
+      }),
+    },
+  });
+}
+
+async function listRuns(modules: Modules, { scheduleId, beforeJobId, limit }: ScheduleRunsQuery, call: CallContext) {
+  const schedule = modules.view.schedule(scheduleId);
+  if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
+  checkSpec(call, schedule.spec.job);
+  // The runs of a large workflow are costly to read, so read only as many as are likely to fit.
+  const fitting = Math.ceil(MAX_CELLS / Math.max(1, stepsOf(schedule.spec.job).length));
+  const page = await new RunReader(modules).page(schedule, beforeJobId, Math.min(limit, fitting));
+  const grid = new StepGrid();
+  const runs: WireScheduleRunInput[] = [];
+  for (const job of page.records.filter(({ spec }) => maySeeSpec(call, spec))) {
+    if (!grid.add(job)) return { runs, steps: grid.toWire(), nextPageToken: runs.at(-1)?.jobId };
+    runs.push({ params: runParamsToWire(job), ...runToWire(job) });
+  }
+  return { runs, steps: grid.toWire(), nextPageToken: page.nextBeforeJobId };
+}
+
+async function recentRuns(modules: Modules, scheduleIds: Iterable<string>, call: CallContext) {
+  const reader = new RunReader(modules);
+  const schedules: WireRecentRunsInput[] = [];
+  for (const scheduleId of scheduleIds) {
+    const schedule = modules.view.schedule(scheduleId);
+    if (schedule === undefined || !maySeeSpec(call, schedule.spec.job)) continue;
+    const jobs = await reader.recent(schedule, RECENT_RUNS);
+    schedules.push({ scheduleId, runs: jobs.filter(({ spec }) => maySeeSpec(call, spec)).map(runToWire) });
+  }
+  return schedules;
+}

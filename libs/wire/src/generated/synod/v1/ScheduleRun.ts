@@ -1,0 +1,32 @@
+// Original file: synod/v1/schedule_service.proto
+
+import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface ScheduleRun {
+  'jobId'?: (string) | undefined;
+  'state'?: (_synod_v1_JobState) | undefined;
+  'nominalMs'?: (number | string | Long) | undefined;
+  'date'?: (string) | undefined;
+  'startedAtMs'?: (number | string | Long) | undefined;
+  'durationMs'?: (number | string | Long) | undefined;
+  'failedStep'?: (string) | undefined;
+  'params'?: ({[key: string]: string}) | undefined;
+  '_date'?: "date" | undefined;
+  '_startedAtMs'?: "startedAtMs" | undefined;
+  '_durationMs'?: "durationMs" | undefined;
+}
+
+export interface ScheduleRun__Output {
+  'jobId': (string);
+  'state': (_synod_v1_JobState__Output);
+  'nominalMs': (string);
+  'date'?: (string);
+  'startedAtMs'?: (string);
+  'durationMs'?: (string);
+  'failedStep': (string);
+  'params': ({[key: string]: string});
+  '_date'?: "date";
+  '_startedAtMs'?: "startedAtMs";
+  '_durationMs'?: "durationMs";
+}
