@@ -15,7 +15,7 @@ const READER = [
   ...names('listScheduleRuns getRecentRuns'),
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
-  previewSchedule getQueue listQueues showPlacement simulatePlacement
+  previewSchedule getQueue explainQueue listQueues showPlacement simulatePlacement
   planJobs countJobs getStats getJobLines getCalendar listNotifications planDefinitions`),
 ];
 const RUNNER = [...READER, 'triggerSchedule'];

@@ -117,7 +117,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     await follow(page, 'Jobs');
     await press(page, 'Filters');
     await fill(page, { Queue: 'bulk' });
-    await press(page, 'ready');
+    await page.getByRole('button', { name: /^ready/ }).click();
     expect(new URL(page.url()).search).toBe('?queue=bulk&states=ready');
     await page.getByLabel(`Select ${first}`).check();
     await press(page, 'Change selected');
@@ -191,13 +191,13 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
   });
 
   it('workers: one is drained, says why it gets no jobs, and is taken back', async () => {
-    await follow(page, 'Workers');
+    await follow(page, /^Workers/);
     const row = page.getByRole('row', { name: /^w2/ });
     await press(row, 'Drain');
     await fill(page, { Reason: 'new kernel' });
     await confirm(page, 'Drain it');
     await see(row, 'drained', 'Gets no jobs: new kernel');
-    await press(row, 'Take back');
+    await press(row, 'Return to service');
     await see(row, 'online');
   });
 
@@ -216,6 +216,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
       ]);
       return answer.ok() || undefined;
     });
+    await region(next).getByText('Replication details').click();
     await see(region(next), /^leader$/, new RegExp(`round \\d+ of ${next}`));
   });
 
@@ -225,7 +226,7 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     process.kill(cluster.process(hanging).pid, 'SIGSTOP');
     try {
       await follow(page, 'Overview');
-      await see(page.locator('.verdict'), 'does not serve', /no leader|No coordinator leads/);
+      await see(page.locator('.verdict'), 'is unavailable', /no leader|No coordinator leads/);
     } finally {
       for (const id of cluster.coordinatorIds()) if (id !== killed) await cluster.process(id).end('SIGKILL');
     }

@@ -109,7 +109,7 @@ export function createFeatures(
   });
   const schedules = schedulesFeature(kernel, { propose, findJob, finishedJobs: taskStore.exports.history });
   const webhooks = webhooksFeature(kernel, options.webhooks?.ratePerSecond);
-  const queues = queuesFeature(kernel, { propose });
+  const queues = queuesFeature(kernel, { propose, workers: workers.exports });
   const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });
   const stats = statsFeature(kernel);
   const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });

@@ -33,6 +33,7 @@ export const ROUTE_ORDER: readonly string[] = [
   'getCalendar',
   'listQueues',
   'getQueue',
+  'explainQueue',
   'setQueue',
   'resetQueue',
   'pauseQueue',

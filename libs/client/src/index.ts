@@ -37,6 +37,7 @@ export type {
   FenceCheck,
   FiringDecision,
   FiringOutcome,
+  HealthAlert,
   Hindrance,
   Hold,
   HttpTaskSpec,

@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { JobRecord, JobSpec, Task } from '@synod/jobs';
+import type { JobRecord, JobSpec, RunInputs, Task } from '@synod/jobs';
 import { childName, durationMs, inputsOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
@@ -68,16 +68,33 @@ type WireOrigin = Pick<WireJobInput, 'scheduleId' | 'nominalMs' | 'submitter' | 
 
 /** A job summary truncates a command's arguments to this length, since a table can't show more. */
 const MAX_SUMMARY_CHARACTERS = 1_000;
+/** A job summary keeps enough of the parameters to tell the runs of one job apart. */
+const MAX_SUMMARY_PARAMETERS = 8;
+const MAX_SUMMARY_VALUE_CHARACTERS = 100;
 
-/** Reduces a job to what a table shows: only the last attempt, and no payloads, output, parameters or environment. */
+/** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
 export function summaryOf(record: JobRecord): JobRecord {
-  const { onFailure: _, inputs: _inputs, ...spec } = record.spec;
+  const { onFailure: _, inputs, ...spec } = record.spec;
   const attempts = record.attempts.slice(-1).map((attempt) => {
     const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
     return { ...attempt, end };
   });
   const signal = record.signal && { signal: { ...record.signal, data: '' } };
-  return { ...record, spec: { ...spec, task: taskSummary(spec.task) }, attempts, ...signal };
+  const shownInputs = inputs && { inputs: inputsSummary(inputs) };
+  return { ...record, spec: { ...spec, task: taskSummary(spec.task), ...shownInputs }, attempts, ...signal };
+}
+
+function inputsSummary({ params, webhook: _, ...others }: RunInputs): RunInputs {
+  if (params === undefined) return others;
+  const shown = params
+    .slice(0, MAX_SUMMARY_PARAMETERS)
+    .map(({ name, type, value }) => ({ name, type, value: truncated(value, MAX_SUMMARY_VALUE_CHARACTERS) }));
+  return { ...others, params: shown };
+}
+
+/** Cuts a text without splitting a surrogate pair, whose half would not be valid UTF-8 in a response. */
+function truncated(text: string, maxLength: number): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength).replace(/[\ud800-\udbff]$/, '')}…` : text;
 }
 
 function taskSummary(task: Task): Task {
@@ -102,7 +119,7 @@ function cut(words: readonly string[]): readonly string[] {
   const kept: string[] = [];
   for (const word of words) {
     if (left <= 0) break;
-    kept.push(word.length > left ? `${word.slice(0, left)}…` : word);
+    kept.push(truncated(word, left));
     left -= word.length;
   }
   return kept;

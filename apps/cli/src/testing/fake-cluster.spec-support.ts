@@ -182,6 +182,7 @@ export class FakeCluster {
     server.addService(services.QueueService, {
       listQueues: unary(async () => ({ queues: [this.queue] })),
       getQueue: unary(async () => ({ queue: this.queue })),
+      explainQueue: unary(async () => ({})),
       setQueue: unary(async ({ queue, settings, ifRevision }) => {
         this.changes.push({ set: queue, settings, ifRevision });
         return { revision: 4 };

@@ -40,6 +40,7 @@ export type NotificationList = Json<Wire.WireListNotificationsResponse>;
 export type Parts = Json<Wire.WireParts>;
 export type Placement = Json<Wire.WireShowPlacementResponse>;
 export type Queue = Json<Wire.WireQueue>;
+export type QueueExplanation = Json<Wire.WireExplainQueueResponse>;
 export type QueueList = Json<Wire.WireListQueuesResponse>;
 export type Schedule = Json<Wire.WireSchedule>;
 export type ScheduleList = Json<Wire.WireListSchedulesResponse>;

@@ -13,7 +13,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
   const { data, error } = cluster;
   return (
     <Page title="Cluster">
-      <HealthSummary cluster={cluster} />
+      <HealthSummary cluster={cluster} section="cluster" />
       {data && (
         <>
           {error && <p class="muted">Last known state:</p>}
@@ -31,7 +31,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
 }
 
 function MemberCard({ member, base }: { member: Member; base: number }) {
-  const slot = (value: string) => `slot ${number(Math.max(0, Number(value) - base))}`;
+  const entry = (value: string) => `log entry ${number(Math.max(0, Number(value) - base))}`;
   const { id, role, ballot, snapshot, learner, problem } = member;
   if (role === undefined)
     return (
@@ -63,19 +63,27 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
       {problem && <p class="note warn">Problem: {spaced(problem)}</p>}
       <Facts
         of={{
-          Ballot: ballot && `round ${ballot.round} of ${ballot.nodeId}`,
-          'Chosen through': slot(member.chosenThroughSlot),
-          Applied: slot(member.appliedSlot),
-          Snapshot: snapshot && `${number(snapshot.receivedRecords)} records from ${snapshot.fromId} so far`,
-          Log: `${size(member.logBytes)}, after ${slot(member.trimmedThroughSlot)}`,
+          'Catching up': snapshot && `${number(snapshot.receivedRecords)} records from ${snapshot.fromId} so far`,
           Disk: `${member.diskState ?? 'unknown'}, ${size(member.diskFreeBytes)} free`,
           'Clock offset': member.clockOffsetMs && `${member.clockOffsetMs} ms`,
-          'Certificate ends': member.certificateExpiresAtMs && <Ago timeMs={member.certificateExpiresAtMs} />,
+          'TLS expires': member.certificateExpiresAtMs && <Ago timeMs={member.certificateExpiresAtMs} />,
           Address: member.address,
-          Version: `${member.version}, feature level ${member.featureLevel}`,
+          Version: member.version,
           Stores: member.stores.map((store) => `${store.place}: ${store.problem || 'healthy'}`).join('; '),
         }}
       />
+      <details>
+        <summary>Replication details</summary>
+        <Facts
+          of={{
+            'Paxos ballot': ballot && `round ${ballot.round} of ${ballot.nodeId}`,
+            'Agreed up to': entry(member.chosenThroughSlot),
+            'Applied up to': entry(member.appliedSlot),
+            'Log on disk': `${size(member.logBytes)}, after ${entry(member.trimmedThroughSlot)}`,
+            'Feature level': member.featureLevel,
+          }}
+        />
+      </details>
     </Card>
   );
 }
@@ -85,7 +93,7 @@ function Backups({ backup }: Pick<Cluster, 'backup'>) {
     return (
       <Card title="Backups">
         <p class="muted">
-          The coordinators make none by themselves. <code>synod cluster backup FILE</code> makes one.
+          Automatic backups are off. To create a backup now, run <code>synod cluster backup FILE</code>.
         </p>
       </Card>
     );

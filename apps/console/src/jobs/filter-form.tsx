@@ -1,10 +1,12 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
+import type { Cluster } from '../api/types.js';
 import { Field, Form, Select, toggled, useFields } from '../components/fields.js';
 import { navigate } from '../shell/router.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';
+import { useStateCounts } from './state-counts.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
 const PARENT_FORMS = { '': 'As one job each', true: 'As their child jobs' };
@@ -15,7 +17,8 @@ function fieldsOf({ states: _states, labels, since, until, ...others }: JobFilte
   return { ...others, labels: labels.join(', '), since: time(since), until: time(until) };
 }
 
-export function FilterForm({ filter }: { filter: JobFilter }) {
+export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cluster | undefined }) {
+  const countOf = useStateCounts(filter, cluster);
   const given = fieldsOf(filter);
   const [values, bind, setValues] = useFields(given);
   const further = Object.entries(given).filter(([name, value]) => name !== 'text' && value !== '');
@@ -56,7 +59,7 @@ export function FilterForm({ filter }: { filter: JobFilter }) {
             aria-pressed={filter.states.includes(state)}
             onClick={() => apply(toggled(filter.states, state))}
           >
-            {state}
+            {state} {countOf(state) && <strong>{countOf(state)}</strong>}
           </button>
         ))}
         {!isOpen &&

@@ -1,17 +1,18 @@
 import { path, withQuery, type Query } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Job, JobList } from '../api/types.js';
-import { useLive } from '../live/use-live.js';
+import { useLive, type Live } from '../live/use-live.js';
+import { Copyable } from '../components/copyable.js';
 import { Card, Loaded } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { Table, type Column } from '../components/table.js';
-import { taskOf } from '../text/jobs.js';
-import { number } from '../text/format.js';
+import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
+import { stateOf, taskOf } from '../text/jobs.js';
+import { counted, number } from '../text/format.js';
 
 const COLUMNS: readonly Column<Job>[] = [
-  { title: 'State', variant: 'bare', cell: ({ state }) => <Badge word={state} /> },
-  { title: 'Id', variant: 'extra', cell: ({ jobId }) => <span class="mono muted whole">{jobId}</span> },
+  { title: 'State', variant: 'bare', cell: (job) => <Badge word={stateOf(job)} /> },
   { title: 'Queue', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
   {
     title: 'Schedule',
@@ -26,9 +27,18 @@ const COLUMNS: readonly Column<Job>[] = [
   { title: 'Worker', variant: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
   { title: 'Submitted', variant: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
   {
-    title: 'Took',
+    title: 'Duration',
     variant: 'number',
     cell: (job) => <RanFor job={job} />,
+  },
+  {
+    title: 'Id',
+    variant: 'extra',
+    cell: ({ jobId }) => (
+      <span class="muted whole">
+        <Copyable text={jobId} />
+      </span>
+    ),
   },
 ];
 
@@ -39,25 +49,23 @@ interface Props {
 }
 
 export function JobTable({ jobs, empty, selection }: Props) {
-  const cell = ({ jobId, spec, parts }: Job) => (
+  const cell = (job: Job) => (
     <div class="job-name">
       {selection && (
         <input
           type="checkbox"
-          aria-label={`Select ${jobId}`}
-          checked={selection.ids.includes(jobId)}
-          onChange={() => selection.toggle(jobId)}
+          aria-label={`Select ${job.jobId}`}
+          checked={selection.ids.includes(job.jobId)}
+          onChange={() => selection.toggle(job.jobId)}
         />
       )}
-      <a class="mono" href={withBase(path`/jobs/${jobId}`)}>
-        {taskOf(spec).trim() || jobId}
-      </a>
-      {parts && (
-        <small class="whole">
-          {number(parts.succeeded)} of {number(parts.size)} succeeded
-        </small>
-      )}
-      {parts?.pendingReason && <small>Pending: {parts.pendingReason.replace(`${jobId}.`, '')}</small>}
+      <div>
+        <a href={withBase(path`/jobs/${job.jobId}`)} title={jobTitle(job)}>
+          <strong>{jobName(job)}</strong>
+          {jobDetails(job) && ` · ${jobDetails(job)}`}
+        </a>
+        <small title={subtitleOf(job)}>{subtitleOf(job)}</small>
+      </div>
     </div>
   );
   return (
@@ -71,19 +79,38 @@ export function JobTable({ jobs, empty, selection }: Props) {
   );
 }
 
-export function NewestJobs({
+/** The second line of a job's row: the progress of its child jobs, or what it runs if its name doesn't say so. */
+function subtitleOf(job: Job): string | undefined {
+  const { jobId, parts, spec } = job;
+  if (parts === undefined) return givenName(job) && taskOf(spec);
+  const progress = `${number(parts.succeeded)} of ${counted(parts.size, spec?.workflow ? 'step' : 'task')} succeeded`;
+  const pending = parts.pendingReason && `Pending: ${parts.pendingReason.replace(`${jobId}.`, '')}`;
+  return [progress, pending ?? parts.failure].filter(Boolean).join(' · ');
+}
+
+export function useNewestJobs(filter: Query = {}): Live<JobList> {
+  return useLive(withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: 20 }), ['jobs']);
+}
+
+interface NewestJobsProps {
+  readonly filter?: Query;
+  readonly title?: string;
+  readonly empty?: string;
+}
+
+export function NewestJobs(props: NewestJobsProps) {
+  return <NewestJobsCard {...props} jobs={useNewestJobs(props.filter)} />;
+}
+
+export function NewestJobsCard({
+  jobs,
   filter = {},
   title = 'Newest jobs',
   empty = 'No jobs yet.',
-}: {
-  filter?: Query;
-  title?: string;
-  empty?: string;
-}) {
-  const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: 20 }), ['jobs']);
+}: NewestJobsProps & { jobs: Live<JobList> }) {
   return (
     <Card title={title} actions={<a href={withBase(withQuery('/jobs', filter))}>See all</a>}>
-      <Loaded from={live}>{({ jobs }) => <JobTable jobs={jobs} empty={empty} />}</Loaded>
+      <Loaded from={jobs}>{(list) => <JobTable jobs={list.jobs} empty={empty} />}</Loaded>
     </Card>
   );
 }

@@ -2,8 +2,8 @@ import { useState } from 'preact/hooks';
 import { withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import { may } from '../api/session.js';
-import type { JobList } from '../api/types.js';
-import { useLive } from '../live/use-live.js';
+import type { Cluster, JobList } from '../api/types.js';
+import { useLive, type Live } from '../live/use-live.js';
 import { DialogButton } from '../components/dialog.js';
 import { toggled } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
@@ -14,11 +14,11 @@ import { FilterForm } from './filter-form.js';
 import { filterOf, type JobFilter } from './job-filter.js';
 import { JobTable } from './job-table.js';
 
-export function JobsPage() {
+export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
   const filter = filterOf(address.value.searchParams);
   return (
     <Page title="Jobs">
-      <FilterForm filter={filter} />
+      <FilterForm filter={filter} cluster={cluster.data} />
       <Found key={address.value.search} filter={filter} pageToken={parameter('pageToken')} />
     </Page>
   );

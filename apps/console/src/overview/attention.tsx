@@ -10,7 +10,8 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { toneOf } from '../components/tones.js';
 import { useSchedules } from '../schedules/use-schedules.js';
 import { MINUTE_MS, roughly } from '../text/durations.js';
-import { outcomeOf, taskOf } from '../text/jobs.js';
+import { jobTitle } from '../text/job-title.js';
+import { outcomeOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 
 /** A queue is listed as backlogged once its oldest ready job has waited this long. */
@@ -76,10 +77,9 @@ function NewestFailure({ job }: { job: Job }) {
     <a class="note bad failure" href={withBase(path`/jobs/${job.jobId}`)}>
       <strong>
         Newest failure, <Ago timeMs={job.finishedAtMs ?? 0} />
-        {job.scheduleId && `: ${job.scheduleId}`}
       </strong>
-      <code>{taskOf(job.spec)}</code>
-      <span>{outcomeOf(job)}</span>
+      <span>{jobTitle(job)}</span>
+      <code>{outcomeOf(job)}</code>
       <u>See its last lines</u>
     </a>
   );

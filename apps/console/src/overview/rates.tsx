@@ -37,7 +37,7 @@ export function Rates({ stats }: { stats: Live<Stats> }) {
     />
   );
   return (
-    <Card title="Jobs that ended" actions={choice}>
+    <Card title="Finished jobs" actions={choice}>
       <Loaded from={stats}>{(it) => <Chart {...it} />}</Loaded>
       <Choice
         label="Workflows and arrays"
@@ -109,7 +109,7 @@ function Chart({ points, total, partial }: Stats) {
         </p>
       </div>
       <Legend of={{ good: 'succeeded', bad: 'failed or expired', idle: 'cancelled' }} />
-      {partial && <p class="muted">The coordinator still reads its history: older figures are too low.</p>}
+      {partial && <p class="muted">The coordinator is still reading its history, so older figures are too low.</p>}
     </>
   );
 }

@@ -11,7 +11,7 @@ import { WhatIf } from './what-if.js';
 const RING_PLACES = 720;
 
 const PREFERRED: readonly Column<Placement['preferred'][number]>[] = [
-  { title: 'Falls to, in order', variant: 'lead', cell: ({ workerId }) => workerId },
+  { title: 'Workers, by preference', variant: 'lead', cell: ({ workerId }) => workerId },
   { title: 'Now', variant: 'bare', cell: ({ verdict }) => <Badge word={verdict} /> },
   { title: 'Busy', cell: (it) => <Meter used={it.activeAttempts} of={it.capacity} /> },
 ];
@@ -34,7 +34,7 @@ export function PlacementPage() {
             {live.data && (
               <>
                 By consistent hash, a job with the key <code>{asked.key}</code> would now go to{' '}
-                <strong>{live.data.chosen || 'nobody'}</strong>.
+                <strong>{live.data.chosen || 'no worker'}</strong>.
               </>
             )}
           </p>

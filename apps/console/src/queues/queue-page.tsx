@@ -10,8 +10,10 @@ import { Badge } from '../components/marks.js';
 import { POLICIES } from '../placement/policies.js';
 import { parameter } from '../shell/router.js';
 import { exactly, roughly } from '../text/durations.js';
-import { number, percent } from '../text/format.js';
+import { number } from '../text/format.js';
 import { QueueActions } from './queue-actions.js';
+import { QueueExplanationCards } from './queue-explanation.js';
+import { Share } from './share.js';
 
 export function QueuePage({ name }: { name: string }) {
   const live = useLive(`queue ${name}`, ['queues', 'jobs'], { idleMs: 10_000, load: (stop) => loadQueue(name, stop) });
@@ -20,6 +22,7 @@ export function QueuePage({ name }: { name: string }) {
   return (
     <Page
       title={name}
+      crumbs={[{ label: 'Queues', to: '/queues' }]}
       badge={queue && <Badge word={queue.paused ? 'paused' : 'active'} />}
       actions={queue && <QueueActions queue={queue} />}
     >
@@ -30,6 +33,7 @@ export function QueuePage({ name }: { name: string }) {
         </Card>
         <Rates stats={stats} />
       </div>
+      {queue && <QueueExplanationCards queue={queue} />}
       <NewestJobs filter={{ queue: name, childJobs: parameter('childJobs') }} />
     </Page>
   );
@@ -62,6 +66,7 @@ function Standing({ settings, ...it }: Queue) {
       />
       <Facts
         of={{
+          Share: it.share !== undefined && <Share {...it} settings={settings} />,
           'Oldest ready': it.oldestReadyMs && roughly(it.oldestReadyMs),
           'At once': settings?.maxRunning || 'no limit',
           'At once by key': settings?.maxRunningPerKey
@@ -72,9 +77,6 @@ function Standing({ settings, ...it }: Queue) {
             : 'no limit',
           'Rate by key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
           'Order of keys': settings?.fair && 'they take turns',
-          Share:
-            it.share !== undefined &&
-            `${percent(it.share)}; its fair share at weight ${settings?.weight ?? 1} is ${percent(it.fairShare ?? 0)}`,
           'Priority cap': settings?.maxPriority?.toString(),
           Unfinished:
             settings?.maxUnfinished && `${number(it.unfinished ?? 0)} of at most ${number(settings.maxUnfinished)}`,

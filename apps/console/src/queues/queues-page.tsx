@@ -1,3 +1,5 @@
+import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import { may } from '../api/session.js';
 import type { Queue, QueueList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
@@ -7,8 +9,12 @@ import { Badge, LinkTo, Meter } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
 import { roughly } from '../text/durations.js';
 import { number } from '../text/format.js';
+import { bottleneckOf } from './bottleneck.js';
 import { PauseOrResume } from './queue-actions.js';
 import { QueueEditor } from './queue-editor.js';
+import { Share } from './share.js';
+
+const SHARE: Column<Queue> = { title: 'Share of the cluster', variant: 'bare', cell: (queue) => <Share {...queue} /> };
 
 const COLUMNS: readonly Column<Queue>[] = [
   { title: 'Queue', variant: 'lead', cell: ({ queue }) => <LinkTo section="queues" id={queue} /> },
@@ -25,6 +31,11 @@ const COLUMNS: readonly Column<Queue>[] = [
     title: 'Running',
     cell: ({ running, settings }) =>
       settings?.maxRunning ? <Meter used={running} of={settings.maxRunning} /> : number(running),
+  },
+  SHARE,
+  {
+    title: 'Held back by',
+    cell: (it) => bottleneckOf(it) && <a href={withBase(path`/queues/${it.queue}`)}>{bottleneckOf(it)}</a>,
   },
   { title: 'Ready', variant: 'number', cell: ({ ready }) => number(ready) },
   { title: 'Oldest ready', variant: 'number', cell: ({ oldestReadyMs }) => oldestReadyMs && roughly(oldestReadyMs) },
@@ -52,7 +63,7 @@ export function QueuesPage() {
             <Table
               label="Queues"
               rows={queues}
-              columns={COLUMNS}
+              columns={COLUMNS.filter((column) => column !== SHARE || queues.some(({ share }) => share !== undefined))}
               keyOf={({ queue }) => queue}
               empty="No queue holds a job or has a limit."
             />

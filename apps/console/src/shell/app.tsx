@@ -6,7 +6,8 @@ import { needsToken, read } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Caller, Cluster } from '../api/types.js';
 import { ClusterPage } from '../cluster/cluster-page.js';
-import { toneOfCluster, HealthSummary } from '../cluster/health-summary.js';
+import { isDown } from '../cluster/health.js';
+import { HealthSummary } from '../cluster/health-summary.js';
 import { JobPage } from '../job/job-page.js';
 import { JobsPage } from '../jobs/jobs-page.js';
 import { useLive, type Live } from '../live/use-live.js';
@@ -37,12 +38,10 @@ function Console() {
   useEffect(() => closeDialog, [pathname]);
   return (
     <>
-      <Header tone={toneOfCluster(cluster)} />
+      <Header cluster={cluster} />
       <main id="content">
         <CutOff />
-        {toneOfCluster(cluster) === 'bad' && !['/', '/cluster'].includes(pathname) && (
-          <HealthSummary cluster={cluster} />
-        )}
+        {isDown(cluster) && !['/', '/cluster'].includes(pathname) && <HealthSummary cluster={cluster} />}
         <Guarded key={pathname} pathname={pathname} cluster={cluster} />
         <OpenDialog />
         <Toast />
@@ -75,13 +74,13 @@ function Route({ pathname, cluster }: RouteProps) {
     case '':
       return <OverviewPage cluster={cluster} />;
     case 'jobs':
-      return id ? <JobPage jobId={id} /> : <JobsPage />;
+      return id ? <JobPage jobId={id} /> : <JobsPage cluster={cluster} />;
     case 'schedules':
       return id ? <SchedulePage scheduleId={id} /> : <SchedulesPage />;
     case 'queues':
       return id ? <QueuePage name={id} /> : <QueuesPage />;
     case 'workers':
-      return <WorkersPage />;
+      return <WorkersPage cluster={cluster} />;
     case 'cluster':
       return <ClusterPage cluster={cluster} />;
     case 'placement':

@@ -2,10 +2,12 @@ import { useLayoutEffect } from 'preact/hooks';
 import { withBase } from '../api/public-url.js';
 import { current, isCutOff, origins } from '../api/coordinators.js';
 import { caller, may, signOut } from '../api/session.js';
+import type { Cluster } from '../api/types.js';
+import { alarmOf } from '../cluster/health.js';
 import { isPaused, isStreaming } from '../live/changes.js';
 import { Action } from '../components/action.js';
 import { Choice } from '../components/fields.js';
-import type { Tone } from '../components/tones.js';
+import type { Live } from '../live/use-live.js';
 import { address } from './router.js';
 import { theme, THEMES } from './theme.js';
 import { TimeZonePicker } from './time-zone-picker.js';
@@ -34,7 +36,7 @@ export function Brand() {
   );
 }
 
-export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
+export function Header({ cluster }: { cluster: Live<Cluster> }) {
   const [, section] = address.value.pathname.split('/');
   const shown = Object.entries(SECTIONS).filter(([, to]) => to !== 'placement' || may('showPlacement'));
   // On a phone the navigation bar scrolls sideways, so bring the current section into view.
@@ -52,13 +54,17 @@ export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
         {shown.map(([name, to]) => (
           <a key={to} href={withBase(`/${to}`)} aria-current={to === section ? 'page' : undefined}>
             {name}
-            {to === 'cluster' && tone !== 'good' && <i class={`dot ${tone}`} role="img" aria-label="has a problem" />}
+            <Alarm tone={alarmOf(cluster, to)} />
           </a>
         ))}
       </nav>
       <Connection />
     </header>
   );
+}
+
+function Alarm({ tone }: { tone: string | undefined }) {
+  return tone === undefined ? null : <i class={`dot ${tone}`} role="img" aria-label="has a problem" />;
 }
 
 function Connection() {

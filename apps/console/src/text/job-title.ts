@@ -1,24 +1,32 @@
 import type { Job } from '../api/types.js';
-import { shortened } from './format.js';
+import { counted, shortened } from './format.js';
 import { taskOf } from './jobs.js';
 
 const MAX_NAME_LENGTH = 80;
 const MAX_VALUE_LENGTH = 24;
 const MAX_LISTED = 3;
 
-/** What users call a job: its step name, its `name` label, its schedule, or else what it runs. */
-export function jobName({ jobId, part, scheduleId, spec }: Job): string {
+/** The name that a user gave to a job: its step name, its `name` label or its schedule. */
+export function givenName({ part, scheduleId, spec }: Job): string | undefined {
   if (part !== undefined) return /^\d+$/.test(part) ? `task ${part}` : part;
-  const steps = spec?.workflow?.steps.map(({ name }) => name) ?? [];
-  const task = steps.length > 0 ? `workflow: ${listed(steps)}` : taskOf(spec);
-  const name = spec?.labels['name'] || scheduleId || task;
-  return shortened(name.replace(/\s+/g, ' ').trim(), MAX_NAME_LENGTH) || jobId;
+  return spec?.labels['name'] || scheduleId || undefined;
+}
+
+/** What users call a job: its given name, or else what it runs. */
+export function jobName(job: Job): string {
+  const name = givenName(job) ?? (job.spec?.workflow ? workflowName(job) : taskOf(job.spec));
+  return shortened(name.replace(/\s+/g, ' ').trim(), MAX_NAME_LENGTH) || job.jobId;
+}
+
+/** Describes a workflow without a name. The steps' names aren't used, because job lists omit them. */
+function workflowName({ file, parts }: Job): string {
+  return file.split('/').at(-1) || (parts ? `workflow of ${counted(parts.size, 'step')}` : 'workflow');
 }
 
 /** What distinguishes one run of a job from another: its date and its first parameters. May be empty. */
 export function jobDetails({ date, spec }: Job): string {
   const values = Object.entries(spec?.paramValues ?? {})
-    .filter(([, value]) => value !== '' && value !== '[synod:secret]')
+    .filter(([, value]) => value !== '')
     .map(([name, value]) => `${name}=${shortened(value, MAX_VALUE_LENGTH)}`);
   return [date, listed(values)].filter(Boolean).join(' · ');
 }

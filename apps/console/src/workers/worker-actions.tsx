@@ -18,12 +18,14 @@ export function WorkerActions({ workerId, state, scheduling }: Worker) {
       confirm="Cordon it"
       run={(reason) => set(workerId, { scheduling: 'cordoned', reason })}
     >
-      It gets no new jobs. Those that run go on.
+      It gets no new jobs. Running jobs continue.
     </ReasonDialog>
   );
   return (
     <>
-      {scheduling !== 'active' && <Action run={() => set(workerId, { scheduling: 'active' })}>Take back</Action>}
+      {scheduling !== 'active' && (
+        <Action run={() => set(workerId, { scheduling: 'active' })}>Return to service</Action>
+      )}
       {state === 'online' && scheduling === 'active' && <DialogButton dialog={cordon}>Cordon</DialogButton>}
       {state === 'online' && scheduling !== 'draining' && (
         <DialogButton dialog={<Drain workerId={workerId} />}>Drain</DialogButton>

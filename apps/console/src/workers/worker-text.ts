@@ -16,7 +16,7 @@ export function statusOf({ state, scheduling, activeAttempts }: Worker): string 
 /** Explains why the worker gets no new jobs, or may soon get none. Empty if there is no such reason. */
 export function whyAvoided(worker: Worker): string {
   const { lostAtMs, evictAtMs, heardAgoMs = '0', activeAttempts } = worker;
-  if (lostAtMs) return `Given up at ${timeOf(lostAtMs)}; ${counted(worker.movedJobs, 'job')} moved`;
+  if (lostAtMs) return `Lost at ${timeOf(lostAtMs)}; ${counted(worker.movedJobs, 'job')} moved`;
   if (worker.state !== 'online') return '';
   if (worker.scheduling !== 'active') {
     const eviction = evictAtMs && activeAttempts > 0 ? `; what runs is moved at ${timeOf(evictAtMs)}` : '';

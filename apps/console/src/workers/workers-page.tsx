@@ -1,11 +1,13 @@
-import { useState } from 'preact/hooks';
-import { withQuery } from '../api/paths.js';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Worker, WorkerList } from '../api/types.js';
-import { useLive } from '../live/use-live.js';
+import type { Cluster, Worker, WorkerList } from '../api/types.js';
+import { alertsOf, isDown } from '../cluster/health.js';
+import { HealthSummary } from '../cluster/health-summary.js';
+import { useLive, type Live } from '../live/use-live.js';
 import { Field } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
-import { Badge, Meter } from '../components/marks.js';
+import { Ago, Badge, Meter } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
 import { parameter } from '../shell/router.js';
 import { number, pairs, size } from '../text/format.js';
@@ -30,6 +32,7 @@ const COLUMNS: readonly Column<Worker>[] = [
       <>
         <Badge word={statusOf(it)} />
         <small>{whyAvoided(it)}</small>
+        <Hold {...it} />
       </>
     ),
   },
@@ -50,9 +53,11 @@ const COLUMNS: readonly Column<Worker>[] = [
   { title: 'Actions', variant: 'buttons', cell: (it) => <WorkerActions {...it} /> },
 ];
 
-export function WorkersPage() {
+export function WorkersPage({ cluster }: { cluster: Live<Cluster> }) {
   const live = useLive<WorkerList>('/v1/workers?includeGone=true', ['workers', 'jobs'], { idleMs: 10_000 });
-  const [text, setText] = useState(parameter('find'));
+  const linked = parameter('find');
+  const [text, setText] = useState(linked);
+  useLayoutEffect(() => setText(linked), [linked]);
   const matches = (it: Worker) =>
     [it.workerId, it.host, statusOf(it), pairs(it.labels), ...it.handlers]
       .join(' ')
@@ -63,6 +68,9 @@ export function WorkersPage() {
   );
   return (
     <Page title="Workers">
+      {!isDown(cluster) && alertsOf(cluster, 'workers').length > 0 && (
+        <HealthSummary cluster={cluster} section="workers" />
+      )}
       <Loaded from={live}>
         {({ workers }) => (
           <Card title={summaryOf(workers.filter(({ state }) => state === 'online'))} actions={find}>
@@ -77,6 +85,23 @@ export function WorkersPage() {
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function Hold({ heldSinceMs, heldForJobId }: Worker) {
+  if (heldSinceMs === undefined) return null;
+  return (
+    <small>
+      Making room for{' '}
+      {heldForJobId ? (
+        <a href={withBase(path`/jobs/${heldForJobId}`)}>
+          <u>a large job</u>
+        </a>
+      ) : (
+        'a large job'
+      )}
+      . The hold started <Ago timeMs={heldSinceMs} />.
+    </small>
   );
 }
 

@@ -1273,6 +1273,8 @@ export interface ClusterStatus {
   readonly verdict: string;
   /** The status of automatic backups. Unset if automatic backups are off. */
   readonly backup: BackupStatus | undefined;
+  /** The problems that `verdict` lists, each with its source. */
+  readonly alerts?: readonly HealthAlert[];
 }
 
 /** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */
@@ -1302,6 +1304,16 @@ export interface Explanation {
   readonly workers?: WorkerSearch | undefined;
   /** How the worker was chosen for the latest assignment. Set for a job with resources or constraints. */
   readonly choice?: WorkerChoice | undefined;
+}
+
+/** One problem in the cluster's health summary. */
+export interface HealthAlert {
+  /** Where the problem is: `coordinators`, `workers`, `backups` or `restore`. New values may be added. */
+  readonly source: string;
+  /** A human-readable description of the problem. */
+  readonly message: string;
+  /** The worker that has the problem. Unset unless the alert is about a single worker. */
+  readonly workerId: string | undefined;
 }
 
 /** Whether the holder of a fencing token may still write. */
@@ -1491,7 +1503,10 @@ export interface JobCounts {
     readonly key: string;
     readonly count: number;
   }[];
-  /** True if the call ran out of time before it had counted all jobs. The counts are then lower bounds. */
+  /**
+   * True if the call ran out of time, or a quick count stopped, before all jobs were counted. The counts are then
+   * lower bounds.
+   */
   readonly partial: boolean;
 }
 
@@ -2043,6 +2058,13 @@ export interface Worker {
   readonly resources?: Resources;
   /** The resources that the worker's attempts have reserved. */
   readonly heldResources?: Resources;
+  /**
+   * Since when the worker has been held for a large job, in Unix milliseconds. A hold keeps smaller jobs off the
+   * worker until the large job fits. Unset if the worker is not held.
+   */
+  readonly heldSinceMs?: number | undefined;
+  /** The job for which the worker is held. Unset if there is none, or if the caller may not see that job. */
+  readonly heldForJobId?: string | undefined;
 }
 
 /** Describes how a job's worker was chosen: the placement policy, and the workers that were considered. */

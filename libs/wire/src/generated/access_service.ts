@@ -22,6 +22,8 @@ import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, Delete
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
 import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_ExecTask__Output } from './synod/v1/ExecTask.js';
+import type { ExplainQueueRequest as _synod_v1_ExplainQueueRequest, ExplainQueueRequest__Output as _synod_v1_ExplainQueueRequest__Output } from './synod/v1/ExplainQueueRequest.js';
+import type { ExplainQueueResponse as _synod_v1_ExplainQueueResponse, ExplainQueueResponse__Output as _synod_v1_ExplainQueueResponse__Output } from './synod/v1/ExplainQueueResponse.js';
 import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from './synod/v1/FiringDecision.js';
 import type { GetAccessReportRequest as _synod_v1_GetAccessReportRequest, GetAccessReportRequest__Output as _synod_v1_GetAccessReportRequest__Output } from './synod/v1/GetAccessReportRequest.js';
 import type { GetAccessReportResponse as _synod_v1_GetAccessReportResponse, GetAccessReportResponse__Output as _synod_v1_GetAccessReportResponse__Output } from './synod/v1/GetAccessReportResponse.js';
@@ -42,6 +44,7 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { KeyLoad as _synod_v1_KeyLoad, KeyLoad__Output as _synod_v1_KeyLoad__Output } from './synod/v1/KeyLoad.js';
 import type { ListAuditRequest as _synod_v1_ListAuditRequest, ListAuditRequest__Output as _synod_v1_ListAuditRequest__Output } from './synod/v1/ListAuditRequest.js';
 import type { ListAuditResponse as _synod_v1_ListAuditResponse, ListAuditResponse__Output as _synod_v1_ListAuditResponse__Output } from './synod/v1/ListAuditResponse.js';
 import type { ListQueuesRequest as _synod_v1_ListQueuesRequest, ListQueuesRequest__Output as _synod_v1_ListQueuesRequest__Output } from './synod/v1/ListQueuesRequest.js';
@@ -66,6 +69,7 @@ import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__
 import type { PreviewScheduleRequest as _synod_v1_PreviewScheduleRequest, PreviewScheduleRequest__Output as _synod_v1_PreviewScheduleRequest__Output } from './synod/v1/PreviewScheduleRequest.js';
 import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, PreviewScheduleResponse__Output as _synod_v1_PreviewScheduleResponse__Output } from './synod/v1/PreviewScheduleResponse.js';
 import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output } from './synod/v1/Queue.js';
+import type { QueuePendingReason as _synod_v1_QueuePendingReason, QueuePendingReason__Output as _synod_v1_QueuePendingReason__Output } from './synod/v1/QueuePendingReason.js';
 import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
 import type { RateLimit as _synod_v1_RateLimit, RateLimit__Output as _synod_v1_RateLimit__Output } from './synod/v1/RateLimit.js';
@@ -148,6 +152,8 @@ export interface ProtoGrpcType {
       ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
       ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
       ExecutionMode: EnumTypeDefinition
+      ExplainQueueRequest: MessageTypeDefinition<_synod_v1_ExplainQueueRequest, _synod_v1_ExplainQueueRequest__Output>
+      ExplainQueueResponse: MessageTypeDefinition<_synod_v1_ExplainQueueResponse, _synod_v1_ExplainQueueResponse__Output>
       FiringDecision: MessageTypeDefinition<_synod_v1_FiringDecision, _synod_v1_FiringDecision__Output>
       FiringOrigin: EnumTypeDefinition
       FiringOutcome: EnumTypeDefinition
@@ -171,6 +177,7 @@ export interface ProtoGrpcType {
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
+      KeyLoad: MessageTypeDefinition<_synod_v1_KeyLoad, _synod_v1_KeyLoad__Output>
       LimitsPolicy: EnumTypeDefinition
       ListAuditRequest: MessageTypeDefinition<_synod_v1_ListAuditRequest, _synod_v1_ListAuditRequest__Output>
       ListAuditResponse: MessageTypeDefinition<_synod_v1_ListAuditResponse, _synod_v1_ListAuditResponse__Output>
@@ -201,6 +208,7 @@ export interface ProtoGrpcType {
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
       PullPolicy: EnumTypeDefinition
       Queue: MessageTypeDefinition<_synod_v1_Queue, _synod_v1_Queue__Output>
+      QueuePendingReason: MessageTypeDefinition<_synod_v1_QueuePendingReason, _synod_v1_QueuePendingReason__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>
       RateLimit: MessageTypeDefinition<_synod_v1_RateLimit, _synod_v1_RateLimit__Output>

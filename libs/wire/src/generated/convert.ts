@@ -42,6 +42,7 @@ import type {
   WireGetStatsResponse,
   WireHandlerTask,
   WireHandlerTaskInput,
+  WireHealthAlert,
   WireHindrance,
   WireHold,
   WireHttpTask,
@@ -1557,6 +1558,8 @@ export interface ReadWorker {
   readonly movedJobs: number;
   readonly resources: Readonly<Record<string, number>>;
   readonly heldResources: Readonly<Record<string, number>>;
+  readonly heldSinceMs: number | undefined;
+  readonly heldForJobId: string | undefined;
 }
 
 export function readWorker(wire: WireWorker): ReadWorker {
@@ -1583,6 +1586,8 @@ export function readWorker(wire: WireWorker): ReadWorker {
     movedJobs: wire.movedJobs,
     resources: wire.resources,
     heldResources: wire.heldResources,
+    heldSinceMs: wire.heldSinceMs === undefined ? undefined : Number(wire.heldSinceMs),
+    heldForJobId: wire.heldForJobId,
   };
 }
 
@@ -1609,6 +1614,7 @@ export interface ReadGetClusterStatusResponse {
   readonly hold: ReadHold | undefined;
   readonly verdict: string;
   readonly backup: ReadBackupStatus | undefined;
+  readonly alerts: readonly (ReadHealthAlert)[];
 }
 
 export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse): ReadGetClusterStatusResponse {
@@ -1621,6 +1627,7 @@ export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse)
     hold: wire.hold ? readHold(wire.hold) : undefined,
     verdict: wire.verdict,
     backup: wire.backup ? readBackupStatus(wire.backup) : undefined,
+    alerts: wire.alerts.map(readHealthAlert),
   };
 }
 
@@ -1763,6 +1770,20 @@ export function readBackupStatus(wire: WireBackupStatus): ReadBackupStatus {
     durationMs: Number(wire.durationMs),
     nextAtMs: wire.nextAtMs === undefined ? undefined : Number(wire.nextAtMs),
     problem: wire.problem,
+  };
+}
+
+export interface ReadHealthAlert {
+  readonly source: string;
+  readonly message: string;
+  readonly workerId: string | undefined;
+}
+
+export function readHealthAlert(wire: WireHealthAlert): ReadHealthAlert {
+  return {
+    source: wire.source,
+    message: wire.message,
+    workerId: wire.workerId,
   };
 }
 
@@ -2159,12 +2180,14 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
 export interface GivenCountJobsRequest {
   readonly filter?: GivenJobFilter | null | undefined;
   readonly groupBy?: Word<'JobGrouping'> | undefined;
+  readonly quick?: boolean | undefined;
 }
 
 export function writeCountJobsRequest(given: GivenCountJobsRequest): WireCountJobsRequestInput {
   return {
     filter: given.filter && writeJobFilter(given.filter),
     groupBy: given.groupBy && ENUM_NAMES.JobGrouping[given.groupBy],
+    quick: given.quick,
   };
 }
 
@@ -3211,6 +3234,8 @@ export interface GivenWorker {
   readonly movedJobs?: number | undefined;
   readonly resources?: Readonly<Record<string, number>> | undefined;
   readonly heldResources?: Readonly<Record<string, number>> | undefined;
+  readonly heldSinceMs?: number | string | undefined;
+  readonly heldForJobId?: string | undefined;
 }
 
 export function writeWorker(given: GivenWorker): WireWorkerInput {
@@ -3237,6 +3262,8 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
     movedJobs: given.movedJobs,
     resources: given.resources,
     heldResources: given.heldResources,
+    heldSinceMs: given.heldSinceMs,
+    heldForJobId: given.heldForJobId,
   };
 }
 

@@ -712,6 +712,10 @@ const schema: unknown = {
                   "requestType": "GetQueueRequest",
                   "responseType": "GetQueueResponse"
                 },
+                "ExplainQueue": {
+                  "requestType": "ExplainQueueRequest",
+                  "responseType": "ExplainQueueResponse"
+                },
                 "SetQueue": {
                   "requestType": "SetQueueRequest",
                   "responseType": "SetQueueResponse"
@@ -971,6 +975,68 @@ const schema: unknown = {
                 "queue": {
                   "type": "Queue",
                   "id": 1
+                }
+              }
+            },
+            "ExplainQueueRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "ExplainQueueResponse": {
+              "fields": {
+                "reasons": {
+                  "rule": "repeated",
+                  "type": "QueuePendingReason",
+                  "id": 1
+                },
+                "keys": {
+                  "rule": "repeated",
+                  "type": "KeyLoad",
+                  "id": 2
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "QueuePendingReason": {
+              "fields": {
+                "code": {
+                  "type": "string",
+                  "id": 1
+                },
+                "message": {
+                  "type": "string",
+                  "id": 2
+                },
+                "remedy": {
+                  "type": "string",
+                  "id": 3
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "KeyLoad": {
+              "fields": {
+                "limitKey": {
+                  "type": "string",
+                  "id": 1
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 3
                 }
               }
             },
@@ -5691,6 +5757,10 @@ const schema: unknown = {
                 "groupBy": {
                   "type": "JobGrouping",
                   "id": 2
+                },
+                "quick": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },
@@ -6240,6 +6310,16 @@ const schema: unknown = {
                   "oneof": [
                     "lostAtMs"
                   ]
+                },
+                "_heldSinceMs": {
+                  "oneof": [
+                    "heldSinceMs"
+                  ]
+                },
+                "_heldForJobId": {
+                  "oneof": [
+                    "heldForJobId"
+                  ]
                 }
               },
               "fields": {
@@ -6343,6 +6423,20 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "double",
                   "id": 22
+                },
+                "heldSinceMs": {
+                  "type": "int64",
+                  "id": 23,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "heldForJobId": {
+                  "type": "string",
+                  "id": 24,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6770,6 +6864,37 @@ const schema: unknown = {
                 "backup": {
                   "type": "BackupStatus",
                   "id": 8
+                },
+                "alerts": {
+                  "rule": "repeated",
+                  "type": "HealthAlert",
+                  "id": 9
+                }
+              }
+            },
+            "HealthAlert": {
+              "oneofs": {
+                "_workerId": {
+                  "oneof": [
+                    "workerId"
+                  ]
+                }
+              },
+              "fields": {
+                "source": {
+                  "type": "string",
+                  "id": 1
+                },
+                "message": {
+                  "type": "string",
+                  "id": 2
+                },
+                "workerId": {
+                  "type": "string",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

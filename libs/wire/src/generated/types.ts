@@ -32,6 +32,10 @@ export type { ListQueuesRequest as WireListQueuesRequestInput, ListQueuesRequest
 export type { ListQueuesResponse as WireListQueuesResponseInput, ListQueuesResponse__Output as WireListQueuesResponse } from './synod/v1/ListQueuesResponse.js';
 export type { GetQueueRequest as WireGetQueueRequestInput, GetQueueRequest__Output as WireGetQueueRequest } from './synod/v1/GetQueueRequest.js';
 export type { GetQueueResponse as WireGetQueueResponseInput, GetQueueResponse__Output as WireGetQueueResponse } from './synod/v1/GetQueueResponse.js';
+export type { ExplainQueueRequest as WireExplainQueueRequestInput, ExplainQueueRequest__Output as WireExplainQueueRequest } from './synod/v1/ExplainQueueRequest.js';
+export type { ExplainQueueResponse as WireExplainQueueResponseInput, ExplainQueueResponse__Output as WireExplainQueueResponse } from './synod/v1/ExplainQueueResponse.js';
+export type { QueuePendingReason as WireQueuePendingReasonInput, QueuePendingReason__Output as WireQueuePendingReason } from './synod/v1/QueuePendingReason.js';
+export type { KeyLoad as WireKeyLoadInput, KeyLoad__Output as WireKeyLoad } from './synod/v1/KeyLoad.js';
 export type { SetQueueRequest as WireSetQueueRequestInput, SetQueueRequest__Output as WireSetQueueRequest } from './synod/v1/SetQueueRequest.js';
 export type { SetQueueResponse as WireSetQueueResponseInput, SetQueueResponse__Output as WireSetQueueResponse } from './synod/v1/SetQueueResponse.js';
 export type { PauseQueueRequest as WirePauseQueueRequestInput, PauseQueueRequest__Output as WirePauseQueueRequest } from './synod/v1/PauseQueueRequest.js';
@@ -261,6 +265,7 @@ export type { StoreStatus as WireStoreStatusInput, StoreStatus__Output as WireSt
 export type { Member as WireMemberInput, Member__Output as WireMember } from './synod/v1/Member.js';
 export type { GetClusterStatusRequest as WireGetClusterStatusRequestInput, GetClusterStatusRequest__Output as WireGetClusterStatusRequest } from './synod/v1/GetClusterStatusRequest.js';
 export type { GetClusterStatusResponse as WireGetClusterStatusResponseInput, GetClusterStatusResponse__Output as WireGetClusterStatusResponse } from './synod/v1/GetClusterStatusResponse.js';
+export type { HealthAlert as WireHealthAlertInput, HealthAlert__Output as WireHealthAlert } from './synod/v1/HealthAlert.js';
 export type { BackupStatus as WireBackupStatusInput, BackupStatus__Output as WireBackupStatus } from './synod/v1/BackupStatus.js';
 export type { GetMemberStatusRequest as WireGetMemberStatusRequestInput, GetMemberStatusRequest__Output as WireGetMemberStatusRequest } from './synod/v1/GetMemberStatusRequest.js';
 export type { GetMemberStatusResponse as WireGetMemberStatusResponseInput, GetMemberStatusResponse__Output as WireGetMemberStatusResponse } from './synod/v1/GetMemberStatusResponse.js';

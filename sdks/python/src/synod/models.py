@@ -111,7 +111,8 @@ JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succee
 JobView: TypeAlias = Literal["full", "summary"]
 """How much of each job a list returns.
 - `summary`: Returns only the fields needed to show jobs in a table. It omits the environment, input,
-payload, headers and output. It keeps only the last attempt, and truncates long commands."""
+payload, headers and output. It keeps only the last attempt and the first eight parameters, and
+truncates long commands and values."""
 
 
 LogStream: TypeAlias = Literal["stdout", "stderr"]
@@ -1419,7 +1420,8 @@ class JobCounts:
     """The job counts for each value of the requested grouping, such as for each queue. Only the 1,000
     highest counts are returned, highest first."""
     partial: bool = False
-    """True if the call ran out of time before it had counted all jobs. The counts are then lower bounds."""
+    """True if the call ran out of time, or a quick count stopped, before all jobs were counted. The counts
+    are then lower bounds."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1894,6 +1896,11 @@ class Worker:
     """The resources that the worker offers, in the same units as a job's `resources`."""
     held_resources: Mapping[str, float] = dataclasses.field(default_factory=dict)
     """The resources that the worker's attempts have reserved."""
+    held_since: dt.datetime | None = None
+    """Since when the worker has been held for a large job. A hold keeps smaller jobs off the worker until
+    the large job fits. Unset if the worker is not held."""
+    held_for_job_id: str | None = None
+    """The job for which the worker is held. Unset if there is none, or if the caller may not see that job."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1927,6 +1934,8 @@ class ClusterStatus:
     """A one-line, human-readable health summary. Problems are listed with the most severe first."""
     backup: BackupStatus | None = None
     """The status of automatic backups. Unset if automatic backups are off."""
+    alerts: Sequence[HealthAlert] = dataclasses.field(default_factory=list)
+    """The problems that `verdict` lists, each with its source."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2058,3 +2067,15 @@ class BackupStatus:
     """When the next backup is due."""
     problem: str = ""
     """A human-readable description of what failed and how to fix it. Empty if backups are healthy."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class HealthAlert:
+    """One problem in the cluster's health summary."""
+
+    source: str = ""
+    """Where the problem is: `coordinators`, `workers`, `backups` or `restore`. New values may be added."""
+    message: str = ""
+    """A human-readable description of the problem."""
+    worker_id: str | None = None
+    """The worker that has the problem. Unset unless the alert is about a single worker."""

@@ -15,7 +15,7 @@ import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { listedJobCounts } from '../jobs/index.js';
-import { healthSummary, lacksRoom } from './health-summary.js';
+import { healthAlerts, healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
 
@@ -68,6 +68,14 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
         const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
         const backup = mergeBackupStatuses([ownBackups, ...others]);
+        const condition = {
+          members,
+          leaderId,
+          workers: modules.view.workers(),
+          nowMs: modules.clock.wallMs(),
+          isHeld: modules.view.hold !== undefined,
+          backupFailed: (backup?.problem ?? '') !== '',
+        };
         return {
           clusterId: modules.clusterId,
           leaderId,
@@ -75,14 +83,8 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           jobsByState: listedJobCounts(modules.view),
           base: String(modules.base),
           hold: wireHold(modules.view.hold),
-          verdict: healthSummary({
-            members,
-            leaderId,
-            workers: modules.view.workers(),
-            nowMs: modules.clock.wallMs(),
-            isHeld: modules.view.hold !== undefined,
-            backupFailed: (backup?.problem ?? '') !== '',
-          }),
+          verdict: healthSummary(condition),
+          alerts: healthAlerts(condition),
           backup,
         };
       }),

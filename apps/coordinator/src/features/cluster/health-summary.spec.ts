@@ -1,5 +1,5 @@
 import type { WireMemberInput } from '@synod/wire';
-import { healthSummary, lacksRoom } from './health-summary.js';
+import { healthAlerts, healthSummary, lacksRoom } from './health-summary.js';
 import type { ClusterCondition } from './health-summary.js';
 
 /** Creates one member for each letter: `v` is a voter, `x` an unreachable voter, and `l` a learner. */
@@ -40,6 +40,23 @@ function summaryOf(changes: Partial<ClusterCondition>): string {
 }
 
 describe('the health summary', () => {
+  it('names the source of each alert', () => {
+    const alerts = healthAlerts({
+      members: members('vxv'),
+      leaderId: 'c1',
+      workers: [ONLINE, lost('w2', 1_000)],
+      isHeld: true,
+      backupFailed: true,
+      nowMs: NOW_MS,
+    });
+    expect(alerts).toMatchObject([
+      { source: 'coordinators' },
+      { source: 'restore' },
+      { source: 'workers', workerId: 'w2' },
+      { source: 'backups' },
+    ]);
+  });
+
   it.each([
     ['v', 'all well: one coordinator, and nothing is decided while it is down; 1 worker'],
     ['vl', 'all well: one coordinator, and c2 gets its vote when a third one has joined; 1 worker'],

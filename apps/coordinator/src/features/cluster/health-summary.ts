@@ -13,6 +13,12 @@ export interface ClusterCondition {
   readonly nowMs: number;
 }
 
+export interface HealthAlert {
+  readonly source: 'coordinators' | 'workers' | 'backups' | 'restore';
+  readonly message: string;
+  readonly workerId?: string;
+}
+
 type SummaryWorker = Pick<
   WorkerRecord,
   'workerId' | 'state' | 'lostAtMs' | 'movedJobs' | 'closedByItself' | 'schedulingReason'
@@ -26,15 +32,32 @@ const MAX_NAMED_WORKERS = 3;
  * with "all well:", which the web console relies on.
  */
 export function healthSummary(condition: ClusterCondition): string {
-  const { members, leaderId } = condition;
+  const { members } = condition;
+  const alerts = healthAlerts(condition);
+  return alerts.length > 0
+    ? alerts.map(({ message }) => message).join('; ')
+    : `all well: ${faultToleranceText(votesOf(members), members)}; ${workersText(condition)}`;
+}
+
+/** Lists the cluster's problems, worst first. */
+export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
+  const { members, leaderId, isHeld, backupFailed } = condition;
   const outdated = members.map(({ problem = '' }) => OUTDATED[problem]).find((text) => text !== undefined);
-  if (outdated !== undefined) return outdated;
+  if (outdated !== undefined) return [{ source: 'coordinators', message: outdated }];
   const votes = votesOf(members);
-  if (leaderId === '') return `no leader: ${whyNoLeader(votes)}`;
-  const problems = [...memberProblems(votes), ...workProblems(condition)];
-  return problems.length > 0
-    ? problems.join('; ')
-    : `all well: ${faultToleranceText(votes, members)}; ${workersText(condition)}`;
+  if (leaderId === '') return [{ source: 'coordinators', message: `no leader: ${whyNoLeader(votes)}` }];
+  const alerts: HealthAlert[] = [];
+  const problems = memberProblems(votes);
+  if (problems.length > 0) alerts.push({ source: 'coordinators', message: problems.join('; ') });
+  if (isHeld) {
+    alerts.push({
+      source: 'restore',
+      message: 'restored from a backup, and starts nothing: synod cluster release lets it go on',
+    });
+  }
+  alerts.push(...workerAlerts(condition));
+  if (backupFailed) alerts.push({ source: 'backups', message: 'the last backup failed' });
+  return alerts;
 }
 
 /**
@@ -121,23 +144,25 @@ function problemOf({ problem, diskState }: WireMemberInput): string | undefined 
   return problem === 'disk' && diskState === 'DISK_STATE_LOW' ? 'diskLow' : problem;
 }
 
-function workProblems({ workers, isHeld, backupFailed, nowMs }: ClusterCondition): string[] {
+function workerAlerts({ workers, nowMs }: ClusterCondition): HealthAlert[] {
   const lost = workers
     .filter(({ lostAtMs }) => lostAtMs !== undefined && nowMs - lostAtMs < RECENT_LOSS_MS)
     .sort((left, right) => (right.lostAtMs ?? 0) - (left.lostAtMs ?? 0));
   const closed = workers.filter(({ state, closedByItself }) => state === 'online' && closedByItself);
+  const noWorker: HealthAlert = { source: 'workers', message: 'no worker is online: jobs wait until one is started' };
   return [
-    ...(isHeld ? ['restored from a backup, and starts nothing: synod cluster release lets it go on'] : []),
-    ...(workers.some(({ state }) => state === 'online') ? [] : ['no worker is online: jobs wait until one is started']),
+    ...(workers.some(({ state }) => state === 'online') ? [] : [noWorker]),
     ...named(lost, (worker) => lossText(worker, nowMs), 'lost'),
     ...named(closed, ({ workerId, schedulingReason }) => `${workerId} takes no work: ${schedulingReason}`, 'closed'),
-    ...(backupFailed ? ['the last backup failed'] : []),
   ];
 }
 
-function named(workers: readonly SummaryWorker[], text: (worker: SummaryWorker) => string, are: string): string[] {
+function named(workers: readonly SummaryWorker[], text: (worker: SummaryWorker) => string, are: string): HealthAlert[] {
+  const alerts = workers
+    .slice(0, MAX_NAMED_WORKERS)
+    .map((worker): HealthAlert => ({ source: 'workers', message: text(worker), workerId: worker.workerId }));
   const more = workers.length - MAX_NAMED_WORKERS;
-  return [...workers.slice(0, MAX_NAMED_WORKERS).map(text), ...(more > 0 ? [`${more} more ${are}`] : [])];
+  return more > 0 ? [...alerts, { source: 'workers', message: `${more} more ${are}` }] : alerts;
 }
 
 function lossText({ workerId, lostAtMs = 0, movedJobs }: SummaryWorker, nowMs: number): string {

@@ -18,6 +18,8 @@ type CountModules = MatchingModules & Pick<RpcContext, 'reads'>;
 const MAX_GROUPS = 1_000;
 /** Counting stops this long before the caller's deadline and returns a partial result. */
 const DEADLINE_MARGIN_MS = 500;
+/** How many batches of jobs a quick count reads. Each batch takes a few milliseconds. */
+const QUICK_BATCHES = 10;
 
 const GROUP_OF = {
   state: (job) => job.state,
@@ -36,14 +38,14 @@ export function countRpcs(modules: CountModules) {
         path: '/v1/jobs:count',
         tag: 'jobs',
         summary: 'Count the jobs that match a filter',
-        inQuery: ['groupBy'],
+        inQuery: ['groupBy', 'quick'],
         restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER_FIELDS },
         times: SUBMITTED_TIMES,
       },
       handler: unary(async (request, call) => {
         const query = countJobsFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return countJobs(modules, query, call);
+        return countJobs(modules, query, request.quick ? QUICK_BATCHES : Infinity, call);
       }),
     },
   });
@@ -52,16 +54,19 @@ export function countRpcs(modules: CountModules) {
 async function countJobs(
   modules: CountModules,
   { filter, groupBy }: CountQuery,
+  maxBatches: number,
   call: CallContext,
 ): Promise<WireCountJobsResponseInput> {
   const counts = new Map<string, number>();
   let total = 0;
+  let batches = 0;
   let partial = false;
   for await (const jobs of matchingJobs(modules, filter, call)) {
     total += jobs.length;
     if (groupBy !== undefined)
       for (const key of jobs.map<string>(GROUP_OF[groupBy])) counts.set(key, (counts.get(key) ?? 0) + 1);
-    partial = call.signal.aborted || call.remainingMs < DEADLINE_MARGIN_MS;
+    batches += 1;
+    partial = batches >= maxBatches || call.signal.aborted || call.remainingMs < DEADLINE_MARGIN_MS;
     if (partial) break;
   }
   const groups = Array.from(counts, ([key, count]) => ({ key, count }));

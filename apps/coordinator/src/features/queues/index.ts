@@ -1,18 +1,30 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { Feature } from '../feature.js';
+import type { Workers } from '../workers/index.js';
+import { explainQueueRpcs } from './explain-queue.js';
 import { addQueueMetrics } from './queue-metrics.js';
 import { queueRpcs } from './queue-rpcs.js';
 
 export { refuseDroppedSettings } from './older-edits.js';
 
+interface QueuesOptions {
+  readonly propose: ProposeFor;
+  readonly workers: Pick<Workers, 'livenessReader'>;
+}
+
 /**
  * Implements the queue operations: listing queues, setting their limits, pausing them, and retrying all their failed
  * jobs (a redrive).
  */
-export function queuesFeature({ view, reads, clock }: Kernel, { propose }: { readonly propose: ProposeFor }) {
+export function queuesFeature({ view, reads, clock }: Kernel, { propose, workers }: QueuesOptions) {
+  const wallMs = () => clock.wallMs();
   return {
-    rpcs: queueRpcs({ view, reads, propose, wallMs: () => clock.wallMs() }),
+    rpcs: defineRpcs({
+      ...queueRpcs({ view, reads, propose, wallMs }),
+      ...explainQueueRpcs({ view, reads, wallMs, livenessReader: workers.livenessReader }),
+    }),
     metrics: (registry) => addQueueMetrics(registry, view, clock),
   } satisfies Feature;
 }

@@ -2,6 +2,8 @@ import { RequestRefusedError, setWorkerSchedulingFromWire, workerToWire } from '
 import type { WorkerHeard } from '@synod/contracts';
 import type { WorkerRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { maySeeSpec } from '../../api/access/caller.js';
 import { OPERATE, READ } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -17,9 +19,17 @@ const NO_LIVENESS: ReadonlyMap<string, WorkerHeard> = new Map();
 
 export function workerRpcs(modules: WorkerRpcModules) {
   const { view, reads, livenessReader } = modules;
-  const toWire = (worker: WorkerRecord, liveness: ReadonlyMap<string, WorkerHeard>) => {
-    const { heardAgoMs, load } = liveness.get(worker.workerId) ?? {};
-    return workerToWire(worker, heardAgoMs, load);
+  const toWire = (workers: readonly WorkerRecord[], liveness: ReadonlyMap<string, WorkerHeard>, call: CallContext) => {
+    const holds = new Map(view.workerHolds.inForce().map(({ hold }) => [hold.workerId, hold]));
+    return workers.map((worker) => {
+      const { heardAgoMs, load } = liveness.get(worker.workerId) ?? {};
+      const wire = workerToWire(worker, heardAgoMs, load);
+      const hold = holds.get(worker.workerId);
+      if (hold === undefined) return wire;
+      const job = view.job(hold.jobId);
+      const heldForJobId = job !== undefined && maySeeSpec(call, job.spec) ? hold.jobId : undefined;
+      return { ...wire, heldSinceMs: hold.sinceMs, heldForJobId };
+    });
   };
   return defineRpcs({
     listWorkers: {
@@ -35,7 +45,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const liveness = await livenessReader.ask();
         const workers = view.workers().filter((worker) => includeGone || worker.state === 'online');
-        return { workers: workers.map((worker) => toWire(worker, liveness)) };
+        return { workers: toWire(workers, liveness, call) };
       }),
     },
 
@@ -55,7 +65,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         const liveness = workerId === '' ? NO_LIVENESS : await livenessReader.ask(workerId);
         const worker = view.worker(workerId);
         if (worker === undefined) throw new RequestRefusedError({ code: 'workerUnknown', workerId });
-        return { worker: toWire(worker, liveness) };
+        return { worker: toWire([worker], liveness, call)[0] };
       }),
     },
 

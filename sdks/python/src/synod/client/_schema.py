@@ -738,6 +738,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "moved_jobs": Field("movedJobs", "int32"),
         "resources": Field("resources", "float", is_map=True),
         "held_resources": Field("heldResources", "float", is_map=True),
+        "held_since": Field("heldSinceMs", "time", has_presence=True),
+        "held_for_job_id": Field("heldForJobId", "string", has_presence=True),
     },
     "WorkerLoad": {
         "running": Field("running", "int32"),
@@ -753,6 +755,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "hold": Field("hold", "Hold", has_presence=True),
         "verdict": Field("verdict", "string"),
         "backup": Field("backup", "BackupStatus", has_presence=True),
+        "alerts": Field("alerts", "HealthAlert", is_list=True),
     },
     "Member": {
         "id": Field("id", "string"),
@@ -812,5 +815,10 @@ FIELDS: dict[str, dict[str, Field]] = {
         "duration": Field("durationMs", "duration"),
         "next_at": Field("nextAtMs", "time", has_presence=True),
         "problem": Field("problem", "string"),
+    },
+    "HealthAlert": {
+        "source": Field("source", "string"),
+        "message": Field("message", "string"),
+        "worker_id": Field("workerId", "string", has_presence=True),
     },
 }

@@ -6,9 +6,11 @@ import type { JobGrouping as _synod_v1_JobGrouping, JobGrouping__Output as _syno
 export interface CountJobsRequest {
   'filter'?: (_synod_v1_JobFilter | null) | undefined;
   'groupBy'?: (_synod_v1_JobGrouping) | undefined;
+  'quick'?: (boolean) | undefined;
 }
 
 export interface CountJobsRequest__Output {
   'filter': (_synod_v1_JobFilter__Output | null);
   'groupBy': (_synod_v1_JobGrouping__Output);
+  'quick': (boolean);
 }

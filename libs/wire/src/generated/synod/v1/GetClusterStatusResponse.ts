@@ -3,6 +3,7 @@
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from '../../synod/v1/Member.js';
 import type { Hold as _synod_v1_Hold, Hold__Output as _synod_v1_Hold__Output } from '../../synod/v1/Hold.js';
 import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _synod_v1_BackupStatus__Output } from '../../synod/v1/BackupStatus.js';
+import type { HealthAlert as _synod_v1_HealthAlert, HealthAlert__Output as _synod_v1_HealthAlert__Output } from '../../synod/v1/HealthAlert.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetClusterStatusResponse {
@@ -14,6 +15,7 @@ export interface GetClusterStatusResponse {
   'hold'?: (_synod_v1_Hold | null) | undefined;
   'verdict'?: (string) | undefined;
   'backup'?: (_synod_v1_BackupStatus | null) | undefined;
+  'alerts'?: readonly (_synod_v1_HealthAlert)[] | undefined;
 }
 
 export interface GetClusterStatusResponse__Output {
@@ -25,4 +27,5 @@ export interface GetClusterStatusResponse__Output {
   'hold': (_synod_v1_Hold__Output | null);
   'verdict': (string);
   'backup': (_synod_v1_BackupStatus__Output | null);
+  'alerts': (_synod_v1_HealthAlert__Output)[];
 }

@@ -2,6 +2,8 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { ExplainQueueRequest as _synod_v1_ExplainQueueRequest, ExplainQueueRequest__Output as _synod_v1_ExplainQueueRequest__Output } from '../../synod/v1/ExplainQueueRequest.js';
+import type { ExplainQueueResponse as _synod_v1_ExplainQueueResponse, ExplainQueueResponse__Output as _synod_v1_ExplainQueueResponse__Output } from '../../synod/v1/ExplainQueueResponse.js';
 import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Output as _synod_v1_GetQueueRequest__Output } from '../../synod/v1/GetQueueRequest.js';
 import type { GetQueueResponse as _synod_v1_GetQueueResponse, GetQueueResponse__Output as _synod_v1_GetQueueResponse__Output } from '../../synod/v1/GetQueueResponse.js';
 import type { ListQueuesRequest as _synod_v1_ListQueuesRequest, ListQueuesRequest__Output as _synod_v1_ListQueuesRequest__Output } from '../../synod/v1/ListQueuesRequest.js';
@@ -18,6 +20,15 @@ import type { SetQueueRequest as _synod_v1_SetQueueRequest, SetQueueRequest__Out
 import type { SetQueueResponse as _synod_v1_SetQueueResponse, SetQueueResponse__Output as _synod_v1_SetQueueResponse__Output } from '../../synod/v1/SetQueueResponse.js';
 
 export interface QueueServiceClient extends grpc.Client {
+  ExplainQueue(argument: _synod_v1_ExplainQueueRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  ExplainQueue(argument: _synod_v1_ExplainQueueRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  ExplainQueue(argument: _synod_v1_ExplainQueueRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  ExplainQueue(argument: _synod_v1_ExplainQueueRequest, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  explainQueue(argument: _synod_v1_ExplainQueueRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  explainQueue(argument: _synod_v1_ExplainQueueRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  explainQueue(argument: _synod_v1_ExplainQueueRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  explainQueue(argument: _synod_v1_ExplainQueueRequest, callback: grpc.requestCallback<_synod_v1_ExplainQueueResponse__Output>): grpc.ClientUnaryCall;
+  
   GetQueue(argument: _synod_v1_GetQueueRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetQueueResponse__Output>): grpc.ClientUnaryCall;
   GetQueue(argument: _synod_v1_GetQueueRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetQueueResponse__Output>): grpc.ClientUnaryCall;
   GetQueue(argument: _synod_v1_GetQueueRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetQueueResponse__Output>): grpc.ClientUnaryCall;
@@ -84,6 +95,8 @@ export interface QueueServiceClient extends grpc.Client {
 }
 
 export interface QueueServiceHandlers extends grpc.UntypedServiceImplementation {
+  ExplainQueue: grpc.handleUnaryCall<_synod_v1_ExplainQueueRequest__Output, _synod_v1_ExplainQueueResponse>;
+  
   GetQueue: grpc.handleUnaryCall<_synod_v1_GetQueueRequest__Output, _synod_v1_GetQueueResponse>;
   
   ListQueues: grpc.handleUnaryCall<_synod_v1_ListQueuesRequest__Output, _synod_v1_ListQueuesResponse>;
@@ -101,6 +114,7 @@ export interface QueueServiceHandlers extends grpc.UntypedServiceImplementation 
 }
 
 export interface QueueServiceDefinition extends grpc.ServiceDefinition {
+  ExplainQueue: MethodDefinition<_synod_v1_ExplainQueueRequest, _synod_v1_ExplainQueueResponse, _synod_v1_ExplainQueueRequest__Output, _synod_v1_ExplainQueueResponse__Output>
   GetQueue: MethodDefinition<_synod_v1_GetQueueRequest, _synod_v1_GetQueueResponse, _synod_v1_GetQueueRequest__Output, _synod_v1_GetQueueResponse__Output>
   ListQueues: MethodDefinition<_synod_v1_ListQueuesRequest, _synod_v1_ListQueuesResponse, _synod_v1_ListQueuesRequest__Output, _synod_v1_ListQueuesResponse__Output>
   PauseQueue: MethodDefinition<_synod_v1_PauseQueueRequest, _synod_v1_PauseQueueResponse, _synod_v1_PauseQueueRequest__Output, _synod_v1_PauseQueueResponse__Output>

@@ -28,9 +28,13 @@ export interface Worker {
   'movedJobs'?: (number) | undefined;
   'resources'?: ({[key: string]: number | string}) | undefined;
   'heldResources'?: ({[key: string]: number | string}) | undefined;
+  'heldSinceMs'?: (number | string | Long) | undefined;
+  'heldForJobId'?: (string) | undefined;
   '_heardAgoMs'?: "heardAgoMs" | undefined;
   '_evictAtMs'?: "evictAtMs" | undefined;
   '_lostAtMs'?: "lostAtMs" | undefined;
+  '_heldSinceMs'?: "heldSinceMs" | undefined;
+  '_heldForJobId'?: "heldForJobId" | undefined;
 }
 
 export interface Worker__Output {
@@ -56,7 +60,11 @@ export interface Worker__Output {
   'movedJobs': (number);
   'resources': ({[key: string]: number});
   'heldResources': ({[key: string]: number});
+  'heldSinceMs'?: (string);
+  'heldForJobId'?: (string);
   '_heardAgoMs'?: "heardAgoMs";
   '_evictAtMs'?: "evictAtMs";
   '_lostAtMs'?: "lostAtMs";
+  '_heldSinceMs'?: "heldSinceMs";
+  '_heldForJobId'?: "heldForJobId";
 }

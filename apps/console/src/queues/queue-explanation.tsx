@@ -1,0 +1,87 @@
+import { path } from '../api/paths.js';
+import { Problem } from '../api/problem.js';
+import { withBase } from '../api/public-url.js';
+import { read } from '../api/requests.js';
+import type { Queue, QueueExplanation } from '../api/types.js';
+import { Card, Loaded } from '../components/layout.js';
+import { Meter } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
+import { useLive } from '../live/use-live.js';
+import { counted, number } from '../text/format.js';
+import { bottleneckOf } from './bottleneck.js';
+
+interface Props {
+  readonly queue: Queue;
+  readonly explanation: QueueExplanation;
+}
+
+/** Two cards: why the queue's ready jobs don't start, and which keys have the most jobs. */
+export function QueueExplanationCards({ queue }: { queue: Queue }) {
+  const url = path`/v1/queues/${queue.queue}/explain`;
+  const live = useLive(url, ['queues', 'jobs', 'workers'], { busyMs: 10_000, load: (stop) => load(url, stop) });
+  return (
+    <Loaded from={live}>
+      {(explanation) => (
+        <div class="columns even">
+          <PendingReasons queue={queue} explanation={explanation} />
+          <BusiestKeys queue={queue} explanation={explanation} />
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+async function load(url: string, stop: AbortSignal): Promise<QueueExplanation> {
+  try {
+    return await read<QueueExplanation>(url, stop);
+  } catch (error) {
+    if (!(error instanceof Problem) || error.status !== 404) throw error;
+    throw new Problem(404, 'Upgrade this coordinator to see what holds the queue back, and its busiest keys.');
+  }
+}
+
+function PendingReasons({ queue, explanation: { reasons } }: Props) {
+  const bottleneck = bottleneckOf(queue);
+  return (
+    <Card title="What holds it back">
+      {reasons.map(({ code, message, remedy, jobId }) => (
+        <div key={code} class="note warn">
+          <strong>{message}</strong>
+          {remedy && <p>What helps: {remedy}</p>}
+          <p class="row links">
+            <a href={withBase(path`/jobs/${jobId}`)}>See the job</a>
+            {/worker/i.test(code) && <a href={withBase('/workers')}>See the workers</a>}
+          </p>
+        </div>
+      ))}
+      {reasons.length === 0 && (
+        <p class="empty">
+          {bottleneck
+            ? `${counted(queue.ready, 'job')} ready: ${bottleneck}.`
+            : 'Nothing. All ready jobs have started.'}
+        </p>
+      )}
+    </Card>
+  );
+}
+
+function BusiestKeys({ queue: { settings }, explanation: { keys, partial } }: Props) {
+  const limit = settings?.maxRunningPerKey;
+  const columns: readonly Column<QueueExplanation['keys'][number]>[] = [
+    { title: 'Key', variant: 'lead', cell: ({ limitKey }) => limitKey },
+    { title: 'Running', cell: ({ running }) => (limit ? <Meter used={running} of={limit} /> : number(running)) },
+    { title: 'Ready', variant: 'number', cell: ({ ready }) => number(ready) + (partial ? '+' : '') },
+  ];
+  return (
+    <Card title="Busiest keys">
+      <Table
+        label="Busiest keys"
+        rows={keys}
+        columns={columns}
+        keyOf={({ limitKey }) => limitKey}
+        empty="No running or ready job has a limit key."
+      />
+      {partial && <small>This queue is large, so only its newest jobs were counted.</small>}
+    </Card>
+  );
+}
