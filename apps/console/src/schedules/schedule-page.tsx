@@ -1,102 +1,69 @@
-import { path, withQuery } from '../api/paths.js';
+import { useMemo } from 'preact/hooks';
+import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Decision, Schedule } from '../api/types.js';
+import type { Schedule } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
-import { Table, type Column } from '../components/table.js';
+import { RunHistory } from '../runs/run-history.js';
+import { useRuns } from '../runs/use-runs.js';
 import { durationField } from '../text/durations.js';
 import { containerFacts, filesOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { number } from '../text/format.js';
+import { Graph } from '../workflow/graph.js';
+import { stepsOfDefinition } from '../workflow/step-graph.js';
+import { Ledger } from './ledger.js';
 import { ScheduleActions } from './schedule-actions.js';
-import { CATCH_UPS, OVERLAPS, reasonOf, statusOf, timingOf } from './schedule-text.js';
+import { CATCH_UPS, OVERLAPS, statusOf, timingOf } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
-
-const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill', webhook: 'webhook' };
-
-const LEDGER: readonly Column<Decision>[] = [
-  {
-    title: 'Nominal time',
-    variant: 'lead',
-    cell: ({ fromMs, throughMs }) => timeOf(fromMs) + (throughMs === fromMs ? '' : ` to ${timeOf(throughMs)}`),
-  },
-  {
-    title: 'Became',
-    variant: 'bare',
-    cell: ({ outcome, count }) => (
-      <>
-        <Badge word={outcome} />
-        {Number(count) > 1 && ` × ${number(count)}`}
-      </>
-    ),
-  },
-  {
-    title: 'Why',
-    variant: 'bare',
-    cell: ({ origin = 'timer', reason, workdays }) =>
-      [ORIGINS[origin], origin !== 'timer' && reason === 'due' ? '' : reasonOf(reason, workdays)]
-        .filter(Boolean)
-        .join('; '),
-  },
-  {
-    title: 'Job',
-    variant: 'bare',
-    cell: ({ jobId }) =>
-      jobId && (
-        <span class="whole">
-          <LinkTo section="jobs" id={jobId} />
-        </span>
-      ),
-  },
-];
 
 export function SchedulePage({ scheduleId }: { scheduleId: string }) {
   const live = useLive<Schedule>(path`/v1/schedules/${scheduleId}`, ['schedules']);
   return (
     <Page
       title={scheduleId}
+      crumbs={[{ label: 'Schedules', to: '/schedules' }]}
       badge={live.data && <Badge word={statusOf(live.data)} />}
       actions={live.data && <ScheduleActions schedule={live.data} />}
     >
-      <Loaded from={live}>
-        {(it) => (
-          <>
-            <pre class="code task" tabIndex={0}>
-              {taskOf(it.spec?.job)}
-            </pre>
-            {it.lateSinceMs && (
-              <p class="note bad">Late since {timeOf(it.lateSinceMs)}: no job has succeeded in time.</p>
-            )}
-            {it.paused && <p class="note warn">Paused{it.pauseReason && `: ${it.pauseReason}`}</p>}
-            <Week scheduleId={scheduleId} />
-            <div class="columns">
-              <Card
-                title="Ledger"
-                actions={<a href={withBase(withQuery('/jobs', { schedule: scheduleId }))}>All its jobs</a>}
-              >
-                <Table
-                  label="Ledger"
-                  rows={it.ledger.toReversed()}
-                  columns={LEDGER}
-                  keyOf={(_, index) => index}
-                  empty={it.spec?.timing?.onRequest ? 'It has not run yet.' : 'No time has come yet.'}
-                />
-              </Card>
-              <div class="stack">
-                <Definition {...it} />
-                {it.spec?.timing && !it.spec.timing.onRequest && (
-                  <Card title="Preview">
-                    <TimesPreview timing={it.spec.timing} workdays={it.spec.workdays} />
-                  </Card>
-                )}
-              </div>
-            </div>
-          </>
-        )}
-      </Loaded>
+      <Loaded from={live}>{(it) => <Details schedule={it} />}</Loaded>
     </Page>
+  );
+}
+
+function Details({ schedule }: { schedule: Schedule }) {
+  const { scheduleId, spec, lateSinceMs, paused, pauseReason } = schedule;
+  const newest = useRuns(scheduleId, '');
+  const steps = useMemo(() => stepsOfDefinition(spec?.job), [spec]);
+  const timing = spec?.timing?.onRequest ? undefined : spec?.timing;
+  return (
+    <>
+      {steps.length === 0 && (
+        <pre class="code task" tabIndex={0}>
+          {taskOf(spec?.job)}
+        </pre>
+      )}
+      {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
+      {paused && <p class="note warn">Paused{pauseReason && `: ${pauseReason}`}</p>}
+      <RunHistory scheduleId={scheduleId} newest={newest} />
+      {steps.length > 0 && (
+        <Card title="Steps">
+          <Graph steps={steps} />
+        </Card>
+      )}
+      <div class="columns">
+        <Ledger schedule={schedule} runs={newest.data?.runs ?? []} />
+        <Definition {...schedule} />
+      </div>
+      <Week scheduleId={scheduleId} />
+      {timing && (
+        <Card title="Upcoming times">
+          <TimesPreview timing={timing} workdays={spec?.workdays} />
+        </Card>
+      )}
+    </>
   );
 }
 
@@ -126,7 +93,7 @@ function Definition({ spec, ...it }: Schedule) {
           Queue: <LinkTo section="queues" id={spec?.job?.queue || 'default'} />,
           'If one still runs': OVERLAPS[spec?.overlap ?? 'skip'],
           'After an outage': spec?.timing?.onRequest ? undefined : CATCH_UPS[spec?.catchUp ?? 'latest'],
-          'So far': `${number(it.fired)} fired, ${number(it.caughtUp)} caught up, ${number(it.skipped)} skipped, ${number(it.missed)} missed`,
+          'So far': `${number(it.fired)} started, ${number(it.caughtUp)} caught up, ${number(it.skipped)} skipped, ${number(it.missed)} missed`,
           Changed: timeOf(it.changedAtMs),
           By: it.submitter || it.principal,
           File: it.file,

@@ -1,0 +1,83 @@
+import { useState } from 'preact/hooks';
+import { path, withQuery } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
+import type { Decision, Run, Schedule } from '../api/types.js';
+import { Card } from '../components/layout.js';
+import { Badge } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
+import { hasFailed } from '../runs/run-text.js';
+import { roughly } from '../text/durations.js';
+import { number, pairs } from '../text/format.js';
+import { dayOf, timeOf } from '../text/times.js';
+import { reasonOf } from './schedule-text.js';
+
+const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill', webhook: 'webhook' };
+const ROWS_AT_FIRST = 12;
+
+interface Row extends Decision {
+  /** Undefined if the decision submitted no job, or if the job is no longer kept. */
+  readonly run: Run | undefined;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  {
+    title: 'Scheduled for',
+    variant: 'lead',
+    cell: ({ fromMs, throughMs, jobId }) => {
+      const time = timeOf(fromMs) + (throughMs === fromMs ? '' : ` to ${timeOf(throughMs)}`);
+      return jobId === '' ? (
+        time
+      ) : (
+        <a class="whole" href={withBase(path`/jobs/${jobId}`)}>
+          {time}
+        </a>
+      );
+    },
+  },
+  {
+    title: 'Outcome',
+    variant: 'bare',
+    cell: ({ outcome, count, jobId, run }) => (
+      <>
+        <Badge word={jobId === '' ? outcome : (run?.state ?? 'submitted')} />
+        {run && hasFailed(run) && run.failedStep && ` at ${run.failedStep}`}
+        {Number(count) > 1 && ` × ${number(count)}`}
+      </>
+    ),
+  },
+  { title: 'Took', variant: 'number', cell: ({ run }) => run?.durationMs && roughly(run.durationMs) },
+  { title: 'Details', variant: 'bare', cell: detailsOf },
+];
+
+/** What happened at each of a schedule's last times, including those at which nothing ran. */
+export function Ledger({ schedule: { scheduleId, ledger, spec }, runs }: { schedule: Schedule; runs: readonly Run[] }) {
+  const [shown, setShown] = useState(ROWS_AT_FIRST);
+  const rows = ledger
+    .toReversed()
+    .slice(0, shown)
+    .map((decision) => ({ ...decision, run: runs.find(({ jobId }) => jobId === decision.jobId) }));
+  return (
+    <Card title="Ledger" actions={<a href={withBase(withQuery('/jobs', { schedule: scheduleId }))}>All its jobs</a>}>
+      <Table
+        label="Ledger"
+        rows={rows}
+        columns={COLUMNS}
+        keyOf={(_, index) => index}
+        empty={spec?.timing?.onRequest ? 'It has not run yet.' : 'No time has come yet.'}
+      />
+      {ledger.length > shown && <button onClick={() => setShown(Infinity)}>Show all {ledger.length}</button>}
+    </Card>
+  );
+}
+
+function detailsOf({ origin = 'timer', outcome, reason, workdays, fromMs, run }: Row): string {
+  return [
+    ORIGINS[origin],
+    outcome === 'caughtUp' && 'caught up after an outage',
+    (origin === 'timer' || reason !== 'due') && reasonOf(reason, workdays),
+    run?.date && run.date !== dayOf(fromMs) && `for ${run.date}`,
+    pairs(run?.params),
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
