@@ -95,7 +95,7 @@ function When({
 
 function previewOf(form: ScheduleForm, workdays: string | undefined) {
   try {
-    return <TimesPreview timing={timingOfForm(form)} workdays={workdays} />;
+    return <TimesPreview timing={timingOfForm(form)} workdays={workdays} inCronZone />;
   } catch (error) {
     return <Failure text={messageOf(error)} />;
   }

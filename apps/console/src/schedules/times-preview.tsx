@@ -2,7 +2,7 @@ import { read } from '../api/requests.js';
 import { useLive } from '../live/use-live.js';
 import { Loaded } from '../components/layout.js';
 import { HOUR_MS } from '../text/durations.js';
-import { ownZone } from '../text/time-zone.js';
+import { timeZone } from '../text/time-zone.js';
 import { clockChanges } from './clock-changes.js';
 
 /**
@@ -18,14 +18,22 @@ interface Timing {
   readonly interval?: unknown;
 }
 
+interface Props {
+  readonly timing: Timing;
+  readonly workdays?: string | undefined;
+  /** Shows the times in the cron expression's time zone instead of the page's, for comparing them with it. */
+  readonly inCronZone?: boolean;
+}
+
 /**
  * Shows a schedule's next run times, and its run times around upcoming daylight saving changes. The coordinator
  * computes the times.
  */
-export function TimesPreview({ timing, workdays }: { timing: Timing; workdays?: string | undefined }) {
-  const live = useLive(JSON.stringify([timing, workdays]), [], {
+export function TimesPreview({ timing, workdays, inCronZone }: Props) {
+  const shownZone = inCronZone && timing.cron ? timing.cron.timeZone || 'UTC' : timeZone.value;
+  const live = useLive(JSON.stringify([timing, workdays, shownZone]), [], {
     idleMs: 60_000,
-    load: (stop) => loadGroups(timing, workdays, stop),
+    load: (stop) => loadGroups(timing, workdays, shownZone, stop),
   });
   return (
     <Loaded from={live}>
@@ -47,7 +55,7 @@ export function TimesPreview({ timing, workdays }: { timing: Timing; workdays?: 
   );
 }
 
-async function loadGroups(timing: Timing, workdays: string | undefined, stop: AbortSignal) {
+async function loadGroups(timing: Timing, workdays: string | undefined, shownZone: string, stop: AbortSignal) {
   const ask = async (count: number, afterMs?: number) =>
     (
       await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, workdays, count, afterMs })
@@ -55,8 +63,8 @@ async function loadGroups(timing: Timing, workdays: string | undefined, stop: Ab
   // Ask the coordinator before using the time zone here. If the zone is invalid, the user then sees the coordinator's
   // error message instead of a browser exception.
   const groups = [{ title: 'Next times', times: await ask(4) }];
-  const timeZone = timing.cron ? timing.cron.timeZone || 'UTC' : ownZone();
-  for (const { atMs, isForward } of timing.cron ? clockChanges(timeZone, Date.now()).slice(0, 2) : []) {
+  const changes = timing.cron ? clockChanges(timing.cron.timeZone || 'UTC', Date.now()) : [];
+  for (const { atMs, isForward } of changes.slice(0, 2)) {
     for (const leadMs of LEADS_MS) {
       const times = await ask(ASKED, atMs - leadMs);
       const after = times.filter((timeMs) => timeMs >= atMs).slice(0, 2);
@@ -69,6 +77,6 @@ async function loadGroups(timing: Timing, workdays: string | undefined, stop: Ab
     }
   }
   // The Swedish locale formats dates as ISO 8601.
-  const format = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'long' });
+  const format = new Intl.DateTimeFormat('sv-SE', { timeZone: shownZone, dateStyle: 'short', timeStyle: 'long' });
   return groups.map(({ title, times }) => ({ title, times: times.map((timeMs) => format.format(timeMs)) }));
 }
