@@ -5,7 +5,7 @@ schedules:
     every: 5m
     job:
       queue: media
-      array: 400
+      array: 300
       retries: 1
       retry: { initial: 10s }
       handler: resize-photo

@@ -1,4 +1,5 @@
-import { SynodClient, SynodWorker } from '@synod/client';
+import { basename } from 'node:path';
+import { SynodClient, SynodWorker, type Definition } from '@synod/client';
 import { readDefinitions } from '../apply/file-definitions.js';
 import type { DevConnection } from '../dev/dev-cluster.js';
 import type { CliSession } from '../session/session.js';
@@ -35,7 +36,7 @@ export class Demo {
     this.worker.stopped.catch((error: Error) => this.session.note(`worker ${WORKER_ID} has ended: ${error.message}`));
     await seedDemo(
       this.client,
-      definitions.map(({ definition }) => definition),
+      definitions.map(({ definition }) => withShortFileName(definition)),
     );
   }
 
@@ -45,4 +46,9 @@ export class Demo {
     this.client?.close();
     await this.worker?.stop({ graceMs: 0 });
   }
+}
+
+/** The console shows a schedule's file beside each run, where the long path into the installed package is noise. */
+function withShortFileName(definition: Definition): Definition {
+  return definition.file === undefined ? definition : { ...definition, file: `demo/${basename(definition.file)}` };
 }

@@ -144,6 +144,12 @@ describe('synod dev', () => {
     await ended;
   });
 
+  it('--demo without an agent is refused before anything is started', async () => {
+    await expect(dev('--demo', '--agents', '0')).resolves.toBe(2);
+    expect(io.stderr.text).toContain('--demo needs --agents 1 or more');
+    expect(apps.lines('started')).toEqual([]);
+  });
+
   it('a process that exits is reported and not restarted', async () => {
     const ended = dev('--agents', '1');
     await io.stdout.until('ready\n');
