@@ -24,7 +24,7 @@ const SUBMITTER = [
   ...names(`submitJob submitJobs submitStream cancelJob retryJob signalJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
   ...names('setWorkdays deleteWorkdays uploadBundle'),
-  ...names('applyDefinition pruneDefinition'),
+  ...names('applyDefinition pruneDefinition checkJobFile'),
 ];
 const OPERATOR = [
   ...SUBMITTER,

@@ -17,6 +17,7 @@ import { discoveryFeature } from './features/discovery/index.js';
 import type { DiscoverySettings } from './features/discovery/node-stores.js';
 import { eventsFeature } from './features/events/index.js';
 import type { Feature } from './features/feature.js';
+import { jobFilesFeature } from './features/job-files/index.js';
 import { jobsFeature } from './features/jobs/index.js';
 import { joinFeature } from './features/join/index.js';
 import type { SigningPlan } from './features/join/signing-options.js';
@@ -122,6 +123,7 @@ export function createFeatures(
     makesPlainBackups: backupPlan?.passphrase === '',
   });
   const definitions = definitionsFeature(kernel, { propose, notificationWarnings: notifications.exports.warnings });
+  const jobFiles = jobFilesFeature();
   const access = accessFeature(kernel, {
     propose,
     findJob,
@@ -174,6 +176,7 @@ export function createFeatures(
     telemetry,
     notifications,
     definitions,
+    jobFiles,
     access,
     discovery,
     peers,

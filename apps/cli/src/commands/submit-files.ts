@@ -4,6 +4,7 @@ import { CliError, describeFailure, EXIT } from '../errors/failure.js';
 import { jobsIn } from '../files/pack-job-file.js';
 import { uploadBundles } from '../files/upload.js';
 import { sourceText } from '../io/text-file.js';
+import { namesSet, SET_IS_IGNORED } from '../job-file/ignored-set.js';
 import type { JobFile } from '../job-file/job-file.js';
 import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { keyOptions } from '../job-options/job-options.js';
@@ -37,7 +38,7 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   const key = keyOf(files, names, flags);
   await refuseUnknownWorkdays(session.client, files);
   await uploadBundles(session.client, files.flatMap(jobsIn));
-  if (files.some(namesSet)) session.note('the key set is ignored: only synod apply puts definitions into sets');
+  if (files.some(namesSet)) session.note(SET_IS_IGNORED);
   // Set the working days of all files first, because a schedule may use a set from a later file.
   for (const { place, name, spec } of files.flatMap((file) => file.workdays)) {
     const set = session.client.workdays.set(name, spec);
@@ -62,10 +63,6 @@ export async function submitFiles(session: CliSession, names: readonly string[],
     jobIds.map((jobId) => `${jobId}\n`).join(''),
   );
   if (flags.wait === true) session.exitStatus = await waitForAll(session, [...new Set(jobIds)]);
-}
-
-function namesSet({ queues, schedules, notifications, workdays }: JobFile): boolean {
-  return [...queues, ...schedules, ...notifications, ...workdays].some(({ set }) => set !== undefined);
 }
 
 /** Picks the submission's idempotency key. `--idempotency-key` takes precedence over a key in the job file. */

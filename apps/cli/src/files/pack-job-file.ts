@@ -22,7 +22,7 @@ export function jobsIn({ jobs, schedules }: JobFile): JobSpec[] {
 export async function packJobFile(
   file: JobFile,
   path: string,
-  packer: Packer,
+  packer: Pick<Packer, 'pack' | 'load'>,
   report?: (message: string) => void,
 ): Promise<JobFile> {
   const packed = new Map<Bundle, Bundle>();
@@ -47,7 +47,7 @@ export async function packJobFile(
   };
 }
 
-async function packListed(bundle: Bundle, directory: string, packer: Packer): Promise<Bundle> {
+async function packListed(bundle: Bundle, directory: string, packer: Pick<Packer, 'pack' | 'load'>): Promise<Bundle> {
   const source = localSourceOf(bundle);
   if (source === undefined) return bundle;
   const origin = String(source.place);

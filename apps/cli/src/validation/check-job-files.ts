@@ -42,6 +42,12 @@ export interface SubmissionFlags extends ParameterFlags {
   readonly idempotencyKeyLifetime?: number;
 }
 
+/** Provides the text of job files, and the local files that they name. */
+export interface JobFileSource {
+  readonly read: (path: string) => Promise<string>;
+  readonly packer: Pick<Packer, 'pack' | 'load'>;
+}
+
 interface NamedFile {
   readonly name: string;
   readonly file: JobFile;
@@ -52,20 +58,28 @@ interface NamedFile {
  * input. With `submission`, the limits of one submission apply to all files together, and otherwise to each file.
  * Only with `submission` do required parameters need their values.
  */
-export async function checkJobFiles(
+export function checkJobFiles(
   io: CliIo,
   paths: readonly string[],
   submission?: SubmissionFlags,
 ): Promise<CheckedJobFiles> {
+  return checkJobFilesFrom({ read: (path) => readText(io, path), packer: new Packer() }, paths, submission);
+}
+
+/** Like {@link checkJobFiles}, for files that need not be on this host's disk. */
+export async function checkJobFilesFrom(
+  { read, packer }: JobFileSource,
+  paths: readonly string[],
+  submission?: SubmissionFlags,
+): Promise<CheckedJobFiles> {
   const notices = new Notices();
-  const packer = new Packer();
   const problems: Problem[] = [];
   const files: NamedFile[] = [];
   for (const path of paths) {
     const name = nameOfFile(path);
     const report = (message: string) => void problems.push(problemIn(name, message));
     try {
-      const parsed = parseJobFile(await readText(io, path), name, notices, new Recovery(report));
+      const parsed = parseJobFile(await read(path), name, notices, new Recovery(report));
       const file = await packJobFile(parsed, path, packer, report);
       files.push({ name, file: { ...file, jobs: file.jobs.map((job) => withValues(job, submission ?? {})) } });
       for (const message of definitionProblems(file)) report(message);

@@ -9,6 +9,8 @@ import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, Back
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from './synod/v1/BackfillScheduleResponse.js';
 import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
 import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _synod_v1_CalendarRow__Output } from './synod/v1/CalendarRow.js';
+import type { CheckJobFileRequest as _synod_v1_CheckJobFileRequest, CheckJobFileRequest__Output as _synod_v1_CheckJobFileRequest__Output } from './synod/v1/CheckJobFileRequest.js';
+import type { CheckJobFileResponse as _synod_v1_CheckJobFileResponse, CheckJobFileResponse__Output as _synod_v1_CheckJobFileResponse__Output } from './synod/v1/CheckJobFileResponse.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
 import type { Definition as _synod_v1_Definition, Definition__Output as _synod_v1_Definition__Output } from './synod/v1/Definition.js';
 import type { DefinitionChange as _synod_v1_DefinitionChange, DefinitionChange__Output as _synod_v1_DefinitionChange__Output } from './synod/v1/DefinitionChange.js';
@@ -40,6 +42,8 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { Incident as _synod_v1_Incident, Incident__Output as _synod_v1_Incident__Output } from './synod/v1/Incident.js';
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
+import type { JobFileDefinition as _synod_v1_JobFileDefinition, JobFileDefinition__Output as _synod_v1_JobFileDefinition__Output } from './synod/v1/JobFileDefinition.js';
+import type { JobFileProblem as _synod_v1_JobFileProblem, JobFileProblem__Output as _synod_v1_JobFileProblem__Output } from './synod/v1/JobFileProblem.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { KeyLoad as _synod_v1_KeyLoad, KeyLoad__Output as _synod_v1_KeyLoad__Output } from './synod/v1/KeyLoad.js';
 import type { ListNotificationsRequest as _synod_v1_ListNotificationsRequest, ListNotificationsRequest__Output as _synod_v1_ListNotificationsRequest__Output } from './synod/v1/ListNotificationsRequest.js';
@@ -138,6 +142,8 @@ export interface ProtoGrpcType {
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
       CatchUpPolicy: EnumTypeDefinition
+      CheckJobFileRequest: MessageTypeDefinition<_synod_v1_CheckJobFileRequest, _synod_v1_CheckJobFileRequest__Output>
+      CheckJobFileResponse: MessageTypeDefinition<_synod_v1_CheckJobFileResponse, _synod_v1_CheckJobFileResponse__Output>
       ContainerNetwork: EnumTypeDefinition
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       Definition: MessageTypeDefinition<_synod_v1_Definition, _synod_v1_Definition__Output>
@@ -175,6 +181,8 @@ export interface ProtoGrpcType {
       Incident: MessageTypeDefinition<_synod_v1_Incident, _synod_v1_Incident__Output>
       IntervalTiming: MessageTypeDefinition<_synod_v1_IntervalTiming, _synod_v1_IntervalTiming__Output>
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
+      JobFileDefinition: MessageTypeDefinition<_synod_v1_JobFileDefinition, _synod_v1_JobFileDefinition__Output>
+      JobFileProblem: MessageTypeDefinition<_synod_v1_JobFileProblem, _synod_v1_JobFileProblem__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
       KeyLoad: MessageTypeDefinition<_synod_v1_KeyLoad, _synod_v1_KeyLoad__Output>

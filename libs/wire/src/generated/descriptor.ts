@@ -7129,6 +7129,10 @@ const schema: unknown = {
                 "PruneDefinition": {
                   "requestType": "PruneDefinitionRequest",
                   "responseType": "PruneDefinitionResponse"
+                },
+                "CheckJobFile": {
+                  "requestType": "CheckJobFileRequest",
+                  "responseType": "CheckJobFileResponse"
                 }
               }
             },
@@ -7343,6 +7347,104 @@ const schema: unknown = {
                 "change": {
                   "type": "string",
                   "id": 1
+                }
+              }
+            },
+            "CheckJobFileRequest": {
+              "fields": {
+                "text": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "CheckJobFileResponse": {
+              "oneofs": {
+                "_idempotencyKeyLifetimeMs": {
+                  "oneof": [
+                    "idempotencyKeyLifetimeMs"
+                  ]
+                }
+              },
+              "fields": {
+                "problems": {
+                  "rule": "repeated",
+                  "type": "JobFileProblem",
+                  "id": 1
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "jobs": {
+                  "rule": "repeated",
+                  "type": "JobSpec",
+                  "id": 3
+                },
+                "definitions": {
+                  "rule": "repeated",
+                  "type": "JobFileDefinition",
+                  "id": 4
+                },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 5
+                },
+                "idempotencyKeyLifetimeMs": {
+                  "type": "uint64",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "JobFileProblem": {
+              "oneofs": {
+                "_line": {
+                  "oneof": [
+                    "line"
+                  ]
+                }
+              },
+              "fields": {
+                "line": {
+                  "type": "uint32",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "message": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "JobFileDefinition": {
+              "oneofs": {
+                "_paused": {
+                  "oneof": [
+                    "paused"
+                  ]
+                }
+              },
+              "fields": {
+                "definition": {
+                  "type": "Definition",
+                  "id": 1
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "pauseReason": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },

@@ -290,6 +290,10 @@ export type { ApplyDefinitionRequest as WireApplyDefinitionRequestInput, ApplyDe
 export type { ApplyDefinitionResponse as WireApplyDefinitionResponseInput, ApplyDefinitionResponse__Output as WireApplyDefinitionResponse } from './synod/v1/ApplyDefinitionResponse.js';
 export type { PruneDefinitionRequest as WirePruneDefinitionRequestInput, PruneDefinitionRequest__Output as WirePruneDefinitionRequest } from './synod/v1/PruneDefinitionRequest.js';
 export type { PruneDefinitionResponse as WirePruneDefinitionResponseInput, PruneDefinitionResponse__Output as WirePruneDefinitionResponse } from './synod/v1/PruneDefinitionResponse.js';
+export type { CheckJobFileRequest as WireCheckJobFileRequestInput, CheckJobFileRequest__Output as WireCheckJobFileRequest } from './synod/v1/CheckJobFileRequest.js';
+export type { CheckJobFileResponse as WireCheckJobFileResponseInput, CheckJobFileResponse__Output as WireCheckJobFileResponse } from './synod/v1/CheckJobFileResponse.js';
+export type { JobFileProblem as WireJobFileProblemInput, JobFileProblem__Output as WireJobFileProblem } from './synod/v1/JobFileProblem.js';
+export type { JobFileDefinition as WireJobFileDefinitionInput, JobFileDefinition__Output as WireJobFileDefinition } from './synod/v1/JobFileDefinition.js';
 export type { NotificationServiceClient, NotificationServiceDefinition } from './synod/v1/NotificationService.js';
 export type { NotificationSpec as WireNotificationSpecInput, NotificationSpec__Output as WireNotificationSpec } from './synod/v1/NotificationSpec.js';
 export type { Notification as WireNotificationInput, Notification__Output as WireNotification } from './synod/v1/Notification.js';
