@@ -64,13 +64,18 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
  * may have taken effect even if its response was lost.
  * @throws Problem
  */
-export async function change<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+export async function change<Answer>(
+  method: string,
+  path: string,
+  body?: object,
+  headers?: Record<string, string>,
+): Promise<Answer> {
   await findCoordinator();
   if (isCutOff.peek()) throw new Problem(0, 'No coordinator answers. Nothing was changed.');
   try {
     return await send<Answer>(
       current.peek() + withBase(path),
-      body === undefined ? { method } : withBody(method, body),
+      body === undefined ? { method } : withBody(method, body, headers),
     );
   } catch (error) {
     if (!(error instanceof Problem) || error.status !== 0) throw error;
@@ -80,8 +85,8 @@ export async function change<Answer>(method: string, path: string, body?: object
   }
 }
 
-function withBody(method: string, body: object): RequestInit {
-  return { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
+function withBody(method: string, body: object, headers?: Record<string, string>): RequestInit {
+  return { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json', ...headers } };
 }
 
 /** Sends one request to one coordinator, without retries. @throws Problem */

@@ -42,7 +42,7 @@ export function Form({ submit, ...others }: { submit: () => void; class: string;
 interface FieldProps extends Bound {
   readonly label: string;
   readonly hint?: string;
-  readonly type?: 'text' | 'search' | 'password' | 'number' | 'datetime-local' | 'lines';
+  readonly type?: 'text' | 'search' | 'password' | 'number' | 'date' | 'datetime-local' | 'lines';
   readonly placeholder?: string;
   readonly required?: boolean;
   readonly suggestions?: readonly string[];

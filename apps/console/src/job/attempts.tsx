@@ -1,26 +1,18 @@
 import { withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Job } from '../api/types.js';
-import { nowMs } from '../live/changes.js';
+import type { Attempt, Job } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { Badge, Took } from '../components/marks.js';
-import { toneOf } from '../components/tones.js';
 import { here } from '../shell/router.js';
+import { roughly } from '../text/durations.js';
 import { endOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 
 /** Enough for `sha256:` and twelve digits. */
 const SHOWN_DIGEST_CHARACTERS = 19;
 
-/**
- * Draws each attempt as a bar on a timeline from the job's submission to its end. The gaps show when the job was
- * waiting.
- */
+/** Lists a job's attempts, with where each ran and how it ended. */
 export function Attempts({ job, shown }: { job: Job; shown: number }) {
-  const startMs = Number(job.submittedAtMs);
-  const endMs = Number(job.finishedAtMs ?? nowMs.value);
-  const at = (timeMs: string | undefined) =>
-    Math.min(100, (100 * (Number(timeMs ?? endMs) - startMs)) / Math.max(1, endMs - startMs));
   return (
     <Card title="Attempts">
       <ol class="list">
@@ -36,15 +28,6 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
               )}
               <Badge word={it.state} />
             </div>
-            <div class="track">
-              <i
-                class={toneOf(it.state)}
-                style={{
-                  marginLeft: `${Math.min(98, at(it.assignedAtMs))}%`,
-                  width: `${Math.max(2, at(it.finishedAtMs) - at(it.assignedAtMs))}%`,
-                }}
-              />
-            </div>
             <p class="muted">
               {timeOf(it.assignedAtMs)} on{' '}
               <a href={withBase(withQuery('/workers', { find: it.workerId }))}>{it.workerId}</a>,{' '}
@@ -55,10 +38,17 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                 Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>
               </p>
             )}
-            {it.state !== 'succeeded' && <p>{endOf(it)}</p>}
+            <Ending attempt={it} />
           </li>
         ))}
       </ol>
     </Card>
   );
+}
+
+function Ending({ attempt }: { attempt: Attempt }) {
+  const { state, snoozeMs, finishedAtMs } = attempt;
+  if (state === 'snoozed')
+    return <p>It asked to run again after {roughly(Number(snoozeMs ?? 0))}, which uses up no retry.</p>;
+  return state === 'succeeded' || finishedAtMs === undefined ? null : <p>{endOf(attempt)}</p>;
 }

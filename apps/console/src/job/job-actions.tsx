@@ -3,9 +3,10 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job } from '../api/types.js';
 import { Action } from '../components/action.js';
-import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
+import { DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
+import { ResubmitDialog } from '../start/resubmit-dialog.js';
 import { jobFile } from '../text/job-file.js';
 import { hasEnded } from '../text/jobs.js';
 
@@ -20,16 +21,6 @@ export function JobActions({ job }: { job: Job }) {
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
     return scheduleChanged ? 'The schedule has changed since, but this run keeps its earlier definition.' : undefined;
   };
-  const resubmit = async () => {
-    const created = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});
-    navigate(path`/jobs/${created.jobId}`);
-    return 'This is the new job.';
-  };
-  const resubmitDialog = (
-    <Dialog title="Resubmit this job" confirm="Submit a copy" run={resubmit}>
-      <p>A new job like this one starts at once. This one stays as it is.</p>
-    </Dialog>
-  );
   const cancelDialog = (
     <ReasonDialog
       title="Cancel this job"
@@ -53,7 +44,9 @@ export function JobActions({ job }: { job: Job }) {
           {state === 'waiting' ? 'Run now' : 'Retry'}
         </Action>
       )}
-      {may('resubmitJob', spec?.queue) && <DialogButton dialog={resubmitDialog}>Resubmit</DialogButton>}
+      {spec && !job.parent && may('resubmitJob', spec.queue) && (
+        <DialogButton dialog={<ResubmitDialog job={job} spec={spec} />}>Resubmit</DialogButton>
+      )}
       {spec && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
       {!hasEnded(job) && may('cancelJob', spec?.queue) && (
         <DialogButton class="bad" dialog={cancelDialog}>

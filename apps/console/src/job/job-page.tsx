@@ -1,5 +1,6 @@
 import { path } from '../api/paths.js';
 import type { Explanation, Job } from '../api/types.js';
+import { WaitingStep, WaitingSteps } from '../approvals/waiting-steps.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
@@ -7,20 +8,32 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
+import { exactly } from '../text/durations.js';
+import { jobTitle } from '../text/job-title.js';
 import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
-import { decoded, pairs, size } from '../text/format.js';
+import { counted, pairs, size } from '../text/format.js';
 import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
+import { AttemptProgress } from './attempt-progress.js';
 import { Attempts } from './attempts.js';
+import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
+import { useJobCrumbs } from './job-crumbs.js';
 import { ParameterValues } from './parameter-values.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
   const job = live.data;
+  const crumbs = useJobCrumbs(job);
   const badge = job && <Badge word={stateOf(job)} />;
   return (
-    <Page title={jobId} badge={badge} actions={job && <JobActions job={job} />}>
+    <Page
+      title={job ? jobTitle(job) : 'Job'}
+      id={job?.jobId ?? jobId}
+      crumbs={crumbs}
+      badge={badge}
+      actions={job && <JobActions job={job} />}
+    >
       <Loaded from={live}>{(it) => <Details job={it} />}</Loaded>
     </Page>
   );
@@ -29,13 +42,16 @@ export function JobPage({ jobId }: { jobId: string }) {
 function Details({ job }: { job: Job }) {
   const { jobId, state, attempts, parts } = job;
   const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
-  const result = job.signal?.data ?? decoded(shown?.result ?? '');
   const isHeldBack = Boolean(parts?.pendingReason) || parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   return (
     <>
-      <pre class="code task" tabIndex={0}>
-        {taskOf(job.spec)}
-      </pre>
+      {!job.spec?.workflow && job.waitReason !== 'signal' && (
+        <pre class="code task" tabIndex={0}>
+          {taskOf(job.spec)}
+        </pre>
+      )}
+      {job.waitReason === 'signal' ? <WaitingStep job={job} /> : <WaitingSteps workflow={job} />}
+      {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} jobId={jobId} attempt={shown} />}
       {job.finishedAtMs && state !== 'succeeded' && (
         <p class={`note ${toneOf(state)}`}>
           It {state === 'cancelled' ? 'was cancelled' : state} <Ago timeMs={job.finishedAtMs} />
@@ -51,6 +67,7 @@ function Details({ job }: { job: Job }) {
           {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
           {parts && <ChildJobList parent={jobId} />}
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
+          <DataCards job={job} attempt={shown} />
           {shown && (
             <Output
               key={`${jobId} ${shown.attempt}`}
@@ -58,13 +75,6 @@ function Details({ job }: { job: Job }) {
               attempt={shown.attempt}
               title={attempts.length > 1 ? `Output of attempt ${shown.attempt}` : 'Output'}
             />
-          )}
-          {result.length > 0 && (
-            <Card title="Result">
-              <pre class="code" tabIndex={0}>
-                {typeof result === 'string' ? result : `${size(result.length)} that are no text`}
-              </pre>
-            </Card>
           )}
         </div>
         <div class="stack">
@@ -142,6 +152,10 @@ function Origin({ job }: { job: Job }) {
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
           'Unique key': spec?.uniqueKey,
+          'A duplicate':
+            spec?.uniqueKey && (spec.onDuplicate === 'replace' ? 'replaces the pending job' : 'is dropped'),
+          'Longest delay': Number(spec?.maxDelayMs) > 0 && exactly(Number(spec?.maxDelayMs)),
+          Snoozed: job.snoozedAttempts && counted(job.snoozedAttempts, 'time'),
         }}
       />
     </Card>

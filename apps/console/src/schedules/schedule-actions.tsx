@@ -1,7 +1,7 @@
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
-import type { Schedule, Triggered } from '../api/types.js';
+import type { Schedule } from '../api/types.js';
 import { useLivePost } from '../live/use-live.js';
 import { Action } from '../components/action.js';
 import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
@@ -9,13 +9,16 @@ import { Field, Select, useFields } from '../components/fields.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
+import { ParameterFields, useParameters } from '../start/parameter-fields.js';
+import { RunNowDialog } from '../start/run-now-dialog.js';
+import { paramsField } from '../start/trigger-schedule.js';
 import { DAY_MS } from '../text/durations.js';
 import { scheduleFile } from '../text/job-file.js';
 import { timeZone } from '../text/time-zone.js';
 import { parseTimeField, timeField } from '../text/times.js';
 import { counted } from '../text/format.js';
 import { ScheduleEditor } from './schedule-editor.js';
-import { OVERLAPS, reasonOf } from './schedule-text.js';
+import { OVERLAPS } from './schedule-text.js';
 
 const MOST_PREVIEWED = 1_000;
 
@@ -24,21 +27,11 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   const at = path`/v1/schedules/${scheduleId}`;
   const can = (verb: string) => may(`${verb}Schedule`, schedule.spec?.job?.queue);
   const isTimed = !schedule.spec?.timing?.onRequest;
-  const trigger = async () => {
-    const { jobId, reason } = await change<Triggered>('POST', `${at}:trigger`, {});
-    if (jobId === '') throw new Error(`It was skipped: ${reasonOf(reason)}.`);
-    navigate(path`/jobs/${jobId}`);
-  };
   const remove = async () => {
     await change('DELETE', `${at}?ifRevision=${revision}`);
     navigate('/schedules');
     return `${scheduleId} is deleted.`;
   };
-  const triggerDialog = (
-    <Dialog title={`Run ${scheduleId} now`} confirm="Run it" run={trigger}>
-      <p>{isTimed ? 'It runs once more, beside its usual times.' : 'It runs once.'}</p>
-    </Dialog>
-  );
   const pauseDialog = (
     <ReasonDialog
       title={`Pause ${scheduleId}`}
@@ -56,15 +49,13 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   return (
     <>
       {can('trigger') && (
-        <DialogButton class="primary" dialog={triggerDialog}>
+        <DialogButton class="primary" dialog={<RunNowDialog schedule={schedule} />}>
           Run now
         </DialogButton>
       )}
       {paused && can('resume') && <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>}
       {isTimed && !paused && can('pause') && <DialogButton dialog={pauseDialog}>Pause</DialogButton>}
-      {isTimed && can('backfill') && (
-        <DialogButton dialog={<Backfill scheduleId={scheduleId} />}>Backfill</DialogButton>
-      )}
+      {isTimed && can('backfill') && <DialogButton dialog={<Backfill schedule={schedule} />}>Backfill</DialogButton>}
       {can('set') && <DialogButton dialog={<ScheduleEditor schedule={schedule} />}>Edit</DialogButton>}
       <JobFileButton name={scheduleId} write={() => scheduleFile(schedule)} />
       {can('delete') && (
@@ -76,7 +67,8 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   );
 }
 
-function Backfill({ scheduleId }: { scheduleId: string }) {
+function Backfill({ schedule: { scheduleId, spec } }: { schedule: Schedule }) {
+  const parameters = useParameters(spec?.params);
   const [{ from, to, overlap }, bind] = useFields({
     from: timeField(Date.now() - DAY_MS),
     to: timeField(Date.now()),
@@ -93,7 +85,7 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
     const { fired, skipped } = await change<{ fired: string; skipped: string }>(
       'POST',
       path`/v1/schedules/${scheduleId}:backfill`,
-      { fromMs, toMs, overlap },
+      { fromMs, toMs, overlap, ...paramsField(parameters.values) },
     );
     return `${fired} fired, ${skipped} skipped.`;
   };
@@ -105,6 +97,7 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
         <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
       </div>
       <p>These times are in the time zone {timeZone.value}.</p>
+      <ParameterFields form={parameters} />
       <p role="status">
         {count === undefined
           ? 'Counting…'

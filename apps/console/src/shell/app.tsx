@@ -5,6 +5,7 @@ import { withBase } from '../api/public-url.js';
 import { needsToken, read } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Caller, Cluster } from '../api/types.js';
+import { ApprovalsPage } from '../approvals/approvals-page.js';
 import { ClusterPage } from '../cluster/cluster-page.js';
 import { isDown } from '../cluster/health.js';
 import { HealthSummary } from '../cluster/health-summary.js';
@@ -20,6 +21,7 @@ import { QueuePage } from '../queues/queue-page.js';
 import { QueuesPage } from '../queues/queues-page.js';
 import { SchedulePage } from '../schedules/schedule-page.js';
 import { SchedulesPage } from '../schedules/schedules-page.js';
+import { SubmitPage } from '../start/submit-page.js';
 import { WorkersPage } from '../workers/workers-page.js';
 import { CutOff, Footer, Header } from './frame.js';
 import { address } from './router.js';
@@ -77,6 +79,10 @@ function Route({ pathname, cluster }: RouteProps) {
       return id ? <JobPage jobId={id} /> : <JobsPage cluster={cluster} />;
     case 'schedules':
       return id ? <SchedulePage scheduleId={id} /> : <SchedulesPage />;
+    case 'submit':
+      return <SubmitPage />;
+    case 'approvals':
+      return <ApprovalsPage />;
     case 'queues':
       return id ? <QueuePage name={id} /> : <QueuesPage />;
     case 'workers':

@@ -16,6 +16,7 @@ const SECTIONS = {
   Overview: '',
   Jobs: 'jobs',
   Schedules: 'schedules',
+  Approvals: 'approvals',
   Queues: 'queues',
   Workers: 'workers',
   Cluster: 'cluster',

@@ -1,0 +1,62 @@
+import type { ComponentChildren as Children } from 'preact';
+import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
+import type { Job } from '../api/types.js';
+import { Ago, Took } from '../components/marks.js';
+import { useParent } from '../job/job-crumbs.js';
+import { counted } from '../text/format.js';
+import { jobTitle } from '../text/job-title.js';
+import { ApprovalButtons, questionOf, type Approval } from './approval-buttons.js';
+
+const MAX_SHOWN_STEPS = 5;
+
+/** Shows a step that waits for a signal, given the step's own job. */
+export function WaitingStep({ job }: { job: Job }) {
+  const { jobId, part: step = '', parent = '', spec, submittedAtMs, waitsUntilMs = '0' } = job;
+  const workflow = useParent(job);
+  const run = workflow ? jobTitle(workflow) : parent;
+  return (
+    <ApprovalCard approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run }}>
+      Step {step} of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited for{' '}
+      <Took fromMs={submittedAtMs} toMs={undefined} />
+      {Number(waitsUntilMs) > 0 && (
+        <>
+          , and times out <Ago timeMs={waitsUntilMs} />
+        </>
+      )}
+      .
+    </ApprovalCard>
+  );
+}
+
+/** Shows the steps of a workflow that wait for a signal. */
+export function WaitingSteps({ workflow }: { workflow: Job }) {
+  const run = jobTitle(workflow);
+  const approvals = (workflow.parts?.steps ?? []).flatMap(({ jobId, name: step, awaitedSignal }) =>
+    awaitedSignal ? [{ jobId, step, prompt: awaitedSignal.prompt, queue: workflow.spec?.queue, run }] : [],
+  );
+  return (
+    <>
+      {approvals.slice(0, MAX_SHOWN_STEPS).map((approval) => (
+        <ApprovalCard key={approval.jobId} approval={approval}>
+          Step {approval.step} waits for approval.
+        </ApprovalCard>
+      ))}
+      {approvals.length > MAX_SHOWN_STEPS && (
+        <a href={withBase('/approvals')}>{counted(approvals.length - MAX_SHOWN_STEPS, 'more approval')}</a>
+      )}
+    </>
+  );
+}
+
+function ApprovalCard({ approval, children }: { approval: Approval; children: Children }) {
+  return (
+    <div class="card row spread approval">
+      <div class="approval-text">
+        <p class="approval-question">{questionOf(approval)}</p>
+        <p class="muted">{children}</p>
+      </div>
+      <ApprovalButtons approval={approval} />
+    </div>
+  );
+}

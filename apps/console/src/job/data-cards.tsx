@@ -1,0 +1,52 @@
+import type { Attempt, Job, JobSpec } from '../api/types.js';
+import { Card } from '../components/layout.js';
+import { decoded, size } from '../text/format.js';
+import { inputOf } from './job-input.js';
+import { indented } from './json-text.js';
+
+/** Shows what a job received and what one of its attempts returned, side by side. */
+export function DataCards({ job: { spec, signal }, attempt }: { job: Job; attempt: Attempt | undefined }) {
+  return (
+    <div class="cards job-data">
+      {spec && <InputCard spec={spec} />}
+      {signal?.data && <TextCard title="Result" text={signal.data} />}
+      {attempt?.result && <BytesCard title="Result" base64={attempt.result} />}
+    </div>
+  );
+}
+
+function InputCard({ spec }: { spec: JobSpec }) {
+  const input = inputOf(spec);
+  if (!input?.base64) return null;
+  if (!input.isSecret) return <BytesCard title={input.label} base64={input.base64} />;
+  return (
+    <Card title={input.label}>
+      <p class="muted">It is marked as secret, so it is not shown.</p>
+    </Card>
+  );
+}
+
+function BytesCard({ title, base64 }: { title: string; base64: string }) {
+  const data = decoded(base64);
+  if (typeof data === 'string') return <TextCard title={title} text={data} />;
+  return (
+    <Card title={title}>
+      <p>
+        {size(data.length)} of binary data.{' '}
+        <a download={`${title.toLowerCase()}.bin`} href={`data:application/octet-stream;base64,${base64}`}>
+          Download it
+        </a>
+      </p>
+    </Card>
+  );
+}
+
+function TextCard({ title, text }: { title: string; text: string }) {
+  return (
+    <Card title={title}>
+      <pre class="code" tabIndex={0}>
+        {indented(text)}
+      </pre>
+    </Card>
+  );
+}

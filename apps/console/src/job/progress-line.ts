@@ -1,0 +1,17 @@
+export interface ReportedProgress {
+  readonly percent: number;
+  readonly text: string;
+}
+
+/** The line that commands print, and that the client libraries print for handlers: `[progress 40%] 4 of 10 files`. */
+const LINE = /^\[progress (\d{1,3}(?:\.\d+)?)%\](?: (.*))?$/;
+
+/** Returns the last progress that these lines of output report, if any. */
+export function lastProgress(lines: readonly string[]): ReportedProgress | undefined {
+  return lines
+    .map((line) => {
+      const [, percent, text = ''] = LINE.exec(line) ?? [];
+      return { percent: Number(percent), text };
+    })
+    .findLast(({ percent }) => percent <= 100);
+}

@@ -1,0 +1,27 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import type { Triggered } from '../api/types.js';
+import { reasonOf } from '../schedules/schedule-text.js';
+import type { Values } from './parameter-fields.js';
+
+interface Run {
+  readonly params: Values;
+  readonly date: string | undefined;
+  readonly overlap?: string;
+}
+
+/** Runs a schedule once, and returns the id of the run's job. Throws if the run was skipped. */
+export async function triggerSchedule(scheduleId: string, { params, date, overlap }: Run): Promise<string> {
+  const { jobId, reason } = await change<Triggered>('POST', path`/v1/schedules/${scheduleId}:trigger`, {
+    ...paramsField(params),
+    ...(date && { date }),
+    ...(overlap && { overlap }),
+  });
+  if (jobId === '') throw new Error(`It was skipped: ${reasonOf(reason)}.`);
+  return jobId;
+}
+
+/** Omits `params` if there are none, because older coordinators refuse a field that they don't know. */
+export function paramsField(params: Values): { params?: Values } {
+  return Object.keys(params).length === 0 ? {} : { params };
+}
