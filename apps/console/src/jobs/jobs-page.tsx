@@ -8,6 +8,7 @@ import { DialogButton } from '../components/dialog.js';
 import { toggled } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
 import { address, here, parameter } from '../shell/router.js';
+import { SubmitLink } from '../start/submit-link.js';
 import { BulkDialog, VERBS } from './bulk-dialog.js';
 import { CountDialog } from './count-dialog.js';
 import { FilterForm } from './filter-form.js';
@@ -17,7 +18,7 @@ import { JobTable } from './job-table.js';
 export function JobsPage({ cluster }: { cluster: Live<Cluster> }) {
   const filter = filterOf(address.value.searchParams);
   return (
-    <Page title="Jobs">
+    <Page title="Jobs" actions={<SubmitLink />}>
       <FilterForm filter={filter} cluster={cluster.data} />
       <Found key={address.value.search} filter={filter} pageToken={parameter('pageToken')} />
     </Page>
