@@ -90,7 +90,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await dialog.getByText('More options').click();
     await fill(dialog, { ticket: 'none', 'For the day': '2026-12-20' });
     await press(dialog, 'Run it');
-    await see(dialog.getByRole('alert'), 'must match the pattern');
+    await see(dialog.getByRole('alert'), /^ticket must match/);
     await expectFlawless();
     await fill(dialog, { ticket: 'T-7' });
     await confirm(page, 'Run it');
@@ -105,6 +105,8 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
 
   it('a pasted file shows its mistakes by line, and then means the same as to the command line', async () => {
     await follow(page, 'Jobs', 'Submit a job file');
+    await press(page, 'Insert an example', 'Check');
+    await see(region('Ready to submit'), '2 steps');
     await fill(page, { 'Job file': '- exec: [a]\n- {exec: [b], queu: x}\n- {exec: [c], files: [package.json]}' });
     await press(page, 'Check', 'Line 2');
     await see(region('2 problems'), 'queu', 'names local files');
@@ -115,7 +117,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await press(page, 'Check');
     await fill(page, { who: 'NOBODY' });
     await press(page, 'Submit');
-    await see(page.getByRole('alert'), 'must match the pattern');
+    await see(page.getByRole('alert'), /^who must match/);
     await expect(cluster.client.schedules.get('leap')).rejects.toMatchObject({ code: 'notFound' });
     await expectFlawless();
     await fill(page, { who: 'ann' });

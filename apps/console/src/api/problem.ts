@@ -16,3 +16,8 @@ export function messageOf(error: unknown): string {
 export function isTransient(error: unknown): boolean {
   return error instanceof Problem && [0, 429, 502, 503, 504].includes(error.status);
 }
+
+/** Names parameters as forms label them: `specs[0].paramValues["who"]: must match` becomes `who must match`. */
+export function withParameterNames(message: string): string {
+  return message.replace(/(?:(?:specs|jobs)\[\d+\]\.)?param(?:s|Values)\["([\w-]+)"\]:/g, '$1');
+}

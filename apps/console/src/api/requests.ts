@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { current, findCoordinator, isCutOff } from './coordinators.js';
-import { isTransient, Problem } from './problem.js';
+import { isTransient, Problem, withParameterNames } from './problem.js';
 import { limitConcurrency } from './limit-concurrency.js';
 import { withBase } from './public-url.js';
 
@@ -108,5 +108,5 @@ export async function send<Answer>(
   // An error from a proxy has a different body format than the coordinator's errors.
   const isOurs = response.headers.get('content-type')?.includes('problem+json');
   const detail = isOurs ? (JSON.parse(text) as { detail: string }).detail : `The answer had status ${response.status}.`;
-  throw new Problem(response.status, detail);
+  throw new Problem(response.status, withParameterNames(detail));
 }

@@ -17,7 +17,7 @@ export function WaitingStep({ job }: { job: Job }) {
   const run = workflow ? jobTitle(workflow) : parent;
   return (
     <ApprovalCard approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run }}>
-      Step {step} of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited for{' '}
+      Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited for{' '}
       <Took fromMs={submittedAtMs} toMs={undefined} />
       {Number(waitsUntilMs) > 0 && (
         <>
@@ -39,7 +39,7 @@ export function WaitingSteps({ workflow }: { workflow: Job }) {
     <>
       {approvals.slice(0, MAX_SHOWN_STEPS).map((approval) => (
         <ApprovalCard key={approval.jobId} approval={approval}>
-          Step {approval.step} waits for approval.
+          Step <strong>{approval.step}</strong> waits for approval.
         </ApprovalCard>
       ))}
       {approvals.length > MAX_SHOWN_STEPS && (

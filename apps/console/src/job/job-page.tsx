@@ -9,7 +9,7 @@ import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
 import { exactly } from '../text/durations.js';
-import { jobTitle } from '../text/job-title.js';
+import { jobName, jobTitle } from '../text/job-title.js';
 import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { counted, pairs, size } from '../text/format.js';
@@ -45,7 +45,7 @@ function Details({ job }: { job: Job }) {
   const isHeldBack = Boolean(parts?.pendingReason) || parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   return (
     <>
-      {!job.spec?.workflow && job.waitReason !== 'signal' && (
+      {needsTaskLine(job) && (
         <pre class="code task" tabIndex={0}>
           {taskOf(job.spec)}
         </pre>
@@ -115,6 +115,11 @@ function WhyItWaits({ jobId }: { jobId: string }) {
       </Loaded>
     </Card>
   );
+}
+
+/** Whether the job's task says more than the page's title, graph or approval already does. */
+function needsTaskLine(job: Job): boolean {
+  return !job.spec?.workflow && job.waitReason !== 'signal' && taskOf(job.spec) !== jobName(job);
 }
 
 function Origin({ job }: { job: Job }) {

@@ -4,6 +4,7 @@ import { counted } from '../text/format.js';
 
 /** Matches the `file:7: ` with which a message about a line begins. */
 const POSITION = /^file:\d+:? /;
+const COMMAND_LINE_HINT = '; see: synod submit --help';
 
 export function FileProblems({ problems, goTo }: { problems: JobFile['problems']; goTo: (line: number) => void }) {
   return (
@@ -16,7 +17,7 @@ export function FileProblems({ problems, goTo }: { problems: JobFile['problems']
                 Line {line}
               </button>
             )}
-            <span>{message.replace(POSITION, '')}</span>
+            <span>{message.replace(POSITION, '').replace(COMMAND_LINE_HINT, '')}</span>
           </li>
         ))}
       </ul>
