@@ -264,7 +264,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await client.queues.resume('held');
     await see(page, '4 of 4 ended');
     await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');
-    await see(page.getByRole('region', { name: 'Output of child job convert.2' }), 'row 2');
+    await see(page.getByRole('region', { name: 'Output of failed task convert.2' }), 'row 2');
     await see(page.getByRole('region', { name: 'Output', exact: true }), /convert\.3\s*row 3/);
     await page.evaluate(AXE);
     expect(await flaws()).toEqual([]);
@@ -275,7 +275,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     expect(specs).toEqual([spec, spec]);
     await follow(graph, /^convert failed/);
     await see(page, '3 succeeded', 'Failed indexes: 2');
-    await follow(page.getByRole('table'), '2');
+    await follow(page, 'Task 2: failed');
     await page.waitForURL(/\.2$/);
     await Promise.all([page.waitForResponse(/:retry$/), press(page, 'Retry')]);
     await client.wait(jobId);

@@ -15,6 +15,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'cancelling',
     'leaves',
     'backlog',
+    'stuck',
     'cluster',
   ],
   busy: ['assigned', 'starting', 'running', 'leader', 'joins'],

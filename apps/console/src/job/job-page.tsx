@@ -13,7 +13,7 @@ import { jobName, jobTitle } from '../text/job-title.js';
 import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { counted, pairs, size } from '../text/format.js';
-import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
+import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { Attempts } from './attempts.js';
 import { DataCards } from './data-cards.js';
@@ -43,6 +43,7 @@ function Details({ job }: { job: Job }) {
   const { jobId, state, attempts, parts } = job;
   const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
   const isHeldBack = Boolean(parts?.pendingReason) || parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
+  const isWaiting = state === 'waiting' || state === 'ready' || isHeldBack;
   return (
     <>
       {needsTaskLine(job) && (
@@ -60,12 +61,11 @@ function Details({ job }: { job: Job }) {
         </p>
       )}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
-      {parts && <Progress jobId={jobId} parts={parts} />}
+      {parts && isWaiting && <WhyItWaits jobId={jobId} />}
+      {parts && <ChildJobs job={job} parts={parts} />}
       <div class="columns">
         <div class="stack">
-          {(state === 'waiting' || state === 'ready' || isHeldBack) && <WhyItWaits jobId={jobId} />}
-          {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
-          {parts && <ChildJobList parent={jobId} />}
+          {!parts && isWaiting && <WhyItWaits jobId={jobId} />}
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
           <DataCards job={job} attempt={shown} />
           {shown && (

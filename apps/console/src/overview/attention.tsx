@@ -13,6 +13,7 @@ import { MINUTE_MS, roughly } from '../text/durations.js';
 import { jobTitle } from '../text/job-title.js';
 import { outcomeOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
+import { StuckJob, useStuckJobs } from '../workflow/stuck-jobs.js';
 
 /** A queue is listed as backlogged once its oldest ready job has waited this long. */
 const BACKLOG_MS = 5 * MINUTE_MS;
@@ -28,7 +29,9 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const failure = useLive(stats.data && `failure ${failedId}`, [], { load: (stop) => newestFailure(failedId, stop) });
   const schedules = useSchedules({ busyMs: 15_000 });
   const notified = useLive<NotificationList>(may('listNotifications') ? '/v1/notifications' : undefined, []);
+  const stuck = useStuckJobs();
   const alerts = [
+    ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
     ...(schedules.data ?? []).flatMap(scheduleAlerts),
     ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
     ...(queues.data?.queues ?? []).flatMap(queueAlerts),
@@ -57,6 +60,8 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
       {alerts.length === 0 && schedules.data && queues.data && (
         <p class="empty">No schedule is late, and no queue is stuck.</p>
       )}
+      {stuck.data?.incomplete && <small>More workflows may be stuck: too many are running to check them all.</small>}
+      {stuck.error && !queues.error && <small>{stuck.error}</small>}
     </Card>
   );
 }

@@ -1,0 +1,73 @@
+import type { ComponentChildren as Children } from 'preact';
+import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
+import type { Parts } from '../api/types.js';
+import { Card } from '../components/layout.js';
+import { OutcomeMark } from '../components/outcome-mark.js';
+import { toneOf } from '../components/tones.js';
+import { number } from '../text/format.js';
+
+const STATES = [
+  'succeeded',
+  'failed',
+  'skipped',
+  'cancelled',
+  'running',
+  'ready',
+  'awaiting approval',
+  'waiting',
+] as const;
+const MAX_FAILED_RANGES = 20;
+
+/** A card that counts the steps or tasks in each state, above their graph or map. */
+export function Progress({ jobId, parts, children }: { jobId: string; parts: Parts; children: Children }) {
+  const { size, waiting, ready, running, steps, failedIndexes } = parts;
+  // The API counts a step that waits for its signal as ready.
+  const awaiting = steps.filter(({ awaitedSignal }) => awaitedSignal).length;
+  const counts = { ...parts, ready: ready - awaiting, 'awaiting approval': awaiting };
+  const present = STATES.filter((state) => counts[state] > 0);
+  return (
+    <Card title="Progress" actions={`${number(size - waiting - ready - running)} of ${number(size)} ended`}>
+      <div class="track progress">
+        {present.map((state) => (
+          <i key={state} class={state === 'waiting' ? undefined : toneOf(state)} style={{ flexGrow: counts[state] }} />
+        ))}
+      </div>
+      <p class="row legend state-counts">
+        {present.map((state) => (
+          <span key={state}>
+            <span aria-hidden="true">
+              <OutcomeMark state={state} />
+            </span>{' '}
+            {number(counts[state])} {state}
+          </span>
+        ))}
+      </p>
+      {failedIndexes && <FailedIndexes jobId={jobId} ranges={failedIndexes.split(',')} />}
+      {steps
+        .filter(({ warning }) => warning)
+        .map(({ name, warning }) => (
+          <p key={name} class="note warn">
+            Step <strong>{name}</strong>: {warning}.
+          </p>
+        ))}
+      {children}
+    </Card>
+  );
+}
+
+/** Links each range of failed indexes, such as `17-19`, to its first task. */
+function FailedIndexes({ jobId, ranges }: { jobId: string; ranges: readonly string[] }) {
+  return (
+    <p>
+      Failed indexes:{' '}
+      {ranges.slice(0, MAX_FAILED_RANGES).map((range, position) => (
+        <span key={range}>
+          {position > 0 && ', '}
+          <a href={withBase(path`/jobs/${jobId}.${range.replace(/-.*/, '')}`)}>{range}</a>
+        </span>
+      ))}
+      {ranges.length > MAX_FAILED_RANGES && ' and more'}
+    </p>
+  );
+}

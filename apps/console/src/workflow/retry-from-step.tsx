@@ -1,0 +1,55 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Job, Step } from '../api/types.js';
+import { Dialog, DialogButton } from '../components/dialog.js';
+import { counted, number } from '../text/format.js';
+import { hasEnded } from '../text/jobs.js';
+import { downstreamOf } from './step-graph.js';
+
+const MAX_NAMED = 10;
+
+interface Props {
+  readonly job: Job;
+  readonly step: Step;
+}
+
+/** A button that runs a finished workflow again from one step. It is absent for a step whose turn never came. */
+export function RetryFromStep({ job, step }: Props) {
+  const hadTurn = step.jobId !== '' || step.state === 'failed';
+  if (!hasEnded(job) || !hadTurn || !may('retryJob', job.spec?.queue)) return null;
+  return (
+    <DialogButton
+      class={step.state === 'failed' ? 'small' : 'small gantt-quiet'}
+      aria-label={`Retry from here: ${step.name}`}
+      dialog={<RetryDialog job={job} step={step} />}
+    >
+      Retry<span class="extra">&nbsp;from here</span>
+    </DialogButton>
+  );
+}
+
+function RetryDialog({ job: { jobId, parts }, step: { name } }: Props) {
+  const later = downstreamOf(parts?.steps ?? [], name);
+  const retry = async () => {
+    const url = path`/v1/jobs/${jobId}.${name}:retry`;
+    const { scheduleChanged } = await change<{ scheduleChanged?: boolean }>('POST', url, { failedItemsOnly: true });
+    return scheduleChanged ? 'The schedule has changed since, but this run keeps its earlier definition.' : undefined;
+  };
+  return (
+    <Dialog title={`Retry from ${name}`} confirm={`Retry ${counted(later.length + 1, 'step')}`} run={retry}>
+      <p>
+        <code>{name}</code> runs again.
+      </p>
+      {later.length > 0 && (
+        <p>
+          So do the steps that depend on it: <code>{later.slice(0, MAX_NAMED).join(', ')}</code>
+          {later.length > MAX_NAMED && ` and ${number(later.length - MAX_NAMED)} more`}.
+        </p>
+      )}
+      <p class="muted">
+        All other steps keep their outcomes and results. If the step has items and some failed, only those run again.
+      </p>
+    </Dialog>
+  );
+}

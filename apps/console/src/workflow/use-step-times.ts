@@ -1,0 +1,30 @@
+import { useMemo } from 'preact/hooks';
+import { path, withQuery } from '../api/paths.js';
+import type { Job, StepTimes, TimelinePage } from '../api/types.js';
+import { useLive, type Live } from '../live/use-live.js';
+import { readView } from './read-view.js';
+
+export type TimesByStep = ReadonlyMap<string, StepTimes>;
+
+/** Keeps the times of a workflow's steps up to date. A page of finished steps is read again only after a retry. */
+export function useStepTimes({ jobId, retriedAtMs }: Job): Live<TimesByStep> {
+  const key = `timeline ${jobId} ${retriedAtMs}`;
+  const finishedPages = useMemo(() => new Map<number, TimelinePage>(), [key]);
+  const load = async (stop: AbortSignal) => {
+    const times = new Map<string, StepTimes>();
+    let firstIndex: number | undefined = 0;
+    while (firstIndex !== undefined) {
+      const url = withQuery(path`/v1/jobs/${jobId}/timeline`, { firstIndex });
+      const page: TimelinePage = finishedPages.get(firstIndex) ?? (await readView(url, 'the timeline', stop));
+      if (page.steps.every(isFinished)) finishedPages.set(firstIndex, page);
+      for (const step of page.steps) times.set(step.name, step);
+      firstIndex = page.nextIndex;
+    }
+    return times;
+  };
+  return useLive(key, ['jobs'], { busyMs: 2_000, load });
+}
+
+function isFinished({ state }: StepTimes): boolean {
+  return state !== 'waiting' && state !== 'ready' && state !== 'running';
+}
