@@ -22,7 +22,7 @@ export function ChildJobs({ job, parts }: Props) {
       <Progress jobId={job.jobId} parts={parts}>
         <TaskMap jobId={job.jobId} size={parts.size} />
       </Progress>
-      {parts.failed > 0 && <FailedChildOutput parent={job.jobId} noun="task" />}
+      {parts.failed > 0 && <FailedChildOutput parent={job.jobId} />}
     </>
   );
 }
@@ -40,18 +40,19 @@ function Steps({ job, parts }: Props) {
       <Progress jobId={job.jobId} parts={parts}>
         <Graph jobId={job.jobId} steps={parts.steps} durationOf={durationOf} />
       </Progress>
-      {parts.failed > 0 && <FailedChildOutput parent={job.jobId} noun="step" />}
+      {parts.failed > 0 && <FailedChildOutput parent={job.jobId} />}
       <Timeline job={job} steps={parts.steps} times={times} />
     </>
   );
 }
 
 /** Shows the output of a failed workflow step or array task, which explains the failure of its parent. */
-function FailedChildOutput({ parent, noun, prefix = '' }: { parent: string; noun: string; prefix?: string }) {
+export function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const url = withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 });
   const job = useLive<JobList>(url, ['jobs']).data?.jobs[0];
-  if (job?.parts) return <FailedChildOutput parent={job.jobId} noun="task" prefix={`${job.part}.`} />;
+  if (job?.parts) return <FailedChildOutput parent={job.jobId} prefix={`${job.part}.`} />;
   const attempt = job?.attempts.at(-1)?.attempt;
+  const noun = /^\d+$/.test(job?.part ?? '') ? 'task' : 'step';
   return job && attempt ? (
     <Output
       key={`${job.jobId} ${attempt}`}

@@ -14,6 +14,8 @@ import { focusOf, neighbourhoodOf, type GraphStep } from './step-graph.js';
 const MAX_DRAWN = 200;
 const NEIGHBOURHOOD_SIZE = 30;
 
+const px = (length: number) => `${length}px`;
+
 interface Props {
   /** The steps of a run, or those that `stepsOfDefinition` returns. */
   readonly steps: readonly GraphStep[];
@@ -60,7 +62,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
   }, [failedName]);
   return (
     <div ref={viewport} class="graph" role="group" aria-label="Steps" tabIndex={0}>
-      <div style={{ width, height }}>
+      <div style={{ width: px(width), height: px(height) }}>
         <svg width={width} height={height} viewBox={`0 ${-height / 2} ${width} ${height}`} aria-hidden="true">
           {edges.map(({ from, to, line }) => (
             <path
@@ -79,7 +81,12 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
             key={step.name}
             href={jobId && withBase(path`/jobs/${jobId}.${step.name}`)}
             class={`graph-step ${toneOf(step.state)}`}
-            style={{ left: x, top: y + (height - BOX.height) / 2, ...BOX }}
+            style={{
+              left: px(x),
+              top: px(y + (height - BOX.height) / 2),
+              width: px(BOX.width),
+              height: px(BOX.height),
+            }}
             title={labelOf(step)}
           >
             <span class="mono">{step.name}</span>
