@@ -25,8 +25,9 @@ export function FirstJob({ cluster }: { cluster: Cluster }) {
         )}
         {needsAgent && (
           <li>
-            In another terminal, start an agent, which is the worker that runs commands.
-            <Copyable text={`synod-worker-agent --coordinators ${addresses}`} />
+            Start an agent, the worker that runs commands. If you installed with <code>synod setup</code>, create a join
+            token, and pass it to <code>synod setup join</code> on the agent’s host.
+            <Copyable text="synod cluster invite --role agent" />
           </li>
         )}
         <li>
