@@ -9,6 +9,7 @@ import { RanFor } from '../components/ran-for.js';
 import { Table, type Column } from '../components/table.js';
 import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
 import { stateOf, taskOf } from '../text/jobs.js';
+import { dayOf, shortClockOf, timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 
 const COLUMNS: readonly Column<Job>[] = [
@@ -27,7 +28,7 @@ const COLUMNS: readonly Column<Job>[] = [
   { title: 'Worker', variant: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
   { title: 'Submitted', variant: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
   {
-    title: 'Duration',
+    title: 'Took',
     variant: 'number',
     cell: (job) => <RanFor job={job} />,
   },
@@ -79,8 +80,15 @@ export function JobTable({ jobs, empty, selection }: Props) {
   );
 }
 
-/** The second line of a job's row: the progress of its child jobs, or what it runs if its name doesn't say so. */
-function subtitleOf(job: Job): string | undefined {
+/** The second line of a job's row. The scheduled time tells the runs of one day apart. */
+function subtitleOf(job: Job): string {
+  const { nominalMs, date } = job;
+  const time = nominalMs && (dayOf(nominalMs) === date ? shortClockOf(nominalMs) : timeOf(nominalMs));
+  return [time, activityOf(job)].filter(Boolean).join(' · ');
+}
+
+/** Describes the progress of a job's child jobs, or what the job runs if its name doesn't say so. */
+function activityOf(job: Job): string | undefined {
   const { jobId, parts, spec } = job;
   if (parts === undefined) return givenName(job) && taskOf(spec);
   const progress = `${number(parts.succeeded)} of ${counted(parts.size, spec?.workflow ? 'step' : 'task')} succeeded`;

@@ -4,6 +4,7 @@ import type { Cluster, WorkerList } from '../api/types.js';
 import { Copyable } from '../components/copyable.js';
 import { Card } from '../components/layout.js';
 import { useLive } from '../live/use-live.js';
+import { SubmitLink } from '../start/submit-link.js';
 
 /** Shows a newcomer how to get from an empty cluster to a first job. */
 export function FirstJob({ cluster }: { cluster: Cluster }) {
@@ -11,7 +12,7 @@ export function FirstJob({ cluster }: { cluster: Cluster }) {
   const needsAgent = workers.data?.workers.some(({ runsExec }) => runsExec) === false;
   const addresses = cluster.members.map(({ address }) => address).join(',');
   return (
-    <Card title="Run your first job">
+    <Card title="Run your first job" actions={<SubmitLink />}>
       <ol class="first-steps">
         <li>
           In a terminal, select this cluster.

@@ -68,14 +68,14 @@ function Standing({ settings, ...it }: Queue) {
         of={{
           Share: it.share !== undefined && <Share {...it} settings={settings} />,
           'Oldest ready': it.oldestReadyMs && roughly(it.oldestReadyMs),
-          'At once': settings?.maxRunning || 'no limit',
-          'At once by key': settings?.maxRunningPerKey
-            ? `${settings.maxRunningPerKey}; ${number(it.waitingForKey)} wait for their key`
+          Concurrency: settings?.maxRunning || 'no limit',
+          'Limit per key': settings?.maxRunningPerKey
+            ? `${settings.maxRunningPerKey} at once; ${number(it.waitingForKey)} wait for their key`
             : 'no limit',
           Rate: rate
             ? `${number(rate.tokens)} in ${exactly(rate.perMs)}; ${number(it.tokens ?? 0)} may start now`
             : 'no limit',
-          'Rate by key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
+          'Rate per key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
           'Order of keys': settings?.fair && 'they take turns',
           'Priority cap': settings?.maxPriority?.toString(),
           Unfinished:

@@ -11,11 +11,17 @@ export function rememberTimeZone(): void {
 
 /** The header button that names the page's time zone and lets the user change it. */
 export function TimeZonePicker() {
+  const zone = timeZone.value.replaceAll('_', ' ');
+  // A phone has room only for the city.
+  const cityAt = zone.lastIndexOf('/') + 1;
   return (
     <DialogButton class="small zone" dialog={<TimeZoneDialog />}>
       <Icon name="clock" />
       <span class="unseen">Times are in </span>
-      <span class="name">{timeZone.value}</span>
+      <span>
+        <span class="zone-area">{zone.slice(0, cityAt)}</span>
+        {zone.slice(cityAt)}
+      </span>
     </DialogButton>
   );
 }
