@@ -32,7 +32,7 @@ try {
   const runs = await finishedRuns();
   const failed = runs.find(({ state }) => state === 'failed');
   await takePictures([
-    { name: 'runs', path: `/schedules/${SCHEDULE}`, showing: 'Europe/Berlin', colorScheme: 'light' },
+    { name: 'runs', path: `/schedules/${SCHEDULE}`, showing: 'typically takes', colorScheme: 'light' },
     { name: 'overview', path: '/', showing: 'sync-inventory', colorScheme: 'light' },
     { name: 'job', path: `/jobs/${failed.jobId}.transform`, showing: 'at toEuros', colorScheme: 'dark' },
   ]);
@@ -63,7 +63,7 @@ async function finishedRuns() {
 async function takePictures(pictures) {
   const browser = await chromium.launch({ executablePath });
   try {
-    const page = await browser.newPage({ viewport: { width: 1_280, height: 860 }, timezoneId: 'Europe/Berlin' });
+    const page = await browser.newPage({ viewport: { width: 1_280, height: 836 }, timezoneId: 'Europe/Berlin' });
     for (const { name, path, showing, colorScheme } of pictures) {
       await page.emulateMedia({ colorScheme });
       await page.goto(url + path);

@@ -99,9 +99,12 @@ describe('synod dev --demo (from the package, 1 coordinator, tokens)', () => {
       expect(flaws).toEqual([]);
     });
 
-    it.each(['/schedules/nightly-sales', '/queues/emails'])('%s is accessible in both themes', async (path) => {
-      expect(await flawsAt(path)).toEqual([]);
-    });
+    it.each(['/schedules/nightly-sales', '/queues/emails', '/submit'])(
+      '%s is accessible in both themes',
+      async (path) => {
+        expect(await flawsAt(path)).toEqual([]);
+      },
+    );
 
     it.each<[string, JobFilter]>([
       ['a failed workflow', { schedule: 'nightly-sales', states: ['failed'] }],
