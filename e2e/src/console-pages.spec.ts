@@ -202,7 +202,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/queues/rich`);
     await press(page, 'Edit');
     await queues.set('rich', settings);
-    await see(page, '5 in 1500ms', '2 in 2500ms', 'fair share at weight 3', '0 of at most 50');
+    await see(page, '5 in 1500ms', '2 in 2500ms', 'Idle, weight 3', '0 of at most 50');
     await press(page, 'Save');
     await see(page.getByRole('alert'), /./);
     await press(page, 'Close', 'Edit');
@@ -218,7 +218,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/schedules/once`);
     await page.route(/:trigger$/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await page.getByRole('button', { name: 'Run now' }).press('Enter');
-    for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+    for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
     await see(page, 'the change may have been made');
     expect((await cluster.client.schedules.get('once')).ledger).toHaveLength(1);
     await page.keyboard.press('Escape');
@@ -233,7 +233,8 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await reader.context.addInitScript('delete window.SharedWorker');
     const tab = await reader.open(`${base}/jobs/${jobId}`, token);
     await see(tab, 'ann: reader', 'Why it waits');
-    expect(await tab.getByRole('main').getByRole('button').allTextContents()).toEqual(['Job file']);
+    const buttonsExceptCopy = tab.getByRole('main').getByRole('button', { name: /^(?!Copy )/ });
+    expect(await buttonsExceptCopy.allTextContents()).toEqual(['Job file']);
     expect(await tab.evaluate('[document.cookie, localStorage.length, sessionStorage.length]')).toEqual(['', 0, 0]);
     await press(tab, 'Sign out');
     await fill(tab, { Token: 'wrong' });
