@@ -12,7 +12,6 @@ export function Copyable({ text }: { text: string }) {
     } catch {
       // Browsers withhold the Clipboard API from pages that another host serves over plain HTTP.
       if (code.current) getSelection()?.selectAllChildren(code.current);
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- It is the only way to copy on such pages.
       showToast(document.execCommand('copy') ? `Copied ${text}` : 'The text is selected. Press Ctrl+C to copy it.');
     }
   };
