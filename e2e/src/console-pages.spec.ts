@@ -261,7 +261,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/jobs/${jobId}`);
     const graph = page.getByRole('group', { name: 'Steps' });
     await graph.getByRole('link', { name: /^convert waiting/ }).waitFor();
-    await see(page.getByRole('region', { name: 'Why it waits' }), 'queue held is paused', `${jobId}.extract`);
+    await see(page.getByRole('region', { name: 'Why it waits' }), 'queue held is paused', 'holds back extract');
     await client.queues.resume('held');
     await see(page, '4 of 4 ended');
     await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');

@@ -1,4 +1,5 @@
 import { path } from '../api/paths.js';
+import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
 import { WaitingStep, WaitingSteps } from '../approvals/waiting-steps.js';
 import { useLive } from '../live/use-live.js';
@@ -44,6 +45,8 @@ function Details({ job }: { job: Job }) {
   const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
   const isHeldBack = Boolean(parts?.pendingReason) || parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   const isWaiting = state === 'waiting' || state === 'ready' || isHeldBack;
+  // A throttled array stalls many times a minute, and a card above its map would move the cells each time.
+  const showsWaitFirst = job.spec?.workflow && !parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   return (
     <>
       {needsTaskLine(job) && (
@@ -61,11 +64,11 @@ function Details({ job }: { job: Job }) {
         </p>
       )}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
-      {parts && isWaiting && <WhyItWaits jobId={jobId} />}
+      {showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
       {parts && <ChildJobs job={job} parts={parts} />}
       <div class="columns">
         <div class="stack">
-          {!parts && isWaiting && <WhyItWaits jobId={jobId} />}
+          {!showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
           <DataCards job={job} attempt={shown} />
           {shown && (
@@ -93,13 +96,17 @@ function WhyItWaits({ jobId }: { jobId: string }) {
       <Loaded from={live}>
         {({ summary, hindrances }) => (
           <>
-            {summary !== hindrances[0]?.message && <p>{summary}</p>}
+            {summary !== hindrances[0]?.message && !hindrances[0]?.childJob && <p>{summary}</p>}
             {hindrances.map(({ code, message, remedy, untilMs, childJob }) => (
               <div key={`${childJob} ${message}`} class="note warn">
                 <strong>{message}</strong>
                 {childJob && (
                   <p>
-                    This holds back <LinkTo section="jobs" id={childJob} />.
+                    This holds back{' '}
+                    <a href={withBase(path`/jobs/${childJob}`)}>
+                      {childJob.replace(`${jobId}.`, '').replace(/^\d+$/, 'task $&')}
+                    </a>
+                    .
                   </p>
                 )}
                 {untilMs && (

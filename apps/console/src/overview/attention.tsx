@@ -60,7 +60,7 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
       {alerts.length === 0 && schedules.data && queues.data && (
         <p class="empty">No schedule is late, and no queue is stuck.</p>
       )}
-      {stuck.data?.incomplete && <small>More workflows may be stuck: too many are running to check them all.</small>}
+      {stuck.data?.incomplete && <small>Not all running workflows were checked, so more may be stuck.</small>}
       {stuck.error && !queues.error && <small>{stuck.error}</small>}
     </Card>
   );

@@ -1,7 +1,7 @@
 import type { Step } from '../api/types.js';
 
-export const BOX = { width: 160, height: 52 };
-const GAP = { across: 36, down: 14 };
+export const BOX = { width: 172, height: 52 };
+const GAP = { across: 32, down: 14 };
 const LANE_HEIGHT = 4;
 
 type Needing = Pick<Step, 'name' | 'needs' | 'stage'>;

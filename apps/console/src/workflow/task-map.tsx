@@ -29,7 +29,7 @@ export function TaskMap({ jobId, size }: { jobId: string; size: number }) {
   const shownUrl = useRef(url);
   // Zooming removes the link that had the focus.
   useLayoutEffect(() => {
-    if (shownUrl.current !== url) group.current?.focus({ preventScroll: true });
+    if (shownUrl.current !== url) group.current?.focus();
     shownUrl.current = url;
   }, [url]);
   return (
@@ -61,7 +61,11 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
           ? `Each cell holds ${number(first.size)}. Select one to zoom in.`
           : 'Select one to see its output.'}
       </p>
-      <div class="task-cells" style={{ '--digits': number(last.firstIndex).length }} onKeyDown={moveFocus}>
+      <div
+        class="task-cells"
+        style={{ '--characters': Math.max(...ranges.map((range) => nameOf(range).length)) }}
+        onKeyDown={moveFocus}
+      >
         {ranges.map((range, position) => {
           const { firstIndex, size } = range;
           const state = BY_URGENCY.find((it) => range[it] > 0);
@@ -77,8 +81,8 @@ function Cells({ jobId, ranges }: { jobId: string; ranges: readonly TaskRange[] 
               tabIndex={position === tabStop ? 0 : -1}
               onFocus={() => setTabStop(position)}
             >
+              <span>{nameOf(range)}</span>
               <Icon name={iconOf(state)} />
-              {number(firstIndex)}
               {size > 1 && <Shares range={range} />}
             </a>
           );
@@ -97,10 +101,14 @@ function Shares({ range }: { range: TaskRange }) {
   );
 }
 
+function nameOf({ firstIndex, workerId }: TaskRange): string {
+  return workerId ?? number(firstIndex);
+}
+
 function labelOf(range: TaskRange): string {
-  const { firstIndex, size } = range;
+  const { firstIndex, size, workerId } = range;
   const states = BY_URGENCY.filter((state) => range[state] > 0);
-  if (size === 1) return `Task ${number(firstIndex)}: ${states.join()}`;
+  if (size === 1) return `Task ${number(firstIndex)}${workerId ? ` on ${workerId}` : ''}: ${states.join()}`;
   const counts = states.map((state) => `${number(range[state])} ${state}`);
   return `Tasks ${number(firstIndex)} to ${number(firstIndex + size - 1)}: ${counts.join(', ')}`;
 }

@@ -30,9 +30,7 @@ export function TimelineRow({ job, row, scale }: { job: Job; row: Row; scale: Ti
           {step.name}
         </a>
         {isCritical && (
-          <span role="img" aria-label="on the critical path" title="On the critical path">
-            ◆
-          </span>
+          <span class="gantt-critical" role="img" aria-label="on the critical path" title="On the critical path" />
         )}
         {attempts > 1 && <small class="whole">{attempts} attempts</small>}
       </div>

@@ -57,6 +57,7 @@ export function Timeline({ job, steps, times }: { job: Job; steps: readonly Step
           <Pager first={first} total={matches.length} set={(to) => setView({ ...view, first: to })} />
         </div>
       )}
+      {scale && <TimelineLegend scale={scale} />}
       <div class="gantt" aria-busy={times.data || times.error ? undefined : true}>
         {scale && <Axis scale={scale} isOpen={!hasEnded(job)} />}
         <ol>
@@ -66,7 +67,6 @@ export function Timeline({ job, steps, times }: { job: Job; steps: readonly Step
         </ol>
       </div>
       {matches.length === 0 && <p class="empty">No step matches.</p>}
-      {scale && <TimelineLegend scale={scale} />}
     </Card>
   );
 }
@@ -123,7 +123,9 @@ function TimelineLegend({ scale: { pauses } }: { scale: TimeScale }) {
       <span>
         <i class="gantt-run bad" /> failed attempt
       </span>
-      <span>◆ critical path: these steps set the total time</span>
+      <span>
+        <span class="gantt-critical" /> critical path: these steps set the total time
+      </span>
       {pauses.length > 0 && (
         <span>
           <i class="gantt-pause" /> not to scale: nothing ran for {inOrder.map(lengthMs).map(roughly).join(', ')}

@@ -25,6 +25,8 @@ export function useStepTimes({ jobId, retriedAtMs }: Job): Live<TimesByStep> {
   return useLive(key, ['jobs'], { busyMs: 2_000, load });
 }
 
-function isFinished({ state }: StepTimes): boolean {
+function isFinished({ state, finishedAtMs }: StepTimes): boolean {
+  // The coordinator may still be fetching the step's record from another member.
+  if (state === 'succeeded') return finishedAtMs !== undefined;
   return state !== 'waiting' && state !== 'ready' && state !== 'running';
 }

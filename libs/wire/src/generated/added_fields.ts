@@ -270,6 +270,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "TaskRange.skipped",
   "TaskRange.succeeded",
   "TaskRange.waiting",
+  "TaskRange.workerId",
   "Timing.onRequest",
   "TokenRole.TOKEN_ROLE_RUNNER",
   "TriggerScheduleRequest.date",

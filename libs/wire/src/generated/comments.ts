@@ -779,6 +779,7 @@ export const comments: Readonly<Record<string, string>> = {
   "GetTaskMapRequest.count": "The most tasks to include. The default (0) is all from first_index on.",
   "GetTaskMapResponse.ranges": "Up to 250 ranges, in index order. All but the last have the same size, which is a power of ten.",
   "TaskRange": "Counts consecutive tasks of an array, in total and in each state.",
+  "TaskRange.workerId": "The worker, if the range is a single task of a broadcast.",
   "ListStuckJobsResponse.jobs": "Up to 20 stuck workflows and arrays.",
   "ListStuckJobsResponse.incomplete": "True if more may be stuck: the list is full, or more workflows and arrays run than the 500 that a call examines.",
   "StuckJob": "A running workflow or array that makes no progress.",

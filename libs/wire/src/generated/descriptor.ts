@@ -6165,6 +6165,13 @@ const schema: unknown = {
               }
             },
             "TaskRange": {
+              "oneofs": {
+                "_workerId": {
+                  "oneof": [
+                    "workerId"
+                  ]
+                }
+              },
               "fields": {
                 "firstIndex": {
                   "type": "uint32",
@@ -6201,6 +6208,13 @@ const schema: unknown = {
                 "skipped": {
                   "type": "uint32",
                   "id": 9
+                },
+                "workerId": {
+                  "type": "string",
+                  "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

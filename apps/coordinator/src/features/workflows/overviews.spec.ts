@@ -74,6 +74,11 @@ describe('the map of an array', () => {
     expect(await stateOf(runInSlices(mapTasks(array, 253, 0)))).toBe('INVALID_REQUEST');
   });
 
+  it('names the workers of a broadcast', async () => {
+    const broadcast = await new TestParent({ broadcast: true }).job();
+    expect(await runInSlices(mapTasks(broadcast, 0, 0))).toMatchObject([{ workerId: 'w1' }]);
+  });
+
   it('is refused for a workflow', async () => {
     const workflow = await new TestParent(aWorkflow(aStep('a'))).job();
     expect(await stateOf(runInSlices(mapTasks(workflow, 0, 0)))).toBe('NOT_AN_ARRAY');

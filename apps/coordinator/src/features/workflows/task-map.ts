@@ -7,7 +7,11 @@ const MAX_RANGES = 250;
 /** How many runs of equal states are counted in one unit of sliced work. */
 const RUNS_PER_UNIT = 100;
 
-type TaskRange = { readonly firstIndex: number; readonly size: number } & Partial<Record<PartState, number>>;
+interface TaskRange extends Partial<Record<PartState, number>> {
+  readonly firstIndex: number;
+  readonly size: number;
+  workerId?: string | undefined;
+}
 
 /**
  * Divides `count` tasks of an array into ranges, and counts the states in each. A `count` of 0 means all tasks from
@@ -37,6 +41,7 @@ export function* mapTasks(
       const range = (ranges[position] ??= { firstIndex: index, size: Math.min(rangeSize, end - index) });
       const next = Math.min(from + length, range.firstIndex + range.size);
       range[state] = (range[state] ?? 0) + next - index;
+      if (spec.broadcast && rangeSize === 1) range.workerId = parts.items[index];
       index = next;
     }
     if (index === end) break;

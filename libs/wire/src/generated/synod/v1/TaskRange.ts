@@ -11,6 +11,8 @@ export interface TaskRange {
   'failed'?: (number) | undefined;
   'cancelled'?: (number) | undefined;
   'skipped'?: (number) | undefined;
+  'workerId'?: (string) | undefined;
+  '_workerId'?: "workerId" | undefined;
 }
 
 export interface TaskRange__Output {
@@ -23,4 +25,6 @@ export interface TaskRange__Output {
   'failed': (number);
   'cancelled': (number);
   'skipped': (number);
+  'workerId'?: (string);
+  '_workerId'?: "workerId";
 }
