@@ -60,6 +60,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
     const { clientWidth, clientHeight } = viewport.current;
     viewport.current.scrollTo(box.x + (BOX.width - clientWidth) / 2, box.y + (height - clientHeight) / 2);
   }, [failedName]);
+  const linkTo = ({ name }: GraphStep): object => (jobId ? { href: withBase(path`/jobs/${jobId}.${name}`) } : {});
   return (
     <div ref={viewport} class="graph" role="group" aria-label="Steps" tabIndex={0}>
       <div style={{ width: px(width), height: px(height) }}>
@@ -79,7 +80,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
         {boxes.map(({ step, x, y }) => (
           <a
             key={step.name}
-            href={jobId && withBase(path`/jobs/${jobId}.${step.name}`)}
+            {...linkTo(step)}
             class={`graph-step ${toneOf(step.state)}`}
             style={{
               left: px(x),
