@@ -1,6 +1,7 @@
 import type { JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { chromiumMissing, follow, launchChromium, see, Visitor } from './harness/browser.js';
+import { pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
@@ -67,6 +68,7 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
     await see(page.getByRole('table', { name: 'Ledger' }), 'failed at load', 'succeeded', `note=${MARKUP}`);
     await see(page.getByRole('group', { name: 'Steps' }), 'extract', 'load');
     expect(await page.locator('img, b').count()).toBe(0);
+    expect(await pageFlaws(page)).toEqual([]);
 
     for (const key of ['ArrowUp', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
     await see(page.getByRole('log'), 'extracted 2025-01-03');
@@ -103,6 +105,8 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
 
     await page.getByText('Older runs').click();
     await see(page, '2 runs: 2 succeeded');
+    await follow(page, 's7, 2025-01-01 02:00: skipped');
+    await see(page.getByRole('region', { name: 's7 · 2025-01-01 02:00' }), 'skipped', 'first');
     await follow(page, /^Schedules/);
     const outcomes = page.getByRole('toolbar', { name: 'Last runs of wide' }).getByRole('link');
     await outcomes.first().waitFor();

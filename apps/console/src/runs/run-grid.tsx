@@ -25,7 +25,14 @@ export function RunGrid({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
     isSelected: run.jobId === selectedRun,
   }));
   const viewport = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => viewport.current?.scrollTo({ left: viewport.current.scrollWidth }), []);
+  const lastWidth = useRef(0);
+  // Keep the newest run in view, unless the user has scrolled back.
+  useLayoutEffect(() => {
+    if (viewport.current === null) return;
+    const { scrollLeft, clientWidth, scrollWidth } = viewport.current;
+    if (scrollLeft + clientWidth + 1 >= lastWidth.current) viewport.current.scrollLeft = scrollWidth;
+    lastWidth.current = scrollWidth;
+  }, [runs.length]);
   useLayoutEffect(() => {
     viewport.current?.querySelector('[aria-current="true"]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   }, [selectedRun, selectedStep]);

@@ -46,7 +46,7 @@ function Details({ schedule }: { schedule: Schedule }) {
         </pre>
       )}
       {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
-      {paused && <p class="note warn">Paused{pauseReason && `: ${pauseReason}`}</p>}
+      {paused && pauseReason && <p class="note warn">Paused: {pauseReason}</p>}
       <RunHistory scheduleId={scheduleId} newest={newest} />
       {steps.length > 0 && (
         <Card title="Steps">
