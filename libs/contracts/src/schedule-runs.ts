@@ -33,7 +33,7 @@ export function recentRunsFromWire(request: WireGetRecentRunsRequest): ReadonlyS
   const ids = violations.list('', 'schedule_ids', request.scheduleIds, MAX_SCHEDULES);
   for (const [index, id] of ids.entries()) violations.text('', `schedule_ids[${index}]`, id, SCHEDULE_ID_RULE);
   violations.throwIfAny();
-  return new Set(ids);
+  return new Set(request.scheduleIds);
 }
 
 /** Summarizes a job that a schedule submitted, without its parameters. */

@@ -1,4 +1,5 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -29,10 +30,10 @@ export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJob
   const loop = new ScheduleLoop({ view, clock: kernel.stampClock, timers, logger, propose: kernel.proposeAsLeader });
   kernel.onApplied((applied) => loop.applied(applied));
   return {
-    rpcs: {
+    rpcs: defineRpcs({
       ...scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),
       ...runRpcs({ view, reads, findJob, history: finishedJobs }),
-    },
+    }),
     leaderTasks: [loop],
     metrics: (registry) => addScheduleMetrics(registry, view, clock),
   } satisfies Feature;
