@@ -122,7 +122,13 @@ export class TestNode {
       transport: { jobClient: () => undefined },
       failed: () => undefined,
     });
-    kernel.install([events, workers, placement, jobs, schedulesFeature(kernel, { propose, findJob })]);
+    kernel.install([
+      events,
+      workers,
+      placement,
+      jobs,
+      schedulesFeature(kernel, { propose, findJob, finishedJobs: kernel.history }),
+    ]);
     this.kernel = kernel;
     this.replication = kernel.replication;
     this.catchUp = kernel.catchUp;
