@@ -253,7 +253,7 @@ export class SimulatedCoordinator {
       transport: { jobClient: () => undefined },
       failed: () => undefined,
     });
-    const schedules = schedulesFeature(kernel, { propose, findJob });
+    const schedules = schedulesFeature(kernel, { propose, findJob, finishedJobs: kernel.history });
     const events = eventsFeature(kernel, { findJob, keptEvents: this.plan.keptEvents });
     kernel.install([workers, placement, jobs, schedules, events]);
     return { nodeId, kernel, replication, workers: workers.exports, catchUp, history, events: events.exports.log };
