@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import type { JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { layoutFlaws, pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
 const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
-const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const RARELY = { cron: '0 0 29 2 *' };
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
 
@@ -68,28 +68,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await cluster.stop();
   });
 
-  /**
-   * Checks the current page and returns the problems found. The page is checked twice: on a wide screen in light mode,
-   * and on a phone screen in dark mode.
-   */
-  async function flaws(): Promise<string[]> {
-    await page.locator('[aria-busy]').first().waitFor({ state: 'detached' });
-    const found = (await page.locator('img, b').count()) > 0 ? ['text became markup'] : [];
-    for (const [width, colorScheme] of [
-      [390, 'dark'],
-      [1_440, 'light'],
-    ] as const) {
-      await page.setViewportSize({ width, height: 900 });
-      await page.emulateMedia({ colorScheme });
-      if ((await page.evaluate<number>('document.documentElement.scrollWidth')) > width)
-        found.push(`wider than ${width}`);
-      const check = `axe.run({ preload: false, resultTypes: ['violations'] }).then((it) => it.violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))`;
-      found.push(...(await page.evaluate<string[]>(check)));
-    }
-    return found.map((flaw) => `${page.url()}: ${flaw}`);
-  }
-
-  it('on every page text of users stays text, axe finds nothing, and a phone need not scroll sideways', async () => {
+  it('on every page text of users stays text, and a phone need not scroll sideways', async () => {
     const { client } = cluster;
     const job = { ...sh(`echo '${MARKUP}' ${'x'.repeat(200)}; exit 1`), queue: 'odd', labels: { note: MARKUP } };
     await client.schedules.set('odd', { ...RARELY, job });
@@ -101,9 +80,8 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     page.on('request', (request) => asked.add(new URL(request.url()).origin));
     const answer = await page.goto(`${base}/placement?add=1&key=${encodeURIComponent(MARKUP)}`);
     expect(answer?.headers()['content-security-policy']).toContain("default-src 'none'; script-src 'self';");
-    await page.evaluate(AXE);
     await see(page, MARKUP);
-    const found = await flaws();
+    const found = await pageFlaws(page);
     for (const link of [
       'Overview',
       /Newest failure/,
@@ -117,12 +95,12 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     ]) {
       await follow(page, link);
       if (!/Cluster|Schedules/.test(String(link))) await see(page, MARKUP);
-      found.push(...(await flaws()));
+      found.push(...(await layoutFlaws(page)));
     }
     await press(page, 'Edit');
     await fill(page, { 'Time zone': '<b>bold</b>' });
     await see(page.getByRole('alert'), '<b>bold</b>');
-    found.push(...(await flaws()));
+    found.push(...(await pageFlaws(page)));
     await client.setWorkerScheduling('w1', { scheduling: 'active' });
     expect(found).toEqual([]);
     expect([...asked]).toEqual([base]);
@@ -267,8 +245,6 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');
     await see(page.getByRole('region', { name: 'Output of failed task convert.2' }), 'row 2');
     await see(page.getByRole('region', { name: 'Output', exact: true }), /convert\.3\s*row 3/);
-    await page.evaluate(AXE);
-    expect(await flaws()).toEqual([]);
     await submitJobFile(() => client.queues.pause('held'));
     const specs = [];
     for await (const { spec } of client.list({ queue: 'flows' })) specs.push(spec);

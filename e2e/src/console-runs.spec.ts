@@ -139,9 +139,9 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
     await runOnce('old', sh('true'));
     await page.route(/\/runs$|:recentRuns$/, (route) => route.continue({ url: `${route.request().url()}Unknown` }));
     await page.goto(`${base}/schedules`);
-    await see(page, 'too old to show the run history');
+    await see(page, 'Finish the upgrade to see the run history');
     await follow(page, 'old');
     await see(page.getByRole('table', { name: 'Ledger' }), 'submitted');
-    await see(page, 'too old to show the run history');
+    await see(page, 'Finish the upgrade to see the run history');
   });
 });

@@ -1,12 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { SynodWorker, type JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { layoutFlaws, pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import type { LocalCluster } from './index.js';
 
 const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
-const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
 const FILE = `
 workdays:
@@ -74,14 +73,6 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
 
   const region = (name: string) => page.getByRole('region', { name, exact: true });
 
-  /** Checks that no text of a user has become markup, and that axe finds nothing. */
-  async function expectFlawless(): Promise<void> {
-    expect(await page.locator('img, b').count()).toBe(0);
-    await page.evaluate(AXE);
-    const check = `axe.run({ preload: false }).then((it) => it.violations.map(({ id, nodes }) => id + nodes[0].html))`;
-    expect(await page.evaluate(check)).toEqual([]);
-  }
-
   it('a schedule runs with another parameter, and the run is resubmitted with a third for the same day', async () => {
     await follow(page, 'Schedules', 'report');
     await press(page, 'Run now');
@@ -91,7 +82,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await fill(dialog, { ticket: 'none', 'For the day': '2026-12-20' });
     await press(dialog, 'Run it');
     await see(dialog.getByRole('alert'), /^ticket must match/);
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     await fill(dialog, { ticket: 'T-7' });
     await confirm(page, 'Run it');
     await see(page, 'ran us T-7 10 2026-12-20', /^succeeded$/);
@@ -111,7 +102,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await press(page, 'Check', 'Line 2');
     await see(region('2 problems'), 'queu', 'names local files');
     expect(await page.evaluate('String(getSelection())')).toBe('- {exec: [b], queu: x}');
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
 
     await fill(page, { 'Job file': FILE });
     await press(page, 'Check');
@@ -119,11 +110,11 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await press(page, 'Submit');
     await see(page.getByRole('alert'), /^who must match/);
     await expect(cluster.client.schedules.get('leap')).rejects.toMatchObject({ code: 'notFound' });
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     await fill(page, { who: 'ann' });
     await press(page, 'Submit');
     await see(region('Submitted'), 'shown only this once');
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     expect(await cluster.client.queues.get('night')).toMatchObject({ paused: true });
     await follow(region('Submitted'), MARKUP);
     await see(page, 'hello ann');
@@ -144,11 +135,11 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     const second = await cluster.client.submit(release('release-2'));
     await follow(page, /^Approvals/);
     await see(page, 'release-1', 'release-2');
-    await expectFlawless();
+    expect(await layoutFlaws(page)).toEqual([]);
     await press(page.getByRole('group', { name: 'approve of release-1' }), 'Approve');
     await page.getByText('Pass data to later steps').click();
     await fill(page, { Comment: 'looks good', Data: '{"replicas":3}' });
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     await confirm(page, 'Approve');
     expect(await cluster.client.wait(first.jobId)).toMatchObject({ state: 'succeeded' });
     const { signal } = await cluster.client.get(`${first.jobId}.approve`);
@@ -156,7 +147,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
 
     await follow(page, 'release-2');
     await see(page, 'waits for approval');
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     await press(page, 'Reject');
     await confirm(page, 'Reject');
     expect(await cluster.client.wait(second.jobId)).toMatchObject({ state: 'failed' });
@@ -186,7 +177,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await see(region('Payload'), `"title": "${MARKUP}"`);
     await see(page, 'It asked to run again', 'photo-1');
     await page.locator('[role=progressbar][aria-valuenow="5"]').waitFor();
-    await expectFlawless();
+    expect(await layoutFlaws(page)).toEqual([]);
     advance();
     await page.locator('[role=progressbar][aria-valuenow="60"]').waitFor();
     advance();
@@ -194,7 +185,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
 
     await press(page, 'Resubmit');
     await fill(page.getByRole('dialog'), { Payload: '{"title":"Zürich"}' });
-    await expectFlawless();
+    expect(await pageFlaws(page)).toEqual([]);
     await confirm(page, 'Submit with changes');
     await see(region('Payload'), '"title": "Zürich"');
   });

@@ -10,20 +10,34 @@ const SCREENS = [
   { width: 1_440, colorScheme: 'light' },
 ] as const;
 
-/**
- * Returns axe's findings on the current page, and reports if it scrolls sideways. The page is checked on a phone in the
- * dark theme, and then on a wide screen in the light theme.
- */
+/** Reports the current page's layout flaws and axe's findings. */
 export async function pageFlaws(page: Page): Promise<string[]> {
+  if (await page.evaluate<boolean>('window.axe === undefined')) await page.evaluate(AXE);
+  return onEachScreen(page, async () => [...(await checkLayout(page)), ...(await page.evaluate<string[]>(VIOLATIONS))]);
+}
+
+/** Reports if the current page scrolls sideways, or has turned a user's text into markup. Much faster than axe. */
+export function layoutFlaws(page: Page): Promise<string[]> {
+  return onEachScreen(page, () => checkLayout(page));
+}
+
+async function checkLayout(page: Page): Promise<string[]> {
+  const flaws: string[] = [];
+  if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) flaws.push('scrolls sideways');
+  // Tests put these two tags in users' text. The console itself uses neither.
+  if ((await page.locator('img, b').count()) > 0) flaws.push('text became markup');
+  return flaws;
+}
+
+/** Runs a check of the loaded page on a phone in the dark theme, and then on a wide screen in the light theme. */
+async function onEachScreen(page: Page, check: () => Promise<string[]>): Promise<string[]> {
   await page.getByRole('heading', { level: 1 }).waitFor();
   await page.locator('[aria-busy]').first().waitFor({ state: 'detached' });
-  if (await page.evaluate<boolean>('window.axe === undefined')) await page.evaluate(AXE);
   const flaws: string[] = [];
   for (const { width, colorScheme } of SCREENS) {
     await page.setViewportSize({ width, height: 900 });
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
-    const found = await page.evaluate<string[]>(VIOLATIONS);
-    if ((await page.evaluate<number>('document.documentElement.scrollWidth')) > width) found.push('scrolls sideways');
+    const found = await check();
     flaws.push(...found.map((flaw) => `${page.url()} (${width} px, ${colorScheme}): ${flaw}`));
   }
   return flaws;

@@ -19,7 +19,7 @@ import { AttemptProgress } from './attempt-progress.js';
 import { Attempts } from './attempts.js';
 import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
-import { useJobCrumbs } from './job-crumbs.js';
+import { useJobCrumbs, useParent } from './job-crumbs.js';
 import { ParameterValues } from './parameter-values.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
@@ -131,12 +131,15 @@ function needsTaskLine(job: Job): boolean {
 
 function Origin({ job }: { job: Job }) {
   const { spec } = job;
+  const parent = useParent(job);
   const failed = spec?.labels['synod.failed-job'];
   return (
     <Card title="Where it came from">
       <Facts
         of={{
-          'Parent job': job.parent && <LinkTo section="jobs" id={job.parent} />,
+          'Parent job': job.parent && (
+            <a href={withBase(path`/jobs/${job.parent}`)}>{parent ? jobTitle(parent) : job.parent}</a>
+          ),
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
           'For the time': job.nominalMs && timeOf(job.nominalMs),
           'For the day': job.date,

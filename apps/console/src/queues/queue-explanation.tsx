@@ -1,5 +1,5 @@
 import { path } from '../api/paths.js';
-import { Problem } from '../api/problem.js';
+import { explainMissingRoute } from '../api/missing-route.js';
 import { withBase } from '../api/public-url.js';
 import { read } from '../api/requests.js';
 import type { Queue, QueueExplanation } from '../api/types.js';
@@ -18,7 +18,10 @@ interface Props {
 /** Two cards: why the queue's ready jobs don't start, and which keys have the most jobs. */
 export function QueueExplanationCards({ queue }: { queue: Queue }) {
   const url = path`/v1/queues/${queue.queue}/explain`;
-  const live = useLive(url, ['queues', 'jobs', 'workers'], { busyMs: 10_000, load: (stop) => load(url, stop) });
+  const live = useLive(url, ['queues', 'jobs', 'workers'], {
+    busyMs: 10_000,
+    load: (stop) => read<QueueExplanation>(url, stop).catch(explainMissingRoute('see what holds the queue back')),
+  });
   return (
     <Loaded from={live}>
       {(explanation) => (
@@ -29,15 +32,6 @@ export function QueueExplanationCards({ queue }: { queue: Queue }) {
       )}
     </Loaded>
   );
-}
-
-async function load(url: string, stop: AbortSignal): Promise<QueueExplanation> {
-  try {
-    return await read<QueueExplanation>(url, stop);
-  } catch (error) {
-    if (!(error instanceof Problem) || error.status !== 404) throw error;
-    throw new Problem(404, 'Upgrade this coordinator to see what holds the queue back, and its busiest keys.');
-  }
 }
 
 function PendingReasons({ queue, explanation: { reasons } }: Props) {

@@ -1,19 +1,18 @@
 import { useRef } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
-import { Problem } from '../api/problem.js';
+import { explainMissingRoute } from '../api/missing-route.js';
 import { read } from '../api/requests.js';
 import type { RecentRuns, RunList } from '../api/types.js';
 import { useDebounced } from '../components/fields.js';
 import { useLive, type Live } from '../live/use-live.js';
 
-/** The statuses with which a coordinator of an earlier version answers a route that it doesn't have. */
-const UNKNOWN_ROUTE = [404, 405, 501];
+const explainMissingHistory = explainMissingRoute('see the run history');
 
 /** Loads one page of an existing schedule's runs. The first page has the empty token. Undefined loads nothing. */
 export function useRuns(scheduleId: string, pageToken: string | undefined): Live<RunList> {
   const at = withQuery(path`/v1/schedules/${scheduleId}/runs`, { pageToken });
   return useLive(pageToken === undefined ? undefined : at, ['schedules', 'jobs'], {
-    load: (stop) => read<RunList>(at, stop).catch(explainUnknownRoute),
+    load: (stop) => read<RunList>(at, stop).catch(explainMissingHistory),
   });
 }
 
@@ -22,14 +21,9 @@ export function useRecentRuns(ids: readonly string[]): Live<RecentRuns> {
   const scheduleIds = useDebounced(ids);
   const { data, error } = useLive(`recent runs ${scheduleIds.join()}`, ['schedules', 'jobs'], {
     busyMs: 10_000,
-    load: (stop) => read<RecentRuns>('/v1/schedules:recentRuns', stop, { scheduleIds }).catch(explainUnknownRoute),
+    load: (stop) => read<RecentRuns>('/v1/schedules:recentRuns', stop, { scheduleIds }).catch(explainMissingHistory),
   });
   const latest = useRef(data);
   if (data !== undefined || error !== undefined) latest.current = data;
   return { data: latest.current, error };
-}
-
-function explainUnknownRoute(error: unknown): never {
-  if (!(error instanceof Problem) || !UNKNOWN_ROUTE.includes(error.status)) throw error;
-  throw new Problem(error.status, 'This coordinator is too old to show the run history. Finish the upgrade to see it.');
 }

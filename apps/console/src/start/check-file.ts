@@ -1,4 +1,4 @@
-import { Problem } from '../api/problem.js';
+import { explainMissingRoute } from '../api/missing-route.js';
 import { read } from '../api/requests.js';
 import type { DefinitionChange, JobFile } from '../api/types.js';
 
@@ -10,10 +10,9 @@ export interface CheckedFile extends JobFile {
 
 /** Has a coordinator read a job file, and compare its definitions with the cluster's. Changes nothing. */
 export async function checkFile(text: string): Promise<CheckedFile> {
-  const file = await read<JobFile>('/v1/jobs:checkFile', undefined, { text }).catch((error: unknown) => {
-    if (!(error instanceof Problem) || ![404, 405].includes(error.status)) throw error;
-    throw new Error('This coordinator is too old to check job files. Use synod submit until it is upgraded.');
-  });
+  const file = await read<JobFile>('/v1/jobs:checkFile', undefined, { text }).catch(
+    explainMissingRoute('check job files here, or use synod submit'),
+  );
   const definitions = file.definitions.map(({ definition }) => definition);
   if (definitions.length === 0) return { ...file, text, changes: [] };
   const { changes } = await read<Pick<CheckedFile, 'changes'>>('/v1/definitions:plan', undefined, { definitions });

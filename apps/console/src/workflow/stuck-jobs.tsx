@@ -1,16 +1,17 @@
+import { explainMissingRoute } from '../api/missing-route.js';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
+import { read } from '../api/requests.js';
 import type { StuckJobList } from '../api/types.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { jobTitle } from '../text/job-title.js';
-import { readView } from './read-view.js';
 
 const STUCK_PATH = '/v1/jobs:stuck';
 
 export function useStuckJobs(): Live<StuckJobList> {
   return useLive(STUCK_PATH, ['jobs', 'queues', 'workers'], {
     busyMs: 15_000,
-    load: (stop) => readView<StuckJobList>(STUCK_PATH, 'stuck workflows', stop),
+    load: (stop) => read<StuckJobList>(STUCK_PATH, stop).catch(explainMissingRoute('see stuck workflows')),
   });
 }
 

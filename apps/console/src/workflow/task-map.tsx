@@ -1,6 +1,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
+import { read } from '../api/requests.js';
 import type { TaskRange, TaskRanges } from '../api/types.js';
 import { Field, Form } from '../components/fields.js';
 import { Icon } from '../components/icon.js';
@@ -10,7 +12,6 @@ import { toneOf } from '../components/tones.js';
 import { useLive } from '../live/use-live.js';
 import { here, navigate, parameter } from '../shell/router.js';
 import { number } from '../text/format.js';
-import { readView } from './read-view.js';
 
 /** A cell takes the first of these states that any of its tasks has, so that one failure in 10,000 is visible. */
 const BY_URGENCY = ['failed', 'running', 'ready', 'waiting', 'cancelled', 'skipped', 'succeeded'] as const;
@@ -23,7 +24,7 @@ export function TaskMap({ jobId, size }: { jobId: string; size: number }) {
   const url = withQuery(path`/v1/jobs/${jobId}/tasks`, zoom);
   const live = useLive(url, ['jobs'], {
     busyMs: 2_000,
-    load: (stop) => readView<TaskRanges>(url, 'the map of tasks', stop),
+    load: (stop) => read<TaskRanges>(url, stop).catch(explainMissingRoute('see the map of tasks')),
   });
   const group = useRef<HTMLDivElement>(null);
   const shownUrl = useRef(url);

@@ -1,8 +1,9 @@
 import { useMemo } from 'preact/hooks';
+import { explainMissingRoute } from '../api/missing-route.js';
 import { path, withQuery } from '../api/paths.js';
+import { read } from '../api/requests.js';
 import type { Job, StepTimes, TimelinePage } from '../api/types.js';
 import { useLive, type Live } from '../live/use-live.js';
-import { readView } from './read-view.js';
 
 export type TimesByStep = ReadonlyMap<string, StepTimes>;
 
@@ -15,7 +16,9 @@ export function useStepTimes({ jobId, retriedAtMs }: Job): Live<TimesByStep> {
     let firstIndex: number | undefined = 0;
     while (firstIndex !== undefined) {
       const url = withQuery(path`/v1/jobs/${jobId}/timeline`, { firstIndex });
-      const page: TimelinePage = finishedPages.get(firstIndex) ?? (await readView(url, 'the timeline', stop));
+      const page: TimelinePage =
+        finishedPages.get(firstIndex) ??
+        (await read<TimelinePage>(url, stop).catch(explainMissingRoute('see the timeline')));
       if (page.steps.every(isFinished)) finishedPages.set(firstIndex, page);
       for (const step of page.steps) times.set(step.name, step);
       firstIndex = page.nextIndex;
