@@ -242,7 +242,7 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await see(page.getByRole('region', { name: 'Why it waits' }), 'queue held is paused', 'holds back extract');
     await client.queues.resume('held');
     await see(page, '4 of 4 ended');
-    await see(page.getByRole('region', { name: 'Where it came from' }), 'Started', 'Took');
+    await see(page.getByRole('region', { name: 'Details' }), 'Started', 'Took');
     await see(page.getByRole('region', { name: 'Output of failed task convert.2' }), 'row 2');
     await see(page.getByRole('region', { name: 'Output', exact: true }), /convert\.3\s*row 3/);
     await submitJobFile(() => client.queues.pause('held'));

@@ -133,7 +133,7 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
   it('one step is approved in the list, and another is rejected on the page of its workflow', async () => {
     const first = await cluster.client.submit(release('release-1'));
     const second = await cluster.client.submit(release('release-2'));
-    await follow(page, /^Approvals/);
+    await follow(page, 'Overview', '2 steps to approve or reject');
     await see(page, 'release-1', 'release-2');
     expect(await layoutFlaws(page)).toEqual([]);
     await press(page.getByRole('group', { name: 'approve of release-1' }), 'Approve');

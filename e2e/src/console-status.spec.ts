@@ -1,6 +1,7 @@
+import { SynodWorker } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
-import { LocalCluster } from './index.js';
+import { LocalCluster, until } from './index.js';
 
 const MARKUP = '<b>bold</b>';
 const FOREVER = { exec: { command: 'sleep', args: ['3600'] } };
@@ -102,8 +103,21 @@ describeWithChromium('names, counts and alerts in the console (1 coordinator)', 
     expect(page.url()).toBe(`${base}/jobs/${jobId}`);
   });
 
-  it('a lost worker marks Workers but not Cluster, and its alert links to it', async () => {
+  it('a lost agent or handler worker marks Workers but not Cluster, and its alert links to it', async () => {
+    const { client, addresses } = cluster;
+    // The handler ignores its abort signal, so the worker stops without saying goodbye.
+    const handlers = { hang: () => new Promise<never>(() => undefined) };
+    const worker = new SynodWorker({ addresses, workerId: 'mailer', handlers });
+    await worker.start();
+    try {
+      const { jobId } = await client.submit({ handler: { handler: 'hang' } });
+      await until('the handler running', async () => (await client.get(jobId)).state === 'running' || undefined);
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
     await cluster.process('w1').end('SIGKILL');
+    await follow(page, 'Overview', /^mailer lost/);
+    expect(page.url()).toBe(`${base}/workers?find=mailer`);
     await follow(page, 'Overview', /^w1 lost/);
     expect(page.url()).toBe(`${base}/workers?find=w1`);
     await see(page.getByRole('table'), 'Lost at');

@@ -2,7 +2,7 @@
 const PATHS = {
   check: 'M3.5 8.5l3 3 6-7',
   cross: 'M4.5 4.5l7 7m0-7l-7 7',
-  play: 'M6 4.5v7l5.5-3.5z',
+  spinner: 'M8 3.5A4.5 4.5 0 1012.5 8',
   skip: 'M4 4.5L7.5 8 4 11.5m5-7L12.5 8 9 11.5',
   dash: 'M4.5 8h7',
   dots: 'M4 8h.1M8 8h.1M12 8h.1',

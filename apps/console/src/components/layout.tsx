@@ -36,19 +36,21 @@ export function Page({ title, badge, crumbs, id, actions, children }: PageProps)
       <div class="page-header">
         {crumbs && <Breadcrumbs crumbs={crumbs} />}
         <div class="row spread">
-          <div class="row">
-            <h1 ref={heading} tabIndex={-1}>
-              {title}
-            </h1>
-            <span role="status">{badge}</span>
+          <div>
+            <div class="row">
+              <h1 ref={heading} tabIndex={-1}>
+                {title}
+              </h1>
+              <span role="status">{badge}</span>
+            </div>
+            {id && (
+              <p class="muted">
+                <Copyable text={id} />
+              </p>
+            )}
           </div>
           <div class="row">{actions}</div>
         </div>
-        {id && (
-          <p class="muted">
-            <Copyable text={id} />
-          </p>
-        )}
       </div>
       {children}
     </>

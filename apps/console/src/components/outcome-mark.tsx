@@ -5,7 +5,7 @@ import { toneOf, type Tone } from './tones.js';
 const TONE_ICONS: Readonly<Record<Tone, IconName>> = {
   good: 'check',
   bad: 'cross',
-  busy: 'play',
+  busy: 'spinner',
   warn: 'alert',
   idle: 'dots',
 };

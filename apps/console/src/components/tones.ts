@@ -5,6 +5,7 @@ export type Tone = (typeof TONES)[number];
 const WORDS: Readonly<Record<Tone, readonly string[]>> = {
   bad: ['failed', 'expired', 'timedOut', 'lost', 'late', 'missed', 'unreachable', 'workerLost', 'unsent'],
   warn: [
+    'approval',
     'awaitsApproval',
     'paused',
     'skipped',

@@ -6,6 +6,7 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { TaskLine } from '../components/task-line.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { parameter } from '../shell/router.js';
@@ -49,11 +50,7 @@ function Details({ job }: { job: Job }) {
   const showsWaitFirst = job.spec?.workflow && !parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
   return (
     <>
-      {needsTaskLine(job) && (
-        <pre class="code task" tabIndex={0}>
-          {taskOf(job.spec)}
-        </pre>
-      )}
+      {needsTaskLine(job) && <TaskLine spec={job.spec} />}
       {job.waitReason === 'signal' ? <WaitingStep job={job} /> : <WaitingSteps workflow={job} />}
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} jobId={jobId} attempt={shown} />}
       {job.finishedAtMs && state !== 'succeeded' && (
@@ -134,21 +131,21 @@ function Origin({ job }: { job: Job }) {
   const parent = useParent(job);
   const failed = spec?.labels['synod.failed-job'];
   return (
-    <Card title="Where it came from">
+    <Card title="Details">
       <Facts
         of={{
           'Parent job': job.parent && (
             <a href={withBase(path`/jobs/${job.parent}`)}>{parent ? jobTitle(parent) : job.parent}</a>
           ),
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
-          'For the time': job.nominalMs && timeOf(job.nominalMs),
+          'Scheduled for': job.nominalMs && timeOf(job.nominalMs),
           'For the day': job.date,
           Parameters: spec && spec.params.length > 0 && <ParameterValues spec={spec} />,
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,
           Submitted: timeOf(job.submittedAtMs),
           Started: job.parts && job.startedAtMs && timeOf(job.startedAtMs),
           Took: job.parts && job.startedAtMs && <RanFor job={job} />,
-          By: job.submitter,
+          'Submitted by': job.submitter,
           Caller: job.principal,
           Signal: job.signal && signalOf(job.signal),
           File: job.file,

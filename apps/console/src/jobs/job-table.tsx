@@ -14,7 +14,7 @@ import { counted, number } from '../text/format.js';
 
 const COLUMNS: readonly Column<Job>[] = [
   { title: 'State', variant: 'bare', cell: (job) => <Badge word={stateOf(job)} /> },
-  { title: 'Queue', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
+  { title: 'Queue', variant: 'extra', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
   {
     title: 'Schedule',
     variant: 'extra',

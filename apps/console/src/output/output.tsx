@@ -8,11 +8,13 @@ import { Card, Loaded } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { size } from '../text/format.js';
 import { LineList } from './line-list.js';
-import { edgeOf, type OutputPosition } from './output-window.js';
+import { edgeOf, linesOf, type OutputPosition, type OutputWindow } from './output-window.js';
 import { useOutput, type View } from './use-output.js';
 
 const STREAMS = { '': 'Both', stdout: 'stdout', stderr: 'stderr' };
 const STEPS = 1_000;
+/** Output of up to this many lines gets no position slider, which would look like a full progress bar. */
+const SHORT_OUTPUT_LINES = 100;
 const NOWHERE: OutputPosition = { stdout: 0, stderr: 0 };
 
 /** The output viewer for one attempt, or without `attempt` for the children of a job. It opens at the last lines. */
@@ -78,13 +80,19 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt?: num
           />
         )}
       </Loaded>
-      <PositionSlider
-        share={share}
-        sizes={attempt === undefined ? undefined : sizes}
-        go={(at) => setView({ ...view, at })}
-      />
+      {(view.at !== 'end' || (shown && isLong(shown.window))) && (
+        <PositionSlider
+          share={share}
+          sizes={attempt === undefined ? undefined : sizes}
+          go={(at) => setView({ ...view, at })}
+        />
+      )}
     </Card>
   );
+}
+
+function isLong(output: OutputWindow): boolean {
+  return output.hasEarlier || output.hasLater || linesOf(output).length > SHORT_OUTPUT_LINES;
 }
 
 interface SliderProps {

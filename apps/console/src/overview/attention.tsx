@@ -18,11 +18,13 @@ import { StuckJob, useStuckJobs } from '../workflow/stuck-jobs.js';
 /** A queue is listed as backlogged once its oldest ready job has waited this long. */
 const BACKLOG_MS = 5 * MINUTE_MS;
 const MOST_LISTED = 5;
+const APPROVALS_PATH = '/v1/jobs?awaitingSignal=true&view=summary&pageSize=20';
 
 type Alert = readonly [word: string, text: Children];
 
 /**
- * The overview card that lists the newest failure, late or failing schedules, unsent notifications and stuck queues.
+ * The overview card that lists the newest failure, pending approvals, stuck workflows, late or failing schedules,
+ * unsent notifications and stuck queues.
  */
 export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
   const failedId = stats.data?.lastFailedJobId;
@@ -30,7 +32,9 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const schedules = useSchedules({ busyMs: 15_000 });
   const notified = useLive<NotificationList>(may('listNotifications') ? '/v1/notifications' : undefined, []);
   const stuck = useStuckJobs();
+  const approvals = useLive<JobList>(APPROVALS_PATH, ['jobs'], { busyMs: 15_000 });
   const alerts = [
+    ...approvalAlerts(approvals.data),
     ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
     ...(schedules.data ?? []).flatMap(scheduleAlerts),
     ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
@@ -88,6 +92,12 @@ function NewestFailure({ job }: { job: Job }) {
       <u>See its last lines</u>
     </a>
   );
+}
+
+function approvalAlerts(waiting: JobList | undefined): Alert[] {
+  if (waiting === undefined || waiting.jobs.length === 0) return [];
+  const steps = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, 'step');
+  return [['approval', <a href={withBase('/approvals')}>{steps} to approve or reject</a>]];
 }
 
 function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Alert[] {

@@ -97,7 +97,7 @@ function Chart({ points, total, partial }: Stats) {
           {points.map((point, at) => (
             <div key={point.startMs} class={at === index ? 'pointed' : undefined} onPointerEnter={() => setIndex(at)}>
               {bar('bad striped', point.failed + point.expired)}
-              {bar('idle', point.cancelled)}
+              {bar('idle hollow', point.cancelled)}
               {bar('good', point.succeeded)}
             </div>
           ))}
@@ -108,7 +108,7 @@ function Chart({ points, total, partial }: Stats) {
           <span>now</span>
         </p>
       </div>
-      <Legend of={{ good: 'succeeded', 'bad striped': 'failed or expired', idle: 'cancelled' }} />
+      <Legend of={{ good: 'succeeded', 'bad striped': 'failed or expired', 'idle hollow': 'cancelled' }} />
       {partial && <p class="muted">The coordinator is still reading its history, so older figures are too low.</p>}
     </>
   );

@@ -48,7 +48,7 @@ export function WhatIf({ queue, suggestions }: { queue: string; suggestions: rea
       {isAsked ? (
         <Loaded from={live}>{(it) => <Effects {...it} />}</Loaded>
       ) : (
-        <p class="muted">The planner’s own code works it out. Nothing is changed.</p>
+        <p class="muted">A simulation changes nothing in the cluster.</p>
       )}
     </Card>
   );

@@ -63,7 +63,7 @@ function Outcome({ job, params }: { job: Job; params: string }) {
   return (
     <>
       <p class="row run-facts">
-        <Badge word={job.waitReason === 'signal' ? 'awaitsApproval' : stateOf(job)} />
+        <Badge word={stateOf(job)} />
         <RanFor job={job} />
         {attempt > 1 && <span>{counted(attempt, 'attempt')}</span>}
         {parts && (

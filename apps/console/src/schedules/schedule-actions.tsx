@@ -101,7 +101,7 @@ function Backfill({ schedule: { scheduleId, spec } }: { schedule: Schedule }) {
       <p role="status">
         {count === undefined
           ? 'Counting…'
-          : `${count === MOST_PREVIEWED ? 'At least ' : ''}${counted(count, 'time')} would run, whatever became of them before.`}
+          : `${count === MOST_PREVIEWED ? 'At least ' : ''}${counted(count, 'time')} would run, including any that ran before.`}
       </p>
       <Failure text={preview.error} />
     </Dialog>

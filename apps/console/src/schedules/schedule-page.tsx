@@ -5,10 +5,11 @@ import type { Schedule } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { TaskLine } from '../components/task-line.js';
 import { RunHistory } from '../runs/run-history.js';
 import { useRuns } from '../runs/use-runs.js';
 import { durationField } from '../text/durations.js';
-import { containerFacts, filesOf, taskOf } from '../text/jobs.js';
+import { containerFacts, filesOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { number } from '../text/format.js';
 import { Graph } from '../workflow/graph.js';
@@ -40,11 +41,7 @@ function Details({ schedule }: { schedule: Schedule }) {
   const timing = spec?.timing?.onRequest ? undefined : spec?.timing;
   return (
     <>
-      {steps.length === 0 && (
-        <pre class="code task" tabIndex={0}>
-          {taskOf(spec?.job)}
-        </pre>
-      )}
+      {steps.length === 0 && <TaskLine spec={spec?.job} />}
       {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
       {paused && pauseReason && <p class="note warn">Paused: {pauseReason}</p>}
       <RunHistory scheduleId={scheduleId} newest={newest} />
@@ -84,7 +81,7 @@ function Definition({ spec, ...it }: Schedule) {
               <code>POST {withBase(`/v1/hooks/${it.scheduleId}`)}</code>, verify {spec.webhook.verify}
             </>
           ),
-          'Applied in the set': it.set,
+          'Definition set': it.set,
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
           Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,

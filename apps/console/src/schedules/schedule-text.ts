@@ -24,7 +24,7 @@ export const DST_RULES = {
 };
 
 const REASONS: Readonly<Record<string, string>> = {
-  due: 'it was due',
+  due: 'on schedule',
   waitsForOthers: 'put behind earlier jobs',
   endsOthers: 'it ended earlier jobs',
   overlap: 'an earlier job was unfinished',
@@ -58,7 +58,7 @@ export function statusOf({ lateSinceMs, paused, nextNominalMs, spec }: Schedule)
 
 /**
  * One entry in a schedule's calendar: a single scheduled run, or several consecutive ones. `word` is the entry's
- * status. It is the job's state for a run that started a job, `coming` for a future run, and otherwise says why no job
+ * status. It is the job's state for a run that started a job, `upcoming` for a future run, and otherwise says why no job
  * was started.
  */
 export interface CalendarTime {
@@ -77,6 +77,8 @@ export function timesOf({ past, comingMs }: CalendarRow): CalendarTime[] {
       { fromMs: Number(fromMs), throughMs: Number(throughMs), word: jobState ?? outcome, count: Number(count), jobId },
     ];
   });
-  const coming = comingMs.map(Number).map((ms) => ({ fromMs: ms, throughMs: ms, word: 'coming', count: 1, jobId: '' }));
+  const coming = comingMs
+    .map(Number)
+    .map((ms) => ({ fromMs: ms, throughMs: ms, word: 'upcoming', count: 1, jobId: '' }));
   return [...decided, ...coming].sort((left, right) => left.fromMs - right.fromMs);
 }

@@ -58,7 +58,7 @@ export function Timelines() {
                 bad: 'failed or missed',
                 warn: 'skipped',
                 busy: 'running',
-                idle: 'coming or other',
+                idle: 'upcoming or other',
                 unlisted: 'too many to list',
               }}
             />

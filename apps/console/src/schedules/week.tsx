@@ -47,8 +47,8 @@ export function Week({ scheduleId }: { scheduleId: string }) {
 
 function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs: number }) {
   const times = timesOf(row).filter(({ fromMs, throughMs }) => throughMs >= startMs && fromMs < endMs);
-  const past = times.filter(({ word }) => word !== 'coming');
-  const coming = times.filter(({ word }) => word === 'coming');
+  const past = times.filter(({ word }) => word !== 'upcoming');
+  const coming = times.filter(({ word }) => word === 'upcoming');
   const folded = (some: CalendarTime[], text: string) => {
     if (some.length <= 1) return some.map(chip);
     const bad = some.filter(({ word }) => toneOf(word) === 'bad').length;
@@ -56,7 +56,7 @@ function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs
       <details>
         <summary>
           {some.length} {text}
-          {bad > 0 && `, ${bad} bad`}
+          {bad > 0 && `, ${bad} failed or missed`}
         </summary>
         {some.map(chip)}
       </details>

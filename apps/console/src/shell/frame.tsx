@@ -1,4 +1,3 @@
-import { useLayoutEffect } from 'preact/hooks';
 import { withBase } from '../api/public-url.js';
 import { current, isCutOff, origins } from '../api/coordinators.js';
 import { caller, may, signOut } from '../api/session.js';
@@ -40,11 +39,6 @@ export function Brand() {
 export function Header({ cluster }: { cluster: Live<Cluster> }) {
   const [, section] = address.value.pathname.split('/');
   const shown = Object.entries(SECTIONS).filter(([, to]) => to !== 'placement' || may('showPlacement'));
-  // On a phone the navigation bar scrolls sideways, so bring the current section into view.
-  useLayoutEffect(() => {
-    const link = document.querySelector<HTMLElement>('.top [aria-current]');
-    link?.parentElement?.scrollTo(link.offsetLeft - innerWidth / 2, 0);
-  }, [section, shown.length]);
   return (
     <header class="top">
       <a class="skip" href="#content">

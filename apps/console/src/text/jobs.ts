@@ -53,8 +53,9 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
-/** The job's state for display, including the derived states `skipped` and `cancelling`. */
+/** The job's state for display, including the derived states `awaitsApproval`, `skipped` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
+  if (job.waitReason === 'signal') return 'awaitsApproval';
   if (job.skipped) return 'skipped';
   return job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state;
 }

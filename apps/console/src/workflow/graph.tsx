@@ -8,7 +8,7 @@ import { toneOf } from '../components/tones.js';
 import { number } from '../text/format.js';
 import { signalOf } from '../text/jobs.js';
 import { BOX, layOut } from './graph-layout.js';
-import { focusOf, neighbourhoodOf, type GraphStep } from './step-graph.js';
+import { focusOf, neighbourhoodOf, shownStateOf, type GraphStep } from './step-graph.js';
 
 /** The graph of a workflow with more steps than this shows only the surroundings of one step. */
 const MAX_DRAWN = 200;
@@ -81,7 +81,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
           <a
             key={step.name}
             {...linkTo(step)}
-            class={`graph-step ${toneOf(step.state)}`}
+            class={`graph-step ${toneOf(shownStateOf(step))}`}
             style={{
               left: px(x),
               top: px(y + (height - BOX.height) / 2),
@@ -94,7 +94,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
             {step.state && (
               <small>
                 <span aria-hidden="true">
-                  <OutcomeMark state={step.state} />
+                  <OutcomeMark state={shownStateOf(step)} />
                 </span>
                 {step.awaitedSignal ? 'awaits approval' : step.state} {durationOf?.(step.name)}
               </small>

@@ -14,7 +14,7 @@ const STATES = [
   'cancelled',
   'running',
   'ready',
-  'awaiting approval',
+  'awaitsApproval',
   'waiting',
 ] as const;
 const MAX_FAILED_RANGES = 20;
@@ -24,7 +24,7 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
   const { size, waiting, ready, running, steps, failedIndexes } = parts;
   // The API counts a step that waits for its signal as ready.
   const awaiting = steps.filter(({ awaitedSignal }) => awaitedSignal).length;
-  const counts = { ...parts, ready: ready - awaiting, 'awaiting approval': awaiting };
+  const counts = { ...parts, ready: ready - awaiting, awaitsApproval: awaiting };
   const present = STATES.filter((state) => counts[state] > 0);
   return (
     <Card title="Progress" actions={`${number(size - waiting - ready - running)} of ${number(size)} ended`}>
@@ -39,7 +39,7 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
             <span aria-hidden="true">
               <OutcomeMark state={state} />
             </span>{' '}
-            {number(counts[state])} {state}
+            {number(counts[state])} {state === 'awaitsApproval' ? 'awaiting approval' : state}
           </span>
         ))}
       </p>

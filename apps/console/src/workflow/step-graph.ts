@@ -4,6 +4,11 @@ import type { JobSpec, Step } from '../api/types.js';
 export type GraphStep = Pick<Step, 'name' | 'needs' | 'stage'> & Partial<Step>;
 type Dependent = Pick<Step, 'name' | 'needs'>;
 
+/** A step's state as it is shown. The API reports a step that waits for approval as ready. */
+export function shownStateOf({ state, awaitedSignal }: Partial<Step>): string | undefined {
+  return awaitedSignal ? 'awaitsApproval' : state;
+}
+
 /** Maps each step's name to the names of the steps that need it. */
 function dependentsOf(steps: readonly Dependent[]): Map<string, string[]> {
   const dependents = new Map<string, string[]>(steps.map(({ name }) => [name, []]));

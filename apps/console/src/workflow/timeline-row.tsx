@@ -7,6 +7,7 @@ import { roughly } from '../text/durations.js';
 import { spaced } from '../text/format.js';
 import { timeOf } from '../text/times.js';
 import { RetryFromStep } from './retry-from-step.js';
+import { shownStateOf } from './step-graph.js';
 import { totalMs, type Interval, type Span } from './step-spans.js';
 import { lengthMs, type TimeScale } from './time-scale.js';
 
@@ -25,7 +26,7 @@ export function TimelineRow({ job, row, scale }: { job: Job; row: Row; scale: Ti
   return (
     <li class="gantt-row">
       <div class="gantt-name">
-        <OutcomeMark state={step.state} />
+        <OutcomeMark state={shownStateOf(step)} />
         <a class="mono" href={href} title={step.name}>
           {step.name}
         </a>
