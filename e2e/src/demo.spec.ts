@@ -9,7 +9,10 @@ import { freeBasePort } from './harness/ports.js';
 import { createWorkDirectory } from './harness/work-directory.js';
 import { AppProcess, ROOT, until } from './index.js';
 
-const TRANSFERRED_BYTES = 'performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)';
+/** Counts each URL once, because the number of live refreshes depends on the machine's speed. */
+const TRANSFERRED_BYTES = `performance.getEntries()
+  .filter((entry, index, all) => all.findIndex(({ name }) => name === entry.name) === index)
+  .reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)`;
 const HEADER_LINKS = `[...document.querySelectorAll('header a[href^="/"]')].map((link) => link.pathname)`;
 
 const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
