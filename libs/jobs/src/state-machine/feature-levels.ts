@@ -51,6 +51,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'prefetching of handler jobs, fair share, rates per key, caps on queues, holding workers, unique jobs and snoozing',
   },
+  { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -116,6 +117,9 @@ export const HANDLER_PREFETCH_LEVEL = 11;
 
 /** The feature level that lets many teams share a cluster: fair share, room for large jobs, unique jobs and snoozing. */
 export const SHARING_LEVEL = 11;
+
+/** The feature level from which a cluster holds ten million unfinished jobs, within a budget in bytes. */
+export const LARGE_BACKLOG_LEVEL = 12;
 
 function needsSharingLevel(command: Command): boolean {
   if (usesSnooze(command)) return true;
@@ -241,4 +245,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 11;
+export const MAX_FEATURE_LEVEL = 12;
