@@ -79,6 +79,20 @@ groups:
         annotations:
           summary: 'Messages of the notification {{ $labels.notification }} do not arrive.'
           description: 'Begin with: synod notify list'
+      - alert: SynodBacklogNearLimit
+        expr: max by (job) (synod_backlog_jobs / synod_backlog_max_jobs) >= 0.8 or max by (job) (synod_backlog_used_bytes / synod_backlog_budget_bytes) >= 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Unfinished jobs are near a limit, at which new jobs are refused.'
+          description: 'Begin with: synod cluster backlog'
+      - alert: SynodBacklogNearMemory
+        expr: synod_backlog_used_bytes / synod_memory_limit_bytes >= 0.5
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Unfinished jobs take half of the memory of {{ $labels.instance }}.'
+          description: 'Begin with: synod cluster backlog'
       - alert: SynodBackupFailed
         expr: max by (job) (synod_backup_failed) == 1
         for: 15m

@@ -36,6 +36,7 @@ const ADMIN = [
   ...OPERATOR,
   ...WORKER,
   ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),
+  'setBacklogBudget',
   'downloadBundle',
 ];
 

@@ -39,6 +39,35 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     await receivers.stop();
   });
 
+  it('warn of a backlog near its budget, as the status does, until an admin raises the budget', async () => {
+    const post = (path: string, body: object) =>
+      fetch(`${cluster.httpOf('c2')}/v1/${path}`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
+    const stdin = Buffer.alloc(220_000);
+    const large = { exec: { command: 'true', stdin }, delayMs: 86_400_000 };
+    expect((await cluster.cli(['cluster', 'backlog', '--budget', '1Mi'])).stdout).toContain('of 1.0 MiB');
+    await cluster.client.submitMany([large, large, large, large]);
+
+    const warning = 'the backlog is at 83% of its budget of 1.0 MiB';
+    const began = await hook('The cluster is running out of room for jobs');
+    expect(began).toMatchObject({
+      type: 'cluster',
+      details: expect.arrayContaining([expect.stringContaining(warning)]),
+    });
+    const { verdict, members } = await cluster.client.clusterStatus();
+    expect(verdict).toContain(warning);
+    expect(members.some(({ memoryBytes = 0 }) => memoryBytes > 0)).toBe(true);
+    const refusal = await post('jobs', { exec: { command: 'true', stdin: stdin.toString('base64') } });
+    expect(await refusal.json()).toMatchObject({ status: 429, code: 'TOO_MANY_JOBS' });
+
+    expect((await post('cluster:setBacklogBudget', { budgetBytes: 4 })).status).toBe(400);
+    expect((await post('cluster:setBacklogBudget', { budgetBytes: 2 ** 32 })).ok).toBe(true);
+    expect(await hook('The cluster has room for jobs again')).toMatchObject({ incidentKey: began.incidentKey });
+  });
+
   it('report a failing schedule with status, last lines, host and link, and under the same key when it is over', async () => {
     const mended = join(cluster.directory, 'mended');
     const script = `test -e ${mended} || { printf '\\033[31mdisk full <!channel>\\n' >&2; exit 3; }`;

@@ -11,6 +11,7 @@ import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
+import { BACKLOG_BUDGET_MUTANTS } from './catalogue/backlog-budget.mjs';
 import { QUEUE_CAP_MUTANTS } from './catalogue/queue-caps.mjs';
 import { READ_MUTANTS } from './catalogue/reads.mjs';
 import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
@@ -42,6 +43,7 @@ export const MUTANTS = Object.freeze([
     ...FAIR_SHARE_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
     ...QUEUE_CAP_MUTANTS,
+    ...BACKLOG_BUDGET_MUTANTS,
     ...SIGNAL_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,

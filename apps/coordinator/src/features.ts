@@ -7,6 +7,7 @@ import type { ProposeFor } from './api/rpc-context.js';
 import { mergeRpcs } from './api/rpc.js';
 import type { Rpcs } from './api/rpc.js';
 import { accessFeature } from './features/access/index.js';
+import { backlogFeature } from './features/backlog/index.js';
 import type { BackupPlan } from './features/backup/backup-options.js';
 import { backupFeature } from './features/backup/index.js';
 import type { BundleSettings } from './features/bundles/bundle-options.js';
@@ -112,12 +113,14 @@ export function createFeatures(
   const webhooks = webhooksFeature(kernel, options.webhooks?.ratePerSecond);
   const queues = queuesFeature(kernel, { propose, workers: workers.exports });
   const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });
+  const backlog = backlogFeature(kernel, { propose });
   const stats = statsFeature(kernel);
   const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
   const notifications = notificationsFeature(kernel, {
     propose,
     findJob,
     readChildren,
+    memoryBytes: backlog.exports.memoryBytes,
     smtp: notify?.smtp,
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
     makesPlainBackups: backupPlan?.passphrase === '',
@@ -172,6 +175,7 @@ export function createFeatures(
     webhooks,
     queues,
     bundles,
+    backlog,
     stats,
     telemetry,
     notifications,

@@ -49,6 +49,7 @@ export const ROUTE_ORDER: readonly string[] = [
   'inviteMember',
   'removeMember',
   'releaseCluster',
+  'setBacklogBudget',
   'listNotifications',
   'setNotification',
   'deleteNotification',

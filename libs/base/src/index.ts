@@ -1,5 +1,6 @@
 export { assert, InvariantViolation, unreachable } from './assert.js';
 export { TypedError } from './errors.js';
+export { formatBytes } from './format-bytes.js';
 export { Heap } from './heap.js';
 export { formatAddress, readHostAndPort } from './host-and-port.js';
 export type { HostAndPort } from './host-and-port.js';

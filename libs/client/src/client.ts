@@ -589,6 +589,17 @@ export class SynodClient {
     return readReleaseClusterResponse(response);
   }
 
+  /**
+   * Sets how many bytes the cluster's unfinished jobs may take, from 1 MiB to 1 TiB. No job is removed if they already
+   * take more. {@link clusterStatus} reports the use.
+   */
+  async setBacklogBudget(budgetBytes: number, options: CallOptions = {}): Promise<void> {
+    await this.calls.withFailover(
+      ({ cluster }, once) => callUnary(cluster, 'setBacklogBudget', { budgetBytes }, once),
+      options,
+    );
+  }
+
   /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */
   close(): void {
     this.waits.close();

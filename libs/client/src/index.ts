@@ -16,6 +16,7 @@ export type {
   AuditRecord,
   AuditSubject,
   Backoff,
+  Backlog,
   BackupStatus,
   Ballot,
   BulkResult,

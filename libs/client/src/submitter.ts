@@ -322,7 +322,10 @@ export class Submitter {
   private rejected(batch: Batch, fault: SynodClientError): void {
     if (!this.inFlight.delete(batch.requestId)) return;
     const isAboutAJob =
-      fault.code === 'invalidArgument' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' || isOverQueueCap(fault);
+      fault.code === 'invalidArgument' ||
+      fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' ||
+      fault.facts.reason === 'BACKLOG_BUDGET_TOO_SMALL' ||
+      isOverQueueCap(fault);
     if (isAboutAJob && batch.units.length > 1) this.sendApart(batch);
     else for (const unit of batch.units) this.fail(unit, fault);
     this.proceed();

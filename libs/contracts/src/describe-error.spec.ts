@@ -10,6 +10,12 @@ const refusals: [CommandRefusal, string][] = [
   [{ code: 'workerUnknown', workerId: 'w' }, 'NOT_FOUND WORKER_UNKNOWN'],
   [{ code: 'scheduleUnknown', scheduleId: 's' }, 'NOT_FOUND SCHEDULE_UNKNOWN'],
   [{ code: 'sessionEvicted' }, 'ABORTED SESSION_EVICTED'],
+  [{ code: 'backlogFull', limit: 5, unfinished: 5, adding: 1 }, 'RESOURCE_EXHAUSTED TOO_MANY_JOBS'],
+  [{ code: 'backlogOverBudget', budgetBytes: 5, usedBytes: 1, addingBytes: 5 }, 'RESOURCE_EXHAUSTED TOO_MANY_JOBS'],
+  [
+    { code: 'backlogOverBudget', budgetBytes: 5, usedBytes: 0, addingBytes: 6 },
+    'FAILED_PRECONDITION BACKLOG_BUDGET_TOO_SMALL',
+  ],
   [{ code: 'tooManyJobs', limit: 5 }, 'RESOURCE_EXHAUSTED TOO_MANY_JOBS'],
   [{ code: 'idempotencyKeyReused', idempotencyKey: 'k' }, 'ALREADY_EXISTS IDEMPOTENCY_KEY_REUSED'],
   [{ code: 'featureLevelTooLow', needed: 2, level: 1 }, 'FAILED_PRECONDITION FEATURE_LEVEL_TOO_LOW'],

@@ -2,6 +2,7 @@ import { unreachable } from '@synod/base';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
+import { describeBacklogRefusal } from './describe-backlog-refusal.js';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
 import { conflictText } from './definition-conflicts.js';
@@ -115,6 +116,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'stagedJobsLost':
     case 'idempotencyKeyReused':
       return describeSubmission(refusal);
+    case 'backlogFull':
+    case 'backlogOverBudget':
+      return describeBacklogRefusal(refusal);
     case 'queueCapReached':
     case 'queueCapTooSmall':
       return describeCapRefusal(refusal);

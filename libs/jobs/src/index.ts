@@ -143,6 +143,7 @@ export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
 export { bundlesOf } from './features/bundles/bundles-of-spec.js';
 export type { BundlesView, CommitBundle } from './features/bundles/records.js';
 export { workerHold } from './features/worker-holds/records.js';
+export type { BacklogUsage, SetBacklogBudget } from './features/backlog/records.js';
 export type { SetWorkerHolds, WorkerHold } from './features/worker-holds/records.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
 export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './features/workdays/workdays.js';

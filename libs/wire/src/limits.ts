@@ -269,3 +269,13 @@ export const PARAMETER_DECLARATIONS_MAX_BYTES = 128 * 1024;
 export const PARAMETER_VALUE_MAX_BYTES = 16 * 1024;
 /** The limit for all values of one run. They are sent with each assignment, and become environment variables. */
 export const PARAMETER_VALUES_MAX_BYTES = 64 * 1024;
+
+/** The range of the budget for a cluster's unfinished jobs. */
+export const BACKLOG_BUDGET_MIN_BYTES = 2 ** 20;
+export const BACKLOG_BUDGET_MAX_BYTES = 2 ** 40;
+
+/**
+ * The share of a coordinator's memory from which the backlog is a danger. A member that installs a snapshot holds two
+ * states for a while.
+ */
+export const BACKLOG_MEMORY_SHARE = 0.5;

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { formatBytes } from '@synod/base';
 import type { ClusterRelease } from '@synod/client';
 import { backupPassphrase, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
@@ -6,7 +7,6 @@ import { runCoordinator } from '../cluster-admin/coordinator-process.js';
 import { withExamples } from '../flags/flags.js';
 import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
-import { size } from '../output/member-text.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
@@ -46,7 +46,7 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
       return;
     }
     const bytes = await writeAtomically(resolve(file), chunks, 'the backup');
-    await session.show({ file, bytes }, (shown) => `${shown.file} holds the cluster: ${size(bytes)}\n`);
+    await session.show({ file, bytes }, (shown) => `${shown.file} holds the cluster: ${formatBytes(bytes)}\n`);
   });
 }
 

@@ -1,15 +1,17 @@
+import { formatBytes } from '@synod/base';
 import type { BackupStatus, ClusterMember, ClusterStatus, LeadershipTransfer } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
-import { adviceFor, clockText, diskText, levelText, size } from '../output/member-text.js';
+import { adviceFor, clockText, diskText, levelText } from '../output/member-text.js';
 import { storesText } from '../output/store-text.js';
 import { renderTable } from '../output/table.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { addAccessCommand } from './cluster-access.js';
+import { addBacklogCommand, backlogText } from './cluster-backlog.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addMemberCommands } from './cluster-members.js';
@@ -42,6 +44,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addMemberCommands(cluster, session);
   addRestartCommand(cluster, session);
   addBackupCommands(cluster, session, appsDir);
+  addBacklogCommand(cluster, session);
   addExportCommand(cluster, session);
   addAccessCommand(cluster, session);
 }
@@ -80,7 +83,7 @@ function roleOf({ learner, role }: ClusterMember): string {
 
 /** Formats the last successful backup, followed by the latest failure or the time of the next backup. */
 function backupText({ madeAtMs, sizeBytes, nextAtMs, problem }: BackupStatus, paint: CliSession['paint']): string {
-  const last = madeAtMs === undefined ? 'none yet' : `${localTime(madeAtMs)}, ${size(sizeBytes)}`;
+  const last = madeAtMs === undefined ? 'none yet' : `${localTime(madeAtMs)}, ${formatBytes(sizeBytes)}`;
   if (problem !== '') return `${last}; ${paint('red', `failed: ${problem}`)}`;
   return nextAtMs === undefined ? last : `${last}; next ${localTime(nextAtMs)}`;
 }
@@ -109,7 +112,7 @@ function statusText(session: CliSession, status: ClusterStatus): string {
     },
     {
       title: 'log size',
-      value: (member: ClusterMember) => size(member.logBytes),
+      value: (member: ClusterMember) => formatBytes(member.logBytes),
       align: 'right' as const,
       dispensable: 3,
     },
@@ -127,10 +130,12 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const members = renderTable(columns, status.members, session.io.stdout, paint);
   const verdict = status.verdict === '' ? '' : `${status.verdict}\n\n`;
   const backup = status.backup === undefined ? '' : `\nbackup:  ${backupText(status.backup, paint)}`;
-  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backup}${storesText(status, paint)}`;
+  const backlog = status.backlog === undefined ? '' : `\nbacklog: ${backlogText(status.backlog)}`;
+  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${backup}${storesText(status, paint)}`;
   const held = `restored from a backup of ${localTime(status.hold?.backupMs)}, and starts nothing: synod cluster release lets it go on`;
   const advice = [
     ...(status.hold === undefined ? [] : [held]),
+    ...(status.backlog?.warnings ?? []),
     ...status.members.flatMap((member) => adviceFor(member).map((text) => `${member.id}: ${text}`)),
   ];
   return advice.length === 0 ? `${head}\n\n${members}` : `${head}\n\n${members}\n${advice.join('\n')}\n`;

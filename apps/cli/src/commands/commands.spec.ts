@@ -91,6 +91,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'cluster restart': { text: /^echo c1\necho c3\necho c2\n$/, json: [{ command: ['echo', 'c1'] }, {}, { id: 'c2' }] },
   'cluster backup': { text: 'holds the cluster: 8 B', json: { bytes: 8 } },
   'cluster export': { text: 'maxRunning: 4', json: { queues: { mail: { maxRunning: 4, paused: true } } } },
+  'cluster backlog': { text: '3 of 10 jobs, 2.0 KiB of 4.0 GiB', json: { jobs: 3, budgetBytes: 2 ** 32 } },
   'cluster release': { text: 'released: the cluster goes on', json: { wasHeld: true, failedJobs: 2, schedules: 3 } },
   'cluster access report': {
     text: /^c3 gave no answer.*would have refused these.*TOKEN_MISSING/s,

@@ -32,6 +32,7 @@ export type CliErrorCode =
   | 'consulMissing'
   | 'childFailed'
   | 'notReady'
+  | 'clusterTooOld'
   | 'joinRefused'
   | 'kubernetesFailed'
   | 'planRefused'

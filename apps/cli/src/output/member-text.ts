@@ -1,3 +1,4 @@
+import { formatBytes } from '@synod/base';
 import type { ClusterMember } from '@synod/client';
 import { localTime } from './times.js';
 
@@ -37,23 +38,8 @@ export function adviceFor(member: ClusterMember): string[] {
   return lines;
 }
 
-const STEP = 1_024;
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-
-/** Formats a byte count, such as `512 B` or `1.5 GiB`. */
-export function size(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (value >= STEP && unit < UNITS.length - 1) {
-    value /= STEP;
-    unit += 1;
-  }
-  const digits = unit === 0 || value >= 100 ? 0 : 1;
-  return `${value.toFixed(digits)} ${UNITS[unit] ?? ''}`;
-}
-
 export function diskText({ diskState, diskFreeBytes }: ClusterMember): string {
-  return diskState === 'unknown' ? '-' : `${diskState}, ${size(diskFreeBytes)} free`;
+  return diskState === 'unknown' ? '-' : `${diskState}, ${formatBytes(diskFreeBytes)} free`;
 }
 
 export function clockText({ clockOffsetMs }: ClusterMember): string {

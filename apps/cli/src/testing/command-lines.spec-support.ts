@@ -58,6 +58,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster restart': ['--dry-run', '--', 'echo', '{id}'],
   'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`)],
   'cluster export': [],
+  'cluster backlog': ['--budget', '4Gi'],
   'cluster release': [],
   'cluster access report': [],
   'cluster access tokens': [],

@@ -258,6 +258,7 @@ export class FakeCluster {
         return { wasHeld: true, readyJobs: 7, failedJobs: 2, schedules: 3, ...held };
       }),
       getMemberStatus: unimplemented,
+      setBacklogBudget: unary(async () => ({})),
     });
     this.bundles.addTo(server);
     this.address = await server.listen('127.0.0.1:0');
@@ -365,6 +366,7 @@ const STATUS: WireGetClusterStatusResponseInput = {
     },
     { id: 'c3', address: '127.0.0.1:7403' },
   ],
+  backlog: { jobs: 3, maxJobs: 10, usedBytes: 2_048, budgetBytes: 2 ** 32 },
   jobsByState: { ready: '3', failed: '0' },
 };
 

@@ -192,6 +192,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       historyGap: this.catchUp.gap.isOpen,
       replica: host.status(),
       outdated: reports.find(({ outdated }) => outdated)?.outdated,
+      memoryBytes: reports.find(({ memoryBytes }) => memoryBytes)?.memoryBytes,
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),

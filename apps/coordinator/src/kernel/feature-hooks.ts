@@ -3,7 +3,7 @@ import type { LeaderTask } from './leadership/leader-tasks.js';
 import type { OwnStatus } from './member-status.js';
 
 /** The fields that a feature contributes to `synod cluster status`. */
-export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'backup'>>;
+export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'backup' | 'memoryBytes'>>;
 
 /**
  * The callbacks through which the coordinator's core (the kernel) runs one feature. Features start in the order in

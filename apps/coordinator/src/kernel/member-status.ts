@@ -37,6 +37,8 @@ export interface OwnStatus {
   readonly maxFeatureLevel: number;
   readonly disk: DiskState;
   readonly diskFreeBytes: number;
+  /** The memory of this coordinator's machine or container. */
+  readonly memoryBytes?: number | undefined;
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
@@ -107,6 +109,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     damagedSlots: replica?.damagedSlots ?? 0,
     diskState: DISK_STATES[own.disk],
     diskFreeBytes: String(own.diskFreeBytes),
+    memoryBytes: own.memoryBytes,
     stores: own.stores.map(storeToWire),
     ...(clockOffsetMs === undefined ? {} : { clockOffsetMs: String(clockOffsetMs) }),
     ...(snapshot === undefined ? {} : { snapshot: wireProgress(snapshot) }),

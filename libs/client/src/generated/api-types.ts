@@ -1087,6 +1087,19 @@ export interface AuditRecord {
   readonly formerQueue: QueueSettings | undefined;
 }
 
+/** The cluster's unfinished jobs, measured against their limits. At either limit, new jobs are refused. */
+export interface Backlog {
+  /** The number of unfinished jobs, including the steps and array tasks that have been created. */
+  readonly jobs: number;
+  readonly maxJobs: number;
+  /** What the unfinished jobs take from the budget. It estimates their memory on each coordinator. */
+  readonly usedBytes: number;
+  /** The limit for `usedBytes`. Unset below feature level 12. */
+  readonly budgetBytes: number | undefined;
+  /** A human-readable line for each limit that is near, with advice. A coordinator's memory is such a limit too. */
+  readonly warnings: readonly string[];
+}
+
 /** The status of the coordinators' automatic backups. */
 export interface BackupStatus {
   /**
@@ -1221,6 +1234,8 @@ export interface ClusterMember {
   readonly stores: readonly StoreStatus[];
   /** The host:port of the member's HTTP API and console. Empty if the member serves no HTTP or is unreachable. */
   readonly httpAddress: string;
+  /** The memory of the member's machine, or its container's limit if that is lower. Unset if unknown. */
+  readonly memoryBytes?: number | undefined;
 }
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
@@ -1275,6 +1290,8 @@ export interface ClusterStatus {
   readonly backup: BackupStatus | undefined;
   /** The problems that `verdict` lists, each with its source. */
   readonly alerts?: readonly HealthAlert[];
+  /** The unfinished jobs and their limits. Unset if the coordinator is too old to report them. */
+  readonly backlog?: Backlog | undefined;
 }
 
 /** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */
@@ -1308,7 +1325,7 @@ export interface Explanation {
 
 /** One problem in the cluster's health summary. */
 export interface HealthAlert {
-  /** Where the problem is: `coordinators`, `workers`, `backups` or `restore`. New values may be added. */
+  /** Where the problem is: `coordinators`, `workers`, `backlog`, `backups` or `restore`. New values may be added. */
   readonly source: string;
   /** A human-readable description of the problem. */
   readonly message: string;

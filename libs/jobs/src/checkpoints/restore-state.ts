@@ -146,6 +146,8 @@ export class StateRestore {
           );
         case 'd':
           return rows.workdays.restore(number, value, (row) => requireRestored(this.state.workdays.restore(row)));
+        case 'e':
+          return rows.backlog.restore(number, value, (row) => requireRestored(this.state.backlog.restore(row)));
         case 'f':
           return rows.archives.restore(number, value, (row) => requireRestored(bundles.restoreArchive(row)));
         case 'g':
@@ -187,6 +189,7 @@ export class StateRestore {
     else if (isActive) this.active.push(job);
     if (finishedOrder === 0 && row.part !== undefined) this.liveChildren.push(job);
     if (finishedOrder === 0 && row.part === undefined) this.state.bundles.retain(row.spec);
+    if (finishedOrder === 0) this.state.backlog.add(job);
     if (state === 'running' && hasChildren(job)) this.state.parents.running.set(job.jobId, job);
     return job;
   }

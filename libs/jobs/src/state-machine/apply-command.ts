@@ -135,6 +135,9 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return stageBundle(state, body, envelope);
     case 'commitBundle':
       return commitBundle(state, body, envelope);
+    case 'setBacklogBudget':
+      state.backlog.setBudget(body.budgetBytes);
+      return { type: 'backlogBudgetSet' };
     case 'setAccess':
       return setAccess(state, body);
     case 'createToken':

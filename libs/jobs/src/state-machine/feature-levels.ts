@@ -121,6 +121,11 @@ export const SHARING_LEVEL = 11;
 /** The feature level from which a cluster holds ten million unfinished jobs, within a budget in bytes. */
 export const LARGE_BACKLOG_LEVEL = 12;
 
+function needsLargeBacklogLevel(command: Command): boolean {
+  if (command.type === 'reviewIncidents') return command.backlog !== undefined;
+  return command.type === 'setBacklogBudget';
+}
+
 function needsSharingLevel(command: Command): boolean {
   if (usesSnooze(command)) return true;
   if (usesUniqueKeys(command)) return true;
@@ -210,6 +215,7 @@ function usesInputs(command: Command): boolean {
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if (needsLargeBacklogLevel(command)) return LARGE_BACKLOG_LEVEL;
   if (needsSharingLevel(command)) return SHARING_LEVEL;
   if ('apply' in command && command.apply !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;
   if (command.type === 'retryJob' && (command.failedItemsOnly ?? command.item ?? command.corrected) !== undefined) {

@@ -15,6 +15,7 @@ import { checkSchedules } from '../features/schedules/schedule-invariants.js';
 import type { JobsState } from './jobs-state.js';
 import type { WorkerEntry } from '../features/workers/worker-entry.js';
 import { checkUniqueJobs } from '../features/unique-jobs/unique-invariants.js';
+import { checkBacklog } from '../features/backlog/backlog-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -36,6 +37,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J12: Active attempts are counted by queue and worker.
  * - J13: Each job is indexed under its queue, its schedule and its workers, and under no others.
  * - J14: The bundles of unfinished jobs and of schedules are stored whole, and counted as in use.
+ * - J15: The bytes that the backlog uses are the sum of the charges of its jobs.
  */
 export function checkInvariants(state: JobsState): void {
   checkJobs(state);
@@ -51,6 +53,7 @@ export function checkInvariants(state: JobsState): void {
   checkWorkflows(state);
   checkUniqueJobs(state);
   checkBundles(state);
+  checkBacklog(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }
 
@@ -270,7 +273,6 @@ function checkBounds(state: JobsState): void {
   assert(deadLetters.size <= options.maxDeadLetters, 'J8 dead letters are bounded');
   assert(deadLetters.textUnits <= options.maxDeadLetterTextUnits, 'J8 text of dead letters is bounded');
   assert(state.queues.setupCount <= options.maxQueues, 'J8 queues are bounded');
-  assert(state.unfinishedCount <= options.maxUnfinishedJobs, 'J8 unfinished jobs are bounded');
   assert(state.staged.jobCount <= options.maxStagedJobs, 'J8 staged jobs are bounded');
   assert(workers.offlineCount <= options.maxOfflineWorkers, 'J8 offline workers are bounded');
   assert(Math.max(...keys.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');

@@ -22,6 +22,7 @@ import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from '../features/access/access-
 import { appliedRecord, definitionKey } from '../features/definitions/records.js';
 import { ActiveByQueue } from '../features/placement/active-by-queue.js';
 import { AUDIT_ROWS, AuditTable } from '../features/access/audit-table.js';
+import { BACKLOG_ROWS, BacklogAccount } from '../features/backlog/backlog-account.js';
 import { ARCHIVE_ROWS, BundleTable, CHUNK_ROWS } from '../features/bundles/bundle-table.js';
 import { ClientSessions, SESSION_ROWS } from './client-sessions.js';
 import { HOLD_ROWS, HoldRow } from '../features/backup/hold-row.js';
@@ -75,6 +76,7 @@ export class JobsState {
   private readonly packer = new SpecPacker();
   readonly rows = {
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
+    backlog: new RowTable(BACKLOG_ROWS, this.hash),
     archives: new RowTable(ARCHIVE_ROWS, this.hash),
     chunks: new RowTable(CHUNK_ROWS, this.hash),
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
@@ -104,7 +106,8 @@ export class JobsState {
 
   readonly specs = new SharedSpecs();
   readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, () => this.timeMs);
-  readonly staged = new StagedJobs(this.rows.staged, this.bundles);
+  readonly backlog = new BacklogAccount(this.rows.backlog);
+  readonly staged = new StagedJobs(this.rows.staged, this.bundles, this.backlog);
   readonly timers = new TimerIndex();
   readonly ready = new ReadyIndex();
   readonly queues: QueueTable;

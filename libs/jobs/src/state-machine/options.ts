@@ -34,8 +34,8 @@ export interface JobsOptions {
    */
   readonly maxStagedJobs: number;
   /**
-   * The maximum number of unfinished jobs. Default 2,000,000. At the limit, new submissions are refused, but all other
-   * commands still work.
+   * The maximum number of unfinished jobs. Default 10,000,000, and at most 2,000,000 below feature level 12. At the
+   * limit, new work is refused, but all other commands still work.
    */
   readonly maxUnfinishedJobs: number;
   /**
@@ -97,7 +97,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxJobsPerCommand: 10_000,
   maxJobsPerEntry: 500_000,
   maxStagedJobs: 200_000,
-  maxUnfinishedJobs: 2_000_000,
+  maxUnfinishedJobs: 10_000_000,
   maxFinishedJobs: 50_000,
   maxFinishedTextUnits: 64 * 2 ** 20,
   maxDeadLetters: 20_000,

@@ -85,6 +85,7 @@ describe('the log of all basic commands', () => {
       'release',
       'signalJob',
       'setWorkerHolds',
+      'setBacklogBudget',
       'setAccess',
       'createToken',
       'revokeToken',

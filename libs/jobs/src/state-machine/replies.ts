@@ -79,6 +79,14 @@ const commandRefusal = choice('code', {
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
+  /** The cluster has `unfinished` jobs, and `adding` more would exceed its `limit`. Available since feature level 12. */
+  backlogFull: record({ code: only('backlogFull'), limit: count, unfinished: count, adding: count }),
+  backlogOverBudget: record({
+    code: only('backlogOverBudget'),
+    budgetBytes: count,
+    usedBytes: count,
+    addingBytes: count,
+  }),
   /**
    * The submission failed, and no job was created. It was a large submission that is uploaded in chunks, and the
    * cluster discarded the earlier chunks before the upload was complete.
@@ -214,6 +222,7 @@ export const storedReply = choice('type', {
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
+  backlogBudgetSet: record({ type: only('backlogBudgetSet') }),
   workdaysChanged: record({ type: only('workdaysChanged'), change: scheduleChange }),
   /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
   bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),

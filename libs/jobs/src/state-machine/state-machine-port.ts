@@ -17,6 +17,7 @@ import type { DefinitionsView } from '../features/definitions/definitions-view.j
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
+import type { BacklogUsage } from '../features/backlog/records.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
@@ -91,6 +92,7 @@ export interface JobsView {
   readonly notifications: NotificationsView;
   /** Returns the job that an earlier webhook delivery with one of these fingerprints started, if it is remembered. */
   jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined;
+  backlog(): BacklogUsage;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */
   workdaySets(): readonly WorkdaySet[];

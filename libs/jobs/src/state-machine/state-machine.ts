@@ -30,6 +30,8 @@ import { readyPlace } from '../features/queues/ready-place.js';
 import type { SharingView } from '../features/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
+import { backlogUsage } from '../features/backlog/limits.js';
+import type { BacklogUsage } from '../features/backlog/records.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
   ActiveAttempt,
@@ -361,6 +363,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   scheduleJobs(scheduleId: string): ScheduleJobs {
     return this.state.schedules.jobsOf(scheduleId);
+  }
+
+  backlog(): BacklogUsage {
+    return backlogUsage(this.state);
   }
 
   workdaySet(name: string): WorkdaySet | undefined {

@@ -12,6 +12,7 @@ import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
 import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
 import type { AttemptTimes as _synod_v1_AttemptTimes, AttemptTimes__Output as _synod_v1_AttemptTimes__Output } from './synod/v1/AttemptTimes.js';
+import type { Backlog as _synod_v1_Backlog, Backlog__Output as _synod_v1_Backlog__Output } from './synod/v1/Backlog.js';
 import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _synod_v1_BackupStatus__Output } from './synod/v1/BackupStatus.js';
 import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Output } from './synod/v1/Ballot.js';
 import type { BulkResult as _synod_v1_BulkResult, BulkResult__Output as _synod_v1_BulkResult__Output } from './synod/v1/BulkResult.js';
@@ -116,6 +117,8 @@ import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _syno
 import type { RunInputs as _synod_v1_RunInputs, RunInputs__Output as _synod_v1_RunInputs__Output } from './synod/v1/RunInputs.js';
 import type { SessionRequest as _synod_v1_SessionRequest, SessionRequest__Output as _synod_v1_SessionRequest__Output } from './synod/v1/SessionRequest.js';
 import type { SessionResponse as _synod_v1_SessionResponse, SessionResponse__Output as _synod_v1_SessionResponse__Output } from './synod/v1/SessionResponse.js';
+import type { SetBacklogBudgetRequest as _synod_v1_SetBacklogBudgetRequest, SetBacklogBudgetRequest__Output as _synod_v1_SetBacklogBudgetRequest__Output } from './synod/v1/SetBacklogBudgetRequest.js';
+import type { SetBacklogBudgetResponse as _synod_v1_SetBacklogBudgetResponse, SetBacklogBudgetResponse__Output as _synod_v1_SetBacklogBudgetResponse__Output } from './synod/v1/SetBacklogBudgetResponse.js';
 import type { SetWorkerSchedulingRequest as _synod_v1_SetWorkerSchedulingRequest, SetWorkerSchedulingRequest__Output as _synod_v1_SetWorkerSchedulingRequest__Output } from './synod/v1/SetWorkerSchedulingRequest.js';
 import type { SetWorkerSchedulingResponse as _synod_v1_SetWorkerSchedulingResponse, SetWorkerSchedulingResponse__Output as _synod_v1_SetWorkerSchedulingResponse__Output } from './synod/v1/SetWorkerSchedulingResponse.js';
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
@@ -182,6 +185,7 @@ export interface ProtoGrpcType {
       AttemptReport: MessageTypeDefinition<_synod_v1_AttemptReport, _synod_v1_AttemptReport__Output>
       AttemptState: EnumTypeDefinition
       AttemptTimes: MessageTypeDefinition<_synod_v1_AttemptTimes, _synod_v1_AttemptTimes__Output>
+      Backlog: MessageTypeDefinition<_synod_v1_Backlog, _synod_v1_Backlog__Output>
       Backoff: EnumTypeDefinition
       BackupStatus: MessageTypeDefinition<_synod_v1_BackupStatus, _synod_v1_BackupStatus__Output>
       Ballot: MessageTypeDefinition<_synod_v1_Ballot, _synod_v1_Ballot__Output>
@@ -301,6 +305,8 @@ export interface ProtoGrpcType {
       RunInputs: MessageTypeDefinition<_synod_v1_RunInputs, _synod_v1_RunInputs__Output>
       SessionRequest: MessageTypeDefinition<_synod_v1_SessionRequest, _synod_v1_SessionRequest__Output>
       SessionResponse: MessageTypeDefinition<_synod_v1_SessionResponse, _synod_v1_SessionResponse__Output>
+      SetBacklogBudgetRequest: MessageTypeDefinition<_synod_v1_SetBacklogBudgetRequest, _synod_v1_SetBacklogBudgetRequest__Output>
+      SetBacklogBudgetResponse: MessageTypeDefinition<_synod_v1_SetBacklogBudgetResponse, _synod_v1_SetBacklogBudgetResponse__Output>
       SetWorkerSchedulingRequest: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingRequest, _synod_v1_SetWorkerSchedulingRequest__Output>
       SetWorkerSchedulingResponse: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingResponse, _synod_v1_SetWorkerSchedulingResponse__Output>
       Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>

@@ -11,6 +11,7 @@ import type {
   WireAttemptReportInput,
   WireAuditRecord,
   WireBackfillScheduleRequestInput,
+  WireBacklog,
   WireBackupStatus,
   WireBallot,
   WireBundle,
@@ -1615,6 +1616,7 @@ export interface ReadGetClusterStatusResponse {
   readonly verdict: string;
   readonly backup: ReadBackupStatus | undefined;
   readonly alerts: readonly (ReadHealthAlert)[];
+  readonly backlog: ReadBacklog | undefined;
 }
 
 export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse): ReadGetClusterStatusResponse {
@@ -1628,6 +1630,7 @@ export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse)
     verdict: wire.verdict,
     backup: wire.backup ? readBackupStatus(wire.backup) : undefined,
     alerts: wire.alerts.map(readHealthAlert),
+    backlog: wire.backlog ? readBacklog(wire.backlog) : undefined,
   };
 }
 
@@ -1659,6 +1662,7 @@ export interface ReadMember {
   readonly certificateExpiresAtMs: number | undefined;
   readonly stores: readonly (ReadStoreStatus)[];
   readonly httpAddress: string;
+  readonly memoryBytes: number | undefined;
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -1690,6 +1694,7 @@ export function readMember(wire: WireMember): ReadMember {
     certificateExpiresAtMs: wire.certificateExpiresAtMs === undefined ? undefined : Number(wire.certificateExpiresAtMs),
     stores: wire.stores.map(readStoreStatus),
     httpAddress: wire.httpAddress,
+    memoryBytes: wire.memoryBytes === undefined ? undefined : Number(wire.memoryBytes),
   };
 }
 
@@ -1784,6 +1789,24 @@ export function readHealthAlert(wire: WireHealthAlert): ReadHealthAlert {
     source: wire.source,
     message: wire.message,
     workerId: wire.workerId,
+  };
+}
+
+export interface ReadBacklog {
+  readonly jobs: number;
+  readonly maxJobs: number;
+  readonly usedBytes: number;
+  readonly budgetBytes: number | undefined;
+  readonly warnings: readonly (string)[];
+}
+
+export function readBacklog(wire: WireBacklog): ReadBacklog {
+  return {
+    jobs: Number(wire.jobs),
+    maxJobs: Number(wire.maxJobs),
+    usedBytes: Number(wire.usedBytes),
+    budgetBytes: wire.budgetBytes === undefined ? undefined : Number(wire.budgetBytes),
+    warnings: wire.warnings,
   };
 }
 

@@ -6630,6 +6630,10 @@ const schema: unknown = {
                 "ReleaseCluster": {
                   "requestType": "ReleaseClusterRequest",
                   "responseType": "ReleaseClusterResponse"
+                },
+                "SetBacklogBudget": {
+                  "requestType": "SetBacklogBudgetRequest",
+                  "responseType": "SetBacklogBudgetResponse"
                 }
               }
             },
@@ -6714,6 +6718,11 @@ const schema: unknown = {
                 "_certificateExpiresAtMs": {
                   "oneof": [
                     "certificateExpiresAtMs"
+                  ]
+                },
+                "_memoryBytes": {
+                  "oneof": [
+                    "memoryBytes"
                   ]
                 }
               },
@@ -6832,6 +6841,13 @@ const schema: unknown = {
                 "httpAddress": {
                   "type": "string",
                   "id": 27
+                },
+                "memoryBytes": {
+                  "type": "uint64",
+                  "id": 28,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6883,6 +6899,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "HealthAlert",
                   "id": 9
+                },
+                "backlog": {
+                  "type": "Backlog",
+                  "id": 10
                 }
               }
             },
@@ -6911,6 +6931,52 @@ const schema: unknown = {
                   }
                 }
               }
+            },
+            "Backlog": {
+              "oneofs": {
+                "_budgetBytes": {
+                  "oneof": [
+                    "budgetBytes"
+                  ]
+                }
+              },
+              "fields": {
+                "jobs": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "maxJobs": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "usedBytes": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "budgetBytes": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "SetBacklogBudgetRequest": {
+              "fields": {
+                "budgetBytes": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "SetBacklogBudgetResponse": {
+              "fields": {}
             },
             "BackupStatus": {
               "oneofs": {

@@ -266,6 +266,9 @@ export type { Member as WireMemberInput, Member__Output as WireMember } from './
 export type { GetClusterStatusRequest as WireGetClusterStatusRequestInput, GetClusterStatusRequest__Output as WireGetClusterStatusRequest } from './synod/v1/GetClusterStatusRequest.js';
 export type { GetClusterStatusResponse as WireGetClusterStatusResponseInput, GetClusterStatusResponse__Output as WireGetClusterStatusResponse } from './synod/v1/GetClusterStatusResponse.js';
 export type { HealthAlert as WireHealthAlertInput, HealthAlert__Output as WireHealthAlert } from './synod/v1/HealthAlert.js';
+export type { Backlog as WireBacklogInput, Backlog__Output as WireBacklog } from './synod/v1/Backlog.js';
+export type { SetBacklogBudgetRequest as WireSetBacklogBudgetRequestInput, SetBacklogBudgetRequest__Output as WireSetBacklogBudgetRequest } from './synod/v1/SetBacklogBudgetRequest.js';
+export type { SetBacklogBudgetResponse as WireSetBacklogBudgetResponseInput, SetBacklogBudgetResponse__Output as WireSetBacklogBudgetResponse } from './synod/v1/SetBacklogBudgetResponse.js';
 export type { BackupStatus as WireBackupStatusInput, BackupStatus__Output as WireBackupStatus } from './synod/v1/BackupStatus.js';
 export type { GetMemberStatusRequest as WireGetMemberStatusRequestInput, GetMemberStatusRequest__Output as WireGetMemberStatusRequest } from './synod/v1/GetMemberStatusRequest.js';
 export type { GetMemberStatusResponse as WireGetMemberStatusResponseInput, GetMemberStatusResponse__Output as WireGetMemberStatusResponse } from './synod/v1/GetMemberStatusResponse.js';

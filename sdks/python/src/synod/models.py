@@ -1936,6 +1936,8 @@ class ClusterStatus:
     """The status of automatic backups. Unset if automatic backups are off."""
     alerts: Sequence[HealthAlert] = dataclasses.field(default_factory=list)
     """The problems that `verdict` lists, each with its source."""
+    backlog: Backlog | None = None
+    """The unfinished jobs and their limits. Unset if the coordinator is too old to report them."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1996,6 +1998,8 @@ class Member:
     http_address: str = ""
     """The host:port of the member's HTTP API and console. Empty if the member serves no HTTP or is
     unreachable."""
+    memory_bytes: int | None = None
+    """The memory of the member's machine, or its container's limit if that is lower. Unset if unknown."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2074,8 +2078,25 @@ class HealthAlert:
     """One problem in the cluster's health summary."""
 
     source: str = ""
-    """Where the problem is: `coordinators`, `workers`, `backups` or `restore`. New values may be added."""
+    """Where the problem is: `coordinators`, `workers`, `backlog`, `backups` or `restore`. New values may be
+    added."""
     message: str = ""
     """A human-readable description of the problem."""
     worker_id: str | None = None
     """The worker that has the problem. Unset unless the alert is about a single worker."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Backlog:
+    """The cluster's unfinished jobs, measured against their limits. At either limit, new jobs are refused."""
+
+    jobs: int = 0
+    """The number of unfinished jobs, including the steps and array tasks that have been created."""
+    max_jobs: int = 0
+    used_bytes: int = 0
+    """What the unfinished jobs take from the budget. It estimates their memory on each coordinator."""
+    budget_bytes: int | None = None
+    """The limit for used_bytes. Unset below feature level 12."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """A human-readable line for each limit that is near, with advice. A coordinator's memory is such a
+    limit too."""

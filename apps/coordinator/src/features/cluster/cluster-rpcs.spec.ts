@@ -41,7 +41,12 @@ describe('the status of a cluster of three, two of which do not answer', () => {
           ...own,
         }) as unknown as OwnStatus,
       client: () => pool.get('127.0.0.1:1'),
-      view: { counts: () => ({}), childCounts: () => ({}), workers: () => [] },
+      view: {
+        backlog: () => ({ jobs: 0, maxJobs: 1, usedBytes: 0 }),
+        counts: () => ({}),
+        childCounts: () => ({}),
+        workers: () => [],
+      },
       clock: { wallMs: () => 0 },
     } as unknown as ClusterRpcModules);
     const { handle } = getClusterStatus.handler as UnaryHandler<object, WireGetClusterStatusResponseInput>;

@@ -13,6 +13,8 @@ import { defineRpcs } from '../../api/rpc.js';
 import { reachesMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
+import { backlogWarnings, warningText } from '../backlog/index.js';
+import type { MemberMemory } from '../backlog/index.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { listedJobCounts } from '../jobs/index.js';
 import { healthAlerts, healthSummary, lacksRoom } from './health-summary.js';
@@ -23,7 +25,7 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'hold' | 'workers'>;
+  readonly view: Pick<JobsView, 'backlog' | 'counts' | 'childCounts' | 'hold' | 'workers'>;
   readonly base: number;
   /** Records a request in the audit log. */
   readonly note: NoteRequest;
@@ -68,12 +70,15 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
         const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
         const backup = mergeBackupStatuses([ownBackups, ...others]);
+        const backlog = modules.view.backlog();
+        const warnings = backlogWarnings(backlog, knownMemories(members));
         const condition = {
           members,
           leaderId,
           workers: modules.view.workers(),
           nowMs: modules.clock.wallMs(),
           isHeld: modules.view.hold !== undefined,
+          backlogProblems: warnings.map(({ problem }) => problem),
           backupFailed: (backup?.problem ?? '') !== '',
         };
         return {
@@ -86,6 +91,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           verdict: healthSummary(condition),
           alerts: healthAlerts(condition),
           backup,
+          backlog: { ...backlog, warnings: warnings.map(warningText) },
         };
       }),
     },
@@ -139,6 +145,11 @@ export function clusterRpcs(modules: ClusterRpcModules) {
       }),
     },
   });
+}
+
+/** Leaves out the members that are unreachable, or too old to report their memory. */
+function knownMemories(members: readonly WireMemberInput[]): MemberMemory[] {
+  return members.flatMap(({ id = '', memoryBytes }) => (memoryBytes ? { id, memoryBytes: Number(memoryBytes) } : []));
 }
 
 function transferModules(modules: ClusterRpcModules, call: CallContext): TransferModules {

@@ -33,6 +33,7 @@ function summaryOf(changes: Partial<ClusterCondition>): string {
     leaderId: 'c1',
     workers: [ONLINE],
     isHeld: false,
+    backlogProblems: [],
     backupFailed: false,
     nowMs: NOW_MS,
     ...changes,

@@ -9,12 +9,14 @@ export interface ClusterCondition {
   readonly workers: readonly SummaryWorker[];
   /** True if the cluster is paused after a restore from a backup, and waits for an operator to resume it. */
   readonly isHeld: boolean;
+  /** The limits that the unfinished jobs are near. */
+  readonly backlogProblems: readonly string[];
   readonly backupFailed: boolean;
   readonly nowMs: number;
 }
 
 export interface HealthAlert {
-  readonly source: 'coordinators' | 'workers' | 'backups' | 'restore';
+  readonly source: 'coordinators' | 'workers' | 'backlog' | 'backups' | 'restore';
   readonly message: string;
   readonly workerId?: string;
 }
@@ -49,6 +51,7 @@ export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
   const alerts: HealthAlert[] = [];
   const problems = memberProblems(votes);
   if (problems.length > 0) alerts.push({ source: 'coordinators', message: problems.join('; ') });
+  for (const message of condition.backlogProblems) alerts.push({ source: 'backlog', message });
   if (isHeld) {
     alerts.push({
       source: 'restore',

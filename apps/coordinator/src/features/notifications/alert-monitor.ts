@@ -7,10 +7,12 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
 import { ScheduleTimes } from '../schedules/index.js';
 import type { OwedSuccess } from '../schedules/index.js';
+import { BacklogAlert } from './backlog-alert.js';
 
 export interface AlertMonitorModules {
   readonly coordinatorId: string;
-  readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
+  readonly memoryBytes: number;
+  readonly view: Pick<JobsView, 'backlog' | 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
   readonly peers: () => readonly PeerStatus[];
   /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
   readonly propose: (command: Command) => Promise<unknown>;
@@ -27,7 +29,7 @@ const SCHEDULES_PER_PASS = 200;
 
 /**
  * Raises the alerts that are caused by time passing rather than by a log entry: a schedule is late, or a member is
- * unavailable. It runs on the leader, and proposes each alert as a command.
+ * unavailable. It also watches the backlog. It runs on the leader, and proposes each alert as a command.
  */
 export class AlertMonitor implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
@@ -43,10 +45,12 @@ export class AlertMonitor implements LeaderTask {
    */
   private readonly deadlines = new Map<string, OwedSuccess & { readonly revision: number }>();
   private readonly reportedUnavailable = new Set<string>();
+  private readonly backlog: BacklogAlert;
   private leaderSinceMs = 0;
 
   constructor(private readonly modules: AlertMonitorModules) {
     this.times = new ScheduleTimes(modules.view);
+    this.backlog = new BacklogAlert({ id: modules.coordinatorId, memoryBytes: modules.memoryBytes });
     this.loops = [new LeaderLoop(() => this.check(), modules)];
   }
 
@@ -73,6 +77,7 @@ export class AlertMonitor implements LeaderTask {
   private reset(): void {
     this.changed = undefined;
     this.deadlines.clear();
+    this.backlog.reset();
     this.reportedUnavailable.clear();
   }
 
@@ -83,6 +88,8 @@ export class AlertMonitor implements LeaderTask {
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const incidents = view.notifications.incidents();
     const changes = { late: this.takeLate(nowMs), ...this.memberChanges(incidents) };
+    const backlog = this.backlog.review(view.backlog(), incidents);
+    if (backlog !== undefined) return this.proposeReview({ type: 'reviewIncidents', ...changes, backlog });
     const hasChanges = Object.values(changes).some(({ length }) => length > 0);
     const isDue = incidents.some((incident) => incidentDueMs(incident) <= nowMs);
     return hasChanges || isDue ? this.proposeReview({ type: 'reviewIncidents', ...changes }) : CHECK_INTERVAL_MS;
@@ -114,7 +121,7 @@ export class AlertMonitor implements LeaderTask {
     return late;
   }
 
-  private memberChanges(incidents: readonly IncidentRecord[]): Omit<ReviewIncidents, 'type' | 'late'> {
+  private memberChanges(incidents: readonly IncidentRecord[]): Omit<ReviewIncidents, 'type' | 'late' | 'backlog'> {
     const { clock, coordinatorId } = this.modules;
     const nowMs = clock.monotonicMs();
     const peers = this.modules.peers();

@@ -22,6 +22,8 @@ export interface NotificationsOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
   readonly readChildren: ReadChildren;
+  /** The memory of this coordinator's machine or container. */
+  readonly memoryBytes: number;
   /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
   /** Returns the URL of the web console, for links in notifications. Returns undefined if no console is served. */
@@ -35,7 +37,7 @@ export interface NotificationsOptions {
 /** Raises alerts, and sends them by mail, chat or webhook. */
 export function notificationsFeature(
   kernel: Kernel,
-  { propose, findJob, readChildren, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
+  { propose, findJob, readChildren, memoryBytes, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
 ) {
   const { view, reads, clock, stampClock, timers, logger } = kernel;
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
@@ -54,6 +56,7 @@ export function notificationsFeature(
   });
   const monitor = new AlertMonitor({
     coordinatorId,
+    memoryBytes,
     view,
     peers: () => kernel.replicaStatus()?.peers ?? [],
     propose: kernel.proposeAsLeader,

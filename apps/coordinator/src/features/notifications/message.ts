@@ -121,6 +121,8 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
       return `The cluster is short of the coordinator ${id}`;
     case 'step':
       return `Step ${id} waits for a signal`;
+    case 'backlog':
+      return 'The cluster is running out of room for jobs';
     case 'others':
       return `Too many "${trouble}" alerts to report separately`;
   }
@@ -134,6 +136,7 @@ function titleOfEnd(incident: IncidentRecord): string {
   if (ends?.ending !== 'recovered') return `Closed: ${titleOf(incident)}`;
   if (kind === 'schedule') return `Over: Schedule ${id} has succeeded`;
   if (kind === 'step') return `Over: Step ${id} no longer waits for a signal`;
+  if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
 }
@@ -186,12 +189,13 @@ const ENDINGS = {
 };
 
 function details(
-  { facts: { nominalMs, workers = [] }, sinceMs, count, ends }: IncidentRecord,
+  { facts: { nominalMs, workers = [], warnings = [] }, sinceMs, count, ends }: IncidentRecord,
   phase: Message['status'],
 ): readonly string[] {
   return [
     ...(nominalMs === undefined || phase === 'over' ? [] : [`No success since it was due at ${timeText(nominalMs)}`]),
     ...workers.map(({ workerId, host }) => `Lost: ${workerId}${host === '' ? '' : ` on ${host}`}`),
+    ...(phase === 'over' ? [] : warnings.map((warning) => `Warning: ${warning}`)),
     `Began: ${timeText(sinceMs)}`,
     ...(count > 1 ? [`Happened: ${count} times`] : []),
     ...(phase === 'over' && ends !== undefined ? ENDINGS[ends.ending] : []),
@@ -205,6 +209,7 @@ function pathOf({ kind, id }: Subject): string {
     queue: `/jobs?queue=${name}`,
     workers: '/workers',
     member: '/cluster',
+    backlog: '/cluster',
     step: `/jobs/${name.replace(/\..*/, '')}`,
     others: '/',
   }[kind];

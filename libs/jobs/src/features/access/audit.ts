@@ -100,6 +100,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('token', command.tokenId, 'revoked');
     case 'setAccess':
       return auditEvent('cluster', 'access', 'set', command.mode);
+    case 'setBacklogBudget':
+      return auditEvent('cluster', 'backlog budget', 'set', `${command.budgetBytes} bytes`);
     case 'release':
       return auditEvent('cluster', '', 'released');
     case 'noteRequest':

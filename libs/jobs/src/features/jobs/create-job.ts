@@ -13,6 +13,7 @@ export function createJob(state: JobsState, entry: EntryContext, shared: SharedS
   const job = new JobEntry(state.options.groupId, slot, index, shared, entry.timeMs, origin);
   if (isParent(job.spec)) job.parts = new ChildrenEntry(job.spec);
   state.jobs.add(job);
+  state.backlog.add(job);
   if (origin.part === undefined) state.bundles.retain(shared.spec);
   if (origin.part?.quiet) return job;
   const { firing, source } = origin;

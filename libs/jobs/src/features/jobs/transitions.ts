@@ -21,6 +21,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
 import { inputsOf, withInputs } from '../parameters/run-inputs.js';
 import type { KeyInQueue } from '../unique-jobs/unique-keys.js';
+import { attemptCharge, attemptsCharge } from '../backlog/charges.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -112,6 +113,7 @@ export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: Key
 /** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   state.jobs.reopen(job, entry.timeMs);
+  state.backlog.add(job);
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
     resetChildren(job.spec, job.parts, children);
@@ -135,7 +137,10 @@ export function assignJob(
   given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
   given.choice = choice;
   given.prefetched = worker.activeJobs.size >= worker.description.capacity;
+  // The new attempt may push the oldest one out of the job's record.
+  const chargeBefore = attemptsCharge(job);
   state.jobs.give(job, given);
+  state.backlog.adjust(attemptsCharge(job) - chargeBefore);
   state.parents.childMoved(job, 'running');
   state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
@@ -365,6 +370,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
+  state.backlog.remove(job);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.leavesNoRecord) return;
@@ -402,6 +408,7 @@ export function closeActiveAttempt(
   assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
   state.activeByQueue.remove(job.spec.queue, workerId);
   attempt.close(end, finishedAtMs);
+  state.backlog.adjust(attemptCharge(end));
   if (job.leavesNoRecord) return;
   emitJobEvent(entry, job, {
     type: 'attemptFinished',

@@ -27,6 +27,7 @@ const TAIL_CHARACTERS = 2_000;
 const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
 const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
+const BACKLOG: Subject = { trouble: 'cluster', kind: 'backlog', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
@@ -127,7 +128,16 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
     for (const incident of openIncidentsFor(state, ofMember(id))) recovered(state, incident);
   for (const id of review.membersRemoved)
     for (const incident of openIncidentsFor(state, ofMember(id))) end(state, incident, 'changed');
+  if (review.backlog !== undefined) reviewBacklog(state, review.backlog.warnings);
   settleDueIncidents(state);
+}
+
+function reviewBacklog(state: JobsState, warnings: readonly string[]): void {
+  if (warnings.length === 0) {
+    for (const incident of openIncidentsFor(state, BACKLOG)) recovered(state, incident);
+  } else {
+    for (const name of subscribers(state, 'cluster')) recordOngoing(state, name, BACKLOG, { warnings });
+  }
 }
 
 /**

@@ -26,6 +26,8 @@ const reviewIncidents = record({
   membersAway: texts,
   membersBack: texts,
   membersRemoved: texts,
+  /** Raises the alert about the backlog, or clears it if there are no warnings. Available since feature level 12. */
+  backlog: added(record({ warnings: texts })),
 });
 /**
  * A log command in which the leader reports late schedules and absent coordinators, which the state machine can't

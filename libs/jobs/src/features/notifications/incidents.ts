@@ -21,6 +21,8 @@ const QUEUE_CALM_MS = 10 * 60_000;
  */
 export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
+/** The kinds of incident that stay open until their problem has gone away, however quiet they are. */
+const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set(['schedule', 'member', 'step', 'backlog']);
 
 /** Returns the notification's open incident about `subject` (such as a schedule or a queue), if there is one. */
 export function openIncident(state: JobsState, notification: string, subject: Subject): IncidentRecord | undefined {
@@ -34,7 +36,7 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   const known = incidents.get(placeOfIncident({ notification, subject }));
   if (known === undefined && incidents.size >= MAX_INCIDENTS && subject.kind !== 'others')
     return recordOccurrence(state, notification, { ...subject, kind: 'others', id: '' }, facts);
-  const lasts = subject.kind === 'schedule' || subject.kind === 'member' || subject.kind === 'step';
+  const lasts = LASTING_KINDS.has(subject.kind);
   const ends = lasts ? undefined : ({ atMs: timeMs + QUIET_MS, ending: 'quiet' } as const);
   const latest = { facts, lastAtMs: timeMs, ends };
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });

@@ -250,3 +250,12 @@ describe('at feature level 9', () => {
     expect(driver.command(report)).toEqual({ type: 'requestNoted' });
   });
 });
+
+it('an alert about the backlog is sent once, and lasts until the leader clears it', () => {
+  review(0, { backlog: { warnings: ['nearly full'] } });
+  review(1, { backlog: { warnings: ['nearly full, says a new leader'] } });
+  review(48 * 60);
+  expect(sentMessages()).toEqual(['cluster began 1']);
+  review(1, { backlog: { warnings: [] } });
+  expect(sentMessages()).toEqual(['cluster began 1', 'cluster over 1']);
+});

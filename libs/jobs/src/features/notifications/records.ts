@@ -70,7 +70,7 @@ const subject = record({
    * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
    * kind `others`.
    */
-  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step'),
+  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog'),
   /** The id of the schedule, queue or cluster member that the alert is about, or a step such as `ID.approve`. */
   id: text,
 });
@@ -97,6 +97,8 @@ const facts = record({
    * empty until the wait ends. Available since feature level 10.
    */
   wait: added(record({ prompt: text, untilMs: count, outcome: text })),
+  /** For an alert about the backlog: which limits are near, and what to do. Available since feature level 12. */
+  warnings: added(texts),
 });
 export type Facts = ValueOf<typeof facts>;
 

@@ -11,6 +11,8 @@ import type { QueueEntry } from './queue-entry.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { refuseOverCaps } from './unfinished-cap.js';
 import { reopenJob } from '../jobs/transitions.js';
+import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
+import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
 
 export function setQueue(state: JobsState, entry: EntryContext, command: SetQueue): StoredReply {
   const { queue, ifRevision } = command;
@@ -50,7 +52,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
  * nor are jobs whose bundles have expired or whose unique key is taken. A redrive stops at the first job that a queue's
- * cap has no room for, and is refused if it has retried nothing by then.
+ * cap or the backlog has no room for, and is refused if it has retried nothing by then.
  */
 export function redriveQueue(
   state: JobsState,
@@ -59,8 +61,9 @@ export function redriveQueue(
   tokenId = '',
 ): StoredReply {
   const token = state.access.token(tokenId);
-  const { maxUnfinishedJobs, maxDeadLetters } = state.options;
-  const room = Math.min(limit, maxUnfinishedJobs - state.unfinishedCount, maxDeadLetters);
+  // Below feature level 12, a redrive in a full cluster retries nothing, but is not refused.
+  const free = state.featureLevel < LARGE_BACKLOG_LEVEL ? maxUnfinishedJobs(state) - state.unfinishedCount : Infinity;
+  const room = Math.min(limit, free, state.options.maxDeadLetters);
   const found: JobEntry[] = [];
   let more = false;
   let filesExpired = 0;
@@ -88,7 +91,7 @@ export function redriveQueue(
   }
   let redriven = 0;
   for (const job of found) {
-    const refusal = refuseOverCaps(state, [job.spec]);
+    const refusal = refuseOverCaps(state, [job.spec]) ?? refuseReopening(state, job.toRecord());
     if (refusal !== undefined) {
       if (redriven === 0) return refusal;
       more = true;

@@ -11,6 +11,7 @@ import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { RunInputs } from '../parameters/records.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
+import { refuseNewJob } from '../backlog/limits.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -100,11 +101,12 @@ export function dayOff(
 function applyOverlapPolicy(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, job }: ScheduleEntry,
-  { overlap }: WantedFiring,
+  schedule: ScheduleEntry,
+  { overlap, inputs }: WantedFiring,
 ): FiringReason {
-  const { schedules, options } = state;
-  if (state.unfinishedCount >= options.maxUnfinishedJobs) return 'tooManyJobs';
+  const { schedules } = state;
+  const { scheduleId, job } = schedule;
+  if (refuseNewJob(state, specOfRun(schedule, inputs)) !== undefined) return 'tooManyJobs';
   const isAlone = schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) === 0;
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
   const replacesOthers = !isAlone && (overlap === 'cancelOther' || overlap === 'terminateOther');

@@ -75,7 +75,9 @@ function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given:
   state.bundles.release(job.spec);
   // A workflow or array is never `ready`, because no worker runs it.
   if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
+  state.backlog.remove(job);
   state.jobs.replace(job, shared, origin, isParent(spec) ? new ChildrenEntry(spec) : undefined);
+  state.backlog.add(job);
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
 }
 

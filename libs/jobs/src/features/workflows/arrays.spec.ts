@@ -60,8 +60,8 @@ describe('an array', () => {
     ]);
   });
 
-  it('in a full cluster goes on when there is room', () => {
-    const driver = new WorkflowDriver({ maxUnfinishedJobs: 2 });
+  it('in a full cluster below feature level 12 goes on when there is room', () => {
+    const driver = new WorkflowDriver({ maxUnfinishedJobs: 2 }, 11);
     const other = driver.submitOne();
     const id = driver.submitOne(anArray(2));
     driver.command({ type: 'cancelJob', jobId: other, reason: '' });

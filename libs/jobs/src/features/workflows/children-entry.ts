@@ -58,6 +58,8 @@ export class ChildrenEntry {
   rememberedRuns = 0;
   /** The spec that all tasks of an array share, cached when the first task is created. */
   arrayTaskSpec: SharedSpec | undefined = undefined;
+  /** Receives each change of {@link keptUnits}. The backlog sets it while the parent is unfinished. */
+  onResize: ((units: number) => void) | undefined = undefined;
   private readonly notes = new Map<number, ChildNote>();
   private order: StepOrder | undefined = undefined;
 
@@ -72,6 +74,11 @@ export class ChildrenEntry {
     this.stoppedAtMs = record?.stoppedAtMs ?? 0;
     this.startedAtMs = record?.startedAtMs;
     for (const note of record?.notes ?? []) this.note(note.index, note);
+  }
+
+  /** The size of the results and the progress that are kept for later steps, in UTF-16 code units. */
+  get keptUnits(): number {
+    return this.resultUnits + this.taskUnits;
   }
 
   get nextDueMs(): number | undefined {
@@ -195,8 +202,10 @@ export class ChildrenEntry {
   }
 
   private replaceNote(index: number, note: ChildNote | undefined): void {
+    const unitsBefore = this.keptUnits;
     this.countNote(this.notes.get(index), -1);
     this.countNote(note, 1);
+    this.onResize?.(this.keptUnits - unitsBefore);
     if (note === undefined) this.notes.delete(index);
     else this.notes.set(index, note);
   }

@@ -1,6 +1,7 @@
+import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
 import { createJob } from '../jobs/create-job.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import { LARGE_BACKLOG_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
 import { scheduleIdOf } from '../jobs/job-filter.js';
 import type { JobSpec, Step } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
@@ -55,7 +56,7 @@ const MAX_READ_UNITS = 2 ** 19;
 const MAX_LOOP_UNITS = 2 ** 22;
 /**
  * How long a parent job waits before it tries again to create child jobs. It has to wait when the cluster is at its
- * limit of unfinished jobs, or when a broadcast job has no matching worker yet.
+ * limit of unfinished jobs below feature level 12, or when a broadcast job has no matching worker yet.
  */
 const RETRY_INTERVAL_MS = 1_000;
 
@@ -125,6 +126,8 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   const maxLive = spec.array?.maxRunning || Infinity;
   const maxReady = spec.broadcast ? Infinity : wantedReady(parts.states);
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
+    // No timer is needed: the array advances again when its ready task is assigned or ends.
+    if (counts.ready > 0 && throttlesArrays(state)) return;
     const index = parts.states.firstWaiting();
     const workerId = spec.broadcast && parts.items[index];
     parts.arrayTaskSpec ??= state.specs.share(forThisRun(parent, arrayTaskSpec(spec)));
@@ -172,13 +175,10 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
  * Whether the parent job has a child left to create, and may create it now. If a limit forbids that for now, this also
  * sets the time at which the parent tries again.
  */
-function canCreateChildOrDefer(
-  { unfinishedCount, options }: JobsState,
-  entry: EntryContext,
-  { parts }: ParentEntry,
-): boolean {
+function canCreateChildOrDefer(state: JobsState, entry: EntryContext, { parts }: ParentEntry): boolean {
   if (parts.states.counts.waiting === 0) return false;
-  if (unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
+  const lacksRoom = state.featureLevel < LARGE_BACKLOG_LEVEL && state.unfinishedCount >= maxUnfinishedJobs(state);
+  if (lacksRoom) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
   else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_DEFERRING || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
     parts.resumeAtMs = entry.timeMs + 1;
   return parts.resumeAtMs === 0;

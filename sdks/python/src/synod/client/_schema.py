@@ -756,6 +756,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "verdict": Field("verdict", "string"),
         "backup": Field("backup", "BackupStatus", has_presence=True),
         "alerts": Field("alerts", "HealthAlert", is_list=True),
+        "backlog": Field("backlog", "Backlog", has_presence=True),
     },
     "Member": {
         "id": Field("id", "string"),
@@ -785,6 +786,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "certificate_expires_at": Field("certificateExpiresAtMs", "time", has_presence=True),
         "stores": Field("stores", "StoreStatus", is_list=True),
         "http_address": Field("httpAddress", "string"),
+        "memory_bytes": Field("memoryBytes", "int64", has_presence=True),
     },
     "Ballot": {
         "round": Field("round", "int64"),
@@ -820,5 +822,12 @@ FIELDS: dict[str, dict[str, Field]] = {
         "source": Field("source", "string"),
         "message": Field("message", "string"),
         "worker_id": Field("workerId", "string", has_presence=True),
+    },
+    "Backlog": {
+        "jobs": Field("jobs", "int64"),
+        "max_jobs": Field("maxJobs", "int64"),
+        "used_bytes": Field("usedBytes", "int64"),
+        "budget_bytes": Field("budgetBytes", "int64", has_presence=True),
+        "warnings": Field("warnings", "string", is_list=True),
     },
 }

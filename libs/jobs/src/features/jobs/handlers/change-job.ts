@@ -1,6 +1,7 @@
 import type { ChangeJob, CommandEnvelope, RetryJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../../state-machine/entry-context.js';
+import { refuseReopening } from '../../backlog/limits.js';
 import { refuseExpiredBundles, refuseForeignBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCap, refuseOverCaps } from '../../queues/unfinished-cap.js';
 import { changeDelay } from '../change-delay.js';
@@ -36,8 +37,8 @@ export function retryJob(
     if (refused !== undefined) return refused;
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
-    if (!hasRoom(state)) return tooManyJobs(state);
     const refused =
+      refuseReopening(state, job.toRecord(), command.corrected) ??
       refuseByBundles(state, job.spec, command, envelope) ??
       refuseTakenKey(state, command.corrected ?? job.terms) ??
       refuseOverCaps(state, [command.corrected ?? job.spec]);
@@ -65,8 +66,8 @@ function runAgain(
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
   if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
   if (!mayRunAgain(ended, command)) return unfit(ended);
-  if (!hasRoom(state)) return tooManyJobs(state);
   const refused =
+    refuseReopening(state, ended, command.corrected) ??
     refuseByBundles(state, ended.spec, command, envelope) ??
     refuseTakenKey(state, command.corrected ?? ended.spec) ??
     refuseOverCaps(state, [command.corrected ?? ended.spec]);
@@ -163,14 +164,6 @@ function findJob(state: JobsState, { jobId, ifRevision }: RetryJob | ChangeJob):
   const job = state.jobs.find(jobId);
   if (job === undefined) return jobUnknown(jobId);
   return ifRevision === undefined || ifRevision === job.revision ? job : revisionMismatch(job.revision);
-}
-
-function hasRoom({ unfinishedCount, options }: JobsState): boolean {
-  return unfinishedCount < options.maxUnfinishedJobs;
-}
-
-function tooManyJobs({ options }: JobsState): StoredReply {
-  return { type: 'refused', refusal: { code: 'tooManyJobs', limit: options.maxUnfinishedJobs } };
 }
 
 function jobUnknown(jobId: JobId): StoredReply {

@@ -117,10 +117,10 @@ describe('a submission in slices', () => {
     const driver = aDriver({ maxUnfinishedJobs: 6 });
     const first = stage(driver, SIX, 's');
     const second = stage(driver, SIX, 't');
-    const full = refused({ code: 'tooManyJobs', limit: 6 });
+    const full = (adding: number) => refused({ code: 'backlogFull', limit: 6, unfinished: 6, adding });
     idsOf(driver.command(first));
-    expect(driver.command({ type: 'submitJobs', specs: [aSpec()], idempotencyKey: '' })).toEqual(full);
-    expect(driver.command(second)).toEqual(full);
+    expect(driver.command({ type: 'submitJobs', specs: [aSpec()], idempotencyKey: '' })).toEqual(full(1));
+    expect(driver.command(second)).toEqual(full(6));
     passTime(driver);
     expect(driver.machine.counts().ready).toBe(6);
   });

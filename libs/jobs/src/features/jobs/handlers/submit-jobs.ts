@@ -1,4 +1,6 @@
 import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
+import { specsCharge } from '../../backlog/charges.js';
+import { refuseOverBudget, refuseOverJobLimit, submissionGrowth } from '../../backlog/limits.js';
 import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
@@ -36,6 +38,7 @@ export function submitJobs(
     answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
     refuseSubmittedBundles(state, command, { caller }) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
+    refusalByBudget(state, command.specs, slices) ??
     refusalByCaps(state, newSpecs, slices);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
@@ -83,9 +86,19 @@ function answerOfKey(
 function refusalByLimits(state: JobsState, entry: EntryContext, count: number): StoredReply | undefined {
   const { options } = state;
   if (count > options.maxJobsPerCommand) return tooManyJobs(options.maxJobsPerCommand);
-  if (state.unfinishedCount + count > options.maxUnfinishedJobs) return tooManyJobs(options.maxUnfinishedJobs);
+  const refusal = refuseOverJobLimit(state, count);
+  if (refusal !== undefined) return refusal;
   if (entry.nextJobIndex + count > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
   return undefined;
+}
+
+function refusalByBudget(
+  state: JobsState,
+  ownSpecs: SubmitJobs['specs'],
+  slices: readonly StagedSlice[],
+): StoredReply | undefined {
+  const stagedBytes = slices.reduce((sum, { specs }) => sum + specsCharge(specs), 0);
+  return refuseOverBudget(state, submissionGrowth(state, ownSpecs) + stagedBytes);
 }
 
 function refusalByCaps(

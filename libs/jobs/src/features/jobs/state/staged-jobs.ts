@@ -1,3 +1,5 @@
+import type { BacklogAccount } from '../../backlog/backlog-account.js';
+import { specsCharge } from '../../backlog/charges.js';
 import type { BundleTable } from '../../bundles/bundle-table.js';
 import { jobSource, jobSpec } from '../job.js';
 import { count, optional, text } from '../../../record-declarations/cells.js';
@@ -63,6 +65,7 @@ export class StagedJobs {
   constructor(
     private readonly rows: RowTable<KeyedRow<StagedSlice>>,
     private readonly bundles: BundleTable,
+    private readonly backlog: BacklogAccount,
   ) {
     this.slices = new KeyedRows(rows, ({ order }) => order);
   }
@@ -112,6 +115,7 @@ export class StagedJobs {
    */
   set(slice: StagedSlice): void {
     if (this.slices.get(slice.order) === undefined) for (const spec of slice.specs) this.bundles.retain(spec);
+    this.backlog.adjust(chargeOf(slice));
     this.slices.set(slice);
     this.rows.settle();
     this.recount();
@@ -119,6 +123,7 @@ export class StagedJobs {
 
   delete(slice: StagedSlice): void {
     for (const spec of slice.specs) this.bundles.release(spec);
+    this.backlog.adjust(-chargeOf(slice));
     this.slices.delete(slice);
     this.recount();
   }
@@ -126,6 +131,7 @@ export class StagedJobs {
   /** Restores an uploaded batch of job specs from a checkpoint. Returns undefined if the batch already exists. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
     for (const spec of slice.specs) this.bundles.retain(spec);
+    this.backlog.adjust(chargeOf(slice));
     return this.slices.restore(slice);
   }
 
@@ -154,6 +160,11 @@ function countAcceptedByQueue(slices: readonly StagedSlice[]): Map<string, numbe
     for (const { queue } of specs) counts.set(queue, (counts.get(queue) ?? 0) + 1);
   }
   return counts;
+}
+
+/** A slice counts against the backlog's budget once its submission is accepted. */
+function chargeOf({ accepted, specs }: StagedSlice): number {
+  return accepted === undefined ? 0 : specsCharge(specs);
 }
 
 function dueMs({ atMs, accepted }: StagedSlice): number {

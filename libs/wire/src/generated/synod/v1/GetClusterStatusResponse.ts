@@ -4,6 +4,7 @@ import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Ou
 import type { Hold as _synod_v1_Hold, Hold__Output as _synod_v1_Hold__Output } from '../../synod/v1/Hold.js';
 import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _synod_v1_BackupStatus__Output } from '../../synod/v1/BackupStatus.js';
 import type { HealthAlert as _synod_v1_HealthAlert, HealthAlert__Output as _synod_v1_HealthAlert__Output } from '../../synod/v1/HealthAlert.js';
+import type { Backlog as _synod_v1_Backlog, Backlog__Output as _synod_v1_Backlog__Output } from '../../synod/v1/Backlog.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetClusterStatusResponse {
@@ -16,6 +17,7 @@ export interface GetClusterStatusResponse {
   'verdict'?: (string) | undefined;
   'backup'?: (_synod_v1_BackupStatus | null) | undefined;
   'alerts'?: readonly (_synod_v1_HealthAlert)[] | undefined;
+  'backlog'?: (_synod_v1_Backlog | null) | undefined;
 }
 
 export interface GetClusterStatusResponse__Output {
@@ -28,4 +30,5 @@ export interface GetClusterStatusResponse__Output {
   'verdict': (string);
   'backup': (_synod_v1_BackupStatus__Output | null);
   'alerts': (_synod_v1_HealthAlert__Output)[];
+  'backlog': (_synod_v1_Backlog__Output | null);
 }

@@ -35,8 +35,10 @@ export interface Member {
   'certificateExpiresAtMs'?: (number | string | Long) | undefined;
   'stores'?: readonly (_synod_v1_StoreStatus)[] | undefined;
   'httpAddress'?: (string) | undefined;
+  'memoryBytes'?: (number | string | Long) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
+  '_memoryBytes'?: "memoryBytes" | undefined;
 }
 
 export interface Member__Output {
@@ -67,6 +69,8 @@ export interface Member__Output {
   'certificateExpiresAtMs'?: (string);
   'stores': (_synod_v1_StoreStatus__Output)[];
   'httpAddress': (string);
+  'memoryBytes'?: (string);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
+  '_memoryBytes'?: "memoryBytes";
 }

@@ -1,0 +1,54 @@
+import { formatBytes } from '@synod/base';
+import type { BacklogUsage } from '@synod/jobs';
+import { BACKLOG_MEMORY_SHARE } from '@synod/wire';
+
+/** The share of a limit from which the backlog causes a warning. */
+const WARNING_SHARE = 0.8;
+
+export interface MemberMemory {
+  readonly id: string;
+  readonly memoryBytes: number;
+}
+
+export interface BacklogWarning {
+  readonly problem: string;
+  readonly advice: string;
+}
+
+/** Returns a warning for each limit that the backlog is near. `margin` lowers each threshold by that share of its limit. */
+export function backlogWarnings(
+  { jobs, maxJobs, usedBytes, budgetBytes }: BacklogUsage,
+  members: readonly MemberMemory[],
+  margin = 0,
+): BacklogWarning[] {
+  const warnings: BacklogWarning[] = [];
+  if (jobs / maxJobs >= WARNING_SHARE - margin) {
+    warnings.push({
+      problem: `the backlog is at ${percent(jobs, maxJobs)} of its limit of ${maxJobs} jobs`,
+      advice: 'new jobs are refused at the limit, so add workers or cancel jobs',
+    });
+  }
+  if (budgetBytes !== undefined && usedBytes / budgetBytes >= WARNING_SHARE - margin) {
+    warnings.push({
+      problem: `the backlog is at ${percent(usedBytes, budgetBytes)} of its budget of ${formatBytes(budgetBytes)}`,
+      advice:
+        "jobs that don't fit are refused, so add workers, cancel jobs, or run synod cluster backlog --budget SIZE",
+    });
+  }
+  for (const { id, memoryBytes } of members) {
+    if (usedBytes / memoryBytes < BACKLOG_MEMORY_SHARE - margin) continue;
+    warnings.push({
+      problem: `the backlog takes ${percent(usedBytes, memoryBytes)} of the ${formatBytes(memoryBytes)} of memory of ${id}`,
+      advice: `give ${id} more memory, or lower the budget with synod cluster backlog --budget SIZE`,
+    });
+  }
+  return warnings;
+}
+
+export function warningText({ problem, advice }: BacklogWarning): string {
+  return `${problem}: ${advice}`;
+}
+
+function percent(used: number, limit: number): string {
+  return `${Math.floor((100 * used) / limit)}%`;
+}

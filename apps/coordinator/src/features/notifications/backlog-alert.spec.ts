@@ -1,0 +1,29 @@
+import type { BacklogUsage, IncidentRecord } from '@synod/jobs';
+import { BacklogAlert } from './backlog-alert.js';
+
+const EMPTY: BacklogUsage = { jobs: 0, maxJobs: 100, usedBytes: 0, budgetBytes: 100 };
+const OPEN = [{ subject: { kind: 'backlog' }, isOver: false } as IncidentRecord];
+
+describe('the alert about the backlog', () => {
+  it.each([
+    ['jobs', 80, 1_000, '80% of its limit of 100 jobs'],
+    ['usedBytes', 80, 1_000, '80% of its budget of 100 B'],
+    ['usedBytes', 50, 100, '50% of the 100 B of memory of c1'],
+  ])('is raised once when %s reaches %d, and cleared well below that', (field, threshold, memoryBytes, text) => {
+    const alert = new BacklogAlert({ id: 'c1', memoryBytes });
+    const at = (offset: number) => ({ ...EMPTY, [field]: threshold + offset });
+    const raised = { warnings: [expect.stringContaining(text)] };
+    expect(alert.review(at(-1), [])).toBeUndefined();
+    expect(alert.review(at(0), [])).toEqual(raised);
+    expect(alert.review(at(-9), OPEN)).toBeUndefined();
+    expect(alert.review(at(0), OPEN)).toBeUndefined();
+    expect(alert.review(at(-11), OPEN)).toEqual({ warnings: [] });
+    expect(alert.review(at(-11), [])).toBeUndefined();
+    expect(alert.review(at(0), [])).toEqual(raised);
+  });
+
+  it('is not proposed while older members could not read it', () => {
+    const alert = new BacklogAlert({ id: 'c1', memoryBytes: 1_000 });
+    expect(alert.review({ ...EMPTY, jobs: 100, budgetBytes: undefined }, [])).toBeUndefined();
+  });
+});

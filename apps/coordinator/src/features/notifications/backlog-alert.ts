@@ -1,0 +1,37 @@
+import { isRecovering } from '@synod/jobs';
+import type { BacklogUsage, IncidentRecord, ReviewIncidents } from '@synod/jobs';
+import { backlogWarnings, warningText } from '../backlog/index.js';
+import type { MemberMemory } from '../backlog/index.js';
+
+/** How far below its thresholds the backlog must fall to end the alert, so that a hovering backlog is one incident. */
+const RECOVERY_MARGIN = 0.1;
+
+/** Decides when the leader raises and clears the alert about the backlog. */
+export class BacklogAlert {
+  private isReported = false;
+
+  constructor(private readonly leader: MemberMemory) {}
+
+  /** Makes the next review report an ongoing problem again. */
+  reset(): void {
+    this.isReported = false;
+  }
+
+  /** Returns what to propose, or undefined if there is no news. */
+  review(usage: BacklogUsage, incidents: readonly IncidentRecord[]): ReviewIncidents['backlog'] {
+    // A cluster without a budget is at a feature level that doesn't know this alert.
+    if (usage.budgetBytes === undefined) return undefined;
+    if (backlogWarnings(usage, [this.leader], RECOVERY_MARGIN).length === 0) {
+      this.isReported = false;
+      return incidents.some(isActiveBacklogAlert) ? { warnings: [] } : undefined;
+    }
+    const warnings = backlogWarnings(usage, [this.leader]).map(warningText);
+    if (this.isReported || warnings.length === 0) return undefined;
+    this.isReported = true;
+    return { warnings };
+  }
+}
+
+function isActiveBacklogAlert(incident: IncidentRecord): boolean {
+  return incident.subject.kind === 'backlog' && !incident.isOver && !isRecovering(incident);
+}

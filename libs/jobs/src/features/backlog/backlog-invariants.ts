@@ -1,0 +1,22 @@
+import { assert } from '@synod/base';
+import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { FINAL_JOB_STATES } from '../jobs/job.js';
+import { jobCharge, specsCharge } from './charges.js';
+import { maxUnfinishedJobs } from './limits.js';
+
+export function checkBacklog(state: JobsState): void {
+  let bytes = 0;
+  let children = 0;
+  for (const job of state.jobs.values()) {
+    if (FINAL_JOB_STATES.has(job.state)) continue;
+    bytes += jobCharge(job);
+    if (job.part !== undefined) children += 1;
+  }
+  for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
+  const { usedBytes } = state.backlog;
+  assert(usedBytes === bytes, 'J15 the backlog is the sum of its charges', () => `${usedBytes}, not ${bytes}`);
+
+  const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children : 0;
+  assert(state.unfinishedCount - exempt <= maxUnfinishedJobs(state), 'J8 unfinished jobs are bounded');
+}

@@ -1,0 +1,83 @@
+// The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual retry.
+// What follows from an accepted job (child jobs, results and failed attempts) counts, but is never refused. Otherwise a
+// full cluster could not finish the jobs that fill it.
+import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import type { JobRecord, JobSpec } from '../jobs/job.js';
+import { scopedKey } from '../unique-jobs/unique-keys.js';
+import { attemptsCharge, resultsCharge, specCharge } from './charges.js';
+import type { BacklogUsage } from './records.js';
+
+/** The limit of unfinished jobs below feature level 12. */
+const EARLIER_MAX_JOBS = 2_000_000;
+
+export function maxUnfinishedJobs({ featureLevel, options }: JobsState): number {
+  const limit = options.maxUnfinishedJobs;
+  return featureLevel >= LARGE_BACKLOG_LEVEL ? limit : Math.min(limit, EARLIER_MAX_JOBS);
+}
+
+export function backlogUsage(state: JobsState): BacklogUsage {
+  return {
+    jobs: state.unfinishedCount,
+    maxJobs: maxUnfinishedJobs(state),
+    usedBytes: state.backlog.usedBytes,
+    budgetBytes: state.featureLevel >= LARGE_BACKLOG_LEVEL ? state.backlog.budgetBytes : undefined,
+  };
+}
+
+/** Returns a refusal if `adding` more jobs would exceed the limit of unfinished jobs. */
+export function refuseOverJobLimit(state: JobsState, adding: number): StoredReply | undefined {
+  const limit = maxUnfinishedJobs(state);
+  const unfinished = state.unfinishedCount;
+  if (adding === 0 || unfinished + adding <= limit) return undefined;
+  if (state.featureLevel < LARGE_BACKLOG_LEVEL) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
+  return { type: 'refused', refusal: { code: 'backlogFull', limit, unfinished, adding } };
+}
+
+/** Returns a refusal if `addingBytes` more would exceed the budget. A change that adds nothing always passes. */
+export function refuseOverBudget(state: JobsState, addingBytes: number): StoredReply | undefined {
+  if (state.featureLevel < LARGE_BACKLOG_LEVEL || addingBytes <= 0) return undefined;
+  const { usedBytes, budgetBytes } = state.backlog;
+  if (usedBytes + addingBytes <= budgetBytes) return undefined;
+  return { type: 'refused', refusal: { code: 'backlogOverBudget', budgetBytes, usedBytes, addingBytes } };
+}
+
+/** Returns a refusal if there is no room for one new job. */
+export function refuseNewJob(state: JobsState, spec: JobSpec): StoredReply | undefined {
+  return refuseOverJobLimit(state, 1) ?? refuseOverBudget(state, specCharge(spec));
+}
+
+/** Returns a refusal if there is no room to run a finished job again, with its own spec or a corrected one. */
+export function refuseReopening(state: JobsState, job: JobRecord, spec = job.spec): StoredReply | undefined {
+  const resultUnits = job.parts?.notes.reduce((sum, { result }) => sum + result.length, 0) ?? 0;
+  const bytes = specCharge(spec) + attemptsCharge(job) + resultsCharge(resultUnits);
+  return refuseOverJobLimit(state, 1) ?? refuseOverBudget(state, bytes);
+}
+
+/** Whether arrays must keep only one task ready, because the backlog has reached one of its limits. */
+export function throttlesArrays(state: JobsState): boolean {
+  if (state.featureLevel < LARGE_BACKLOG_LEVEL) return false;
+  return state.unfinishedCount >= maxUnfinishedJobs(state) || state.backlog.usedBytes >= state.backlog.budgetBytes;
+}
+
+/**
+ * Returns how many bytes the specs of a submission add to the backlog. A duplicate of a unique job adds nothing if it
+ * is dropped, and the difference if it replaces that job.
+ */
+export function submissionGrowth(state: JobsState, specs: readonly JobSpec[]): number {
+  let growth = 0;
+  let pendingByKey: Map<string, JobSpec> | undefined;
+  for (const spec of specs) {
+    if (spec.uniqueKey !== undefined) {
+      const key = scopedKey(spec.queue, spec.uniqueKey);
+      pendingByKey ??= new Map();
+      const pending = pendingByKey.get(key) ?? state.jobs.unique.pending(spec)?.spec;
+      if (pending !== undefined && spec.onDuplicate !== 'replace') continue;
+      if (pending !== undefined) growth -= specCharge(pending);
+      pendingByKey.set(key, spec);
+    }
+    growth += specCharge(spec);
+  }
+  return growth;
+}

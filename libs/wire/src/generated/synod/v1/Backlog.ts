@@ -1,0 +1,21 @@
+// Original file: synod/v1/cluster_service.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface Backlog {
+  'jobs'?: (number | string | Long) | undefined;
+  'maxJobs'?: (number | string | Long) | undefined;
+  'usedBytes'?: (number | string | Long) | undefined;
+  'budgetBytes'?: (number | string | Long) | undefined;
+  'warnings'?: readonly (string)[] | undefined;
+  '_budgetBytes'?: "budgetBytes" | undefined;
+}
+
+export interface Backlog__Output {
+  'jobs': (string);
+  'maxJobs': (string);
+  'usedBytes': (string);
+  'budgetBytes'?: (string);
+  'warnings': (string)[];
+  '_budgetBytes'?: "budgetBytes";
+}
