@@ -98,8 +98,8 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         jobs('features/jobs/state/job-table.ts'),
-        'job.revision += 1; this.timers.set(job, job.nextDueMs);',
-        'job.revision += 1; if (job.nextDueMs !== undefined) this.timers.set(job, job.nextDueMs);',
+        'job.revision += 1; this.timers.update(job);',
+        'job.revision += 1; if (job.nextDueMs !== undefined) this.timers.update(job);',
       ),
     ],
     dies: TIME.dies,

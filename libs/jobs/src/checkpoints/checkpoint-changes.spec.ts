@@ -1,5 +1,5 @@
 import { checkpointOf, CheckpointedReplica, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
-import { aNode, anEnd, aSpec, aWorker, Driver, START_MS } from '../testing/machine.spec-support.js';
+import { aNode, anEnd, aSpec, aWorker, DriverWithoutCheckpoints, START_MS } from '../testing/machine.spec-support.js';
 import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
 import type { JobsOptions } from '../state-machine/options.js';
 import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
@@ -28,7 +28,7 @@ function restored(machine: CheckedJobsStateMachine, options: Partial<JobsOptions
 
 describe('changes of the state', () => {
   it('are those of the pages in which something changed, whatever the size of the state', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     driver.open(aWorker('w1'));
     const jobIds = driver.submit(...Array.from({ length: 1_000 }, () => aSpec()));
     expect(driver.machine.changedCount).toBeGreaterThanOrEqual(1_000);
@@ -40,7 +40,7 @@ describe('changes of the state', () => {
 
   it('are of the slot at which they were taken, whenever they are read', () => {
     const readAt = (later: boolean) => {
-      const driver = new Driver();
+      const driver = new DriverWithoutCheckpoints();
       driver.open(aWorker('w1'));
       const settings = { ...NO_QUEUE_SETTINGS, rate: { tokens: 1, perMs: 10, burst: 5 } };
       driver.command({ type: 'setQueue', queue: 'q', settings, ifRevision: undefined });
@@ -60,7 +60,7 @@ describe('changes of the state', () => {
   });
 
   it('omit a job that was added and removed, and delete a page whose last job was removed', () => {
-    const driver = new Driver({ maxFinishedJobs: 0 });
+    const driver = new DriverWithoutCheckpoints({ maxFinishedJobs: 0 });
     driver.open(aWorker('w1'));
     const early = driver.submitOne();
     driver.machine.takeChanges();
@@ -73,7 +73,7 @@ describe('changes of the state', () => {
   });
 
   it('include a worker and a node that were dropped and came back', () => {
-    const driver = new Driver({ maxOfflineWorkers: 0, maxNodes: 1 });
+    const driver = new DriverWithoutCheckpoints({ maxOfflineWorkers: 0, maxNodes: 1 });
     const close = { type: 'closeWorker', workerId: 'w1', incarnation: 9, cause: 'left' } as const;
     driver.open(aWorker('w1'));
     driver.command({ type: 'registerNode', node: aNode('n1') });
@@ -97,7 +97,7 @@ describe('changes of the state', () => {
   });
 
   it('include the slot of an entry that changed nothing', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     driver.submitOne();
     driver.machine.takeChanges();
     expect(driver.machine.changedCount).toBe(0);
@@ -109,7 +109,7 @@ describe('changes of the state', () => {
   });
 
   it('that nobody takes hold no more than the state', () => {
-    const driver = new Driver({ maxFinishedJobs: 2 });
+    const driver = new DriverWithoutCheckpoints({ maxFinishedJobs: 2 });
     driver.open(aWorker('w1'));
     for (let round = 0; round < 30; round += 1) driver.complete('w1');
     // The few commands above must leave little for the next checkpoint to write. The limit of 8 covers four changed
@@ -128,7 +128,7 @@ describe('changes of the state', () => {
 
 describe('a restored state', () => {
   it('has its records in order of keys, jobs by creation', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     driver.submit(...Array.from({ length: 40 }, () => aSpec()));
     driver.open(aWorker('w2'));
     driver.open(aWorker('w1'));
@@ -140,7 +140,7 @@ describe('a restored state', () => {
   });
 
   it('keeps active attempts in order of assignment, also on a worker that restarted with less capacity', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     driver.open(aWorker('w1', { capacity: 3 }));
     const [first, second, third] = driver.submit(aSpec(), aSpec(), aSpec()) as [string, string, string];
     const held = [third, first, second].map((jobId) => driver.assign(jobId, 'w1'));
@@ -153,7 +153,7 @@ describe('a restored state', () => {
   });
 
   it('keeps the last attempts with their numbers', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     driver.open(aWorker('w1'));
     const jobId = driver.submitOne({ maxLostAttempts: 100 });
     for (let round = 0; round < MAX_KEPT_ATTEMPTS + 3; round += 1) {
@@ -164,7 +164,7 @@ describe('a restored state', () => {
   });
 
   it('evicts the session that is unused for longest, as the original does', () => {
-    const driver = new Driver();
+    const driver = new DriverWithoutCheckpoints();
     const command = { type: 'cancelJob', jobId: 'nobody', reason: '' } as const;
     const from = (at: number, sequence = 1) => {
       const origin = { nodeId: `c${at}`, incarnation: 1, sequence, acknowledgedBelow: 1 };

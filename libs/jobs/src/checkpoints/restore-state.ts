@@ -13,6 +13,7 @@ import { damaged, readOne } from '../record-declarations/shape.js';
 import { areDifferentStates } from '../state-machine/state-hash.js';
 import type { AttemptEntry } from '../features/jobs/state/attempt-entry.js';
 import { COUNTERS_KEY, parseCheckpointKey } from './checkpoint-keys.js';
+import { isPackable } from '../features/jobs/state/job-entry.js';
 import type { JobEntry, JobRow } from '../features/jobs/state/job-entry.js';
 import { JobsState, stateCounters } from '../state-machine/jobs-state.js';
 import type { StateCounters } from '../state-machine/jobs-state.js';
@@ -91,7 +92,7 @@ export class StateRestore {
     const isNew = ((): boolean => {
       switch (letter) {
         case 'j':
-          return rows.jobs.restore(number, value, (row) => this.restoreJob(row));
+          return this.restoreJobs(number, value);
         case 'k':
           return rows.keys.restore(number, value, (row) => {
             this.orders.push(row.order);
@@ -163,6 +164,11 @@ export class StateRestore {
     check(isNew, 'is no page, or there twice');
   }
 
+  private restoreJobs(number: number, value: unknown): boolean {
+    const jobs = this.state.jobRows.restore(number, value, (row) => this.restoreJob(row));
+    return jobs !== undefined && jobs.every((job) => this.state.jobs.restore(job));
+  }
+
   /**
    * Restores one job from a checkpoint. First checks that the job's state is consistent with its other fields, because
    * the job table relies on that.
@@ -184,7 +190,9 @@ export class StateRestore {
     const isTimed = waitReason !== undefined && waitReason !== 'overlap' && waitReason !== 'uniqueKey';
     check(waitReason === 'signal' || isTimed === waitsUntilMs > 0, 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
-    const job = requireRestored(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
+    const { jobs, specs } = this.state;
+    // A job that is about to be packed gains nothing from sharing its spec.
+    const job = requireRestored(jobs.entryOf(row, isPackable(row) ? specs.classify(row.spec) : specs.share(row.spec)));
     if (finishedOrder > 0) this.finished.push(job);
     else if (isActive) this.active.push(job);
     if (finishedOrder === 0 && row.part !== undefined) this.liveChildren.push(job);

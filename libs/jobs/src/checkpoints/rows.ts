@@ -1,67 +1,24 @@
 import { assert } from '@synod/base';
 import type { StateChange, StateRecord } from './state-record.js';
-import { readAll } from '../record-declarations/shape.js';
 import type { Shape } from '../record-declarations/shape.js';
-import type { HashSum } from '../state-machine/hash-sum.js';
+import type { HashSum, Summed } from '../state-machine/hash-sum.js';
 import { checkpointKey } from './checkpoint-keys.js';
-
-/**
- * The most rows that one page (one checkpoint record) can hold. The limit exists because a row's position in its page
- * is stored in eight bits.
- */
-const MAX_ROWS_PER_PAGE = 256;
-const PLACE_BITS = MAX_ROWS_PER_PAGE - 1;
-const CHANGED = 1 << 8;
-export const FIRST_FREE_FLAG = 1 << 9;
+import { MAX_ROWS_PER_PAGE, pageRecord, readPage, writePage } from './page-records.js';
 
 /** A unit of replicated data. Each row contributes to the state hash and is stored in checkpoints. */
-export abstract class Row {
+export abstract class Row implements Summed {
   /** The page that holds the row. Undefined before the row is added and after it is removed. */
   page: Page | undefined = undefined;
-  /**
-   * The first 32 bits of this row's hash, as last added to the hash of the whole state. `summedB` holds the other 32
-   * bits. The hash is split because V8 stores a 32-bit integer without allocating memory.
-   */
+  /** The row's position in its page. */
+  place = 0;
   summedA = 0;
   summedB = 0;
-  /**
-   * The row's position in its page and its boolean flags, packed into one integer to save memory. Every job is a row,
-   * and separate fields would cost 16 MB more per million jobs.
-   */
-  private bits = 0;
-
-  get place(): number {
-    return this.bits & PLACE_BITS;
-  }
-
-  set place(place: number) {
-    this.bits = (this.bits & ~PLACE_BITS) | place;
-  }
-
   /** True if the row has changed since its contribution to the state hash was computed. */
-  get isChanged(): boolean {
-    return this.hasFlag(CHANGED);
-  }
-
-  set isChanged(value: boolean) {
-    this.setFlag(CHANGED, value);
-  }
-
-  /**
-   * True if the given flag bit is set on this row. Subclasses may define their own flags, using `FIRST_FREE_FLAG` and
-   * higher bits.
-   */
-  protected hasFlag(flag: number): boolean {
-    return (this.bits & flag) !== 0;
-  }
-
-  protected setFlag(flag: number, value: boolean): void {
-    this.bits = value ? this.bits | flag : this.bits & ~flag;
-  }
+  isChanged = false;
 }
 
 /** Describes how the rows of one kind are stored and hashed. */
-export interface RowKind<Entry extends Row, Value> {
+export interface RowKind<Entry, Value> {
   /**
    * A letter that identifies this kind of row. It is the prefix of the rows' checkpoint keys, and the seed of their
    * hashes. Never reuse it for another kind.
@@ -103,9 +60,15 @@ export class Page {
   constructor(readonly number: number) {}
 }
 
+/** What the state needs of a table to hash it and to write it to checkpoints. */
+export type CheckpointedRows = Pick<
+  RowTable,
+  'letter' | 'settle' | 'prepare' | 'take' | 'records' | 'addAllTo' | 'changedCount'
+>;
+
 /**
- * Holds all rows of one kind, such as all jobs, and tracks which of them the next checkpoint must write. A row that is
- * added and removed between two checkpoints is never written; that is true of most jobs.
+ * Holds all rows of one kind, such as all workers, and tracks which of them the next checkpoint must write. A row that
+ * is added and removed between two checkpoints is never written.
  */
 export class RowTable<Entry extends Row = Row, Value = unknown> {
   private readonly pages = new Map<number, Page>();
@@ -123,13 +86,12 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   constructor(
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
-    /**
-     * Called with the rows of each page that is about to be written to a checkpoint, or was restored from one. Such
-     * rows tend to be long-lived, so the table's owner may want to store them more compactly.
-     */
-    private readonly onCheckpointed: (rows: readonly Entry[]) => void = () => undefined,
   ) {
-    assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a row knows its place in its page');
+    assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a page can be read back');
+  }
+
+  get letter(): string {
+    return this.kind.letter;
   }
 
   /**
@@ -193,18 +155,17 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
    */
   restore(number: number, value: unknown, createEntry: (value: Value) => Entry): boolean {
     if (this.pages.has(number)) return false;
-    const [size, column] = Array.isArray(value) ? (value as readonly unknown[]) : [];
-    if (!Number.isInteger(size) || (size as number) < 1 || (size as number) > MAX_ROWS_PER_PAGE) return false;
+    const values = readPage(this.kind, value);
+    if (values === undefined) return false;
     const page = new Page(number);
     page.isCheckpointed = true;
     this.pages.set(number, page);
     this.lastNumber = Math.max(this.lastNumber, number);
-    for (const it of readAll(this.kind.shape, column, size as number)) {
+    for (const it of values) {
       const row = createEntry(it);
       this.put(page, row);
       this.hash(row, this.kind.valueOf(row));
     }
-    this.onCheckpointed(page.rows as Entry[]);
     return true;
   }
 
@@ -234,8 +195,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       });
       // Encode the page now, as one array of values per field. Keeping one object per row until the checkpoint would
       // leave thousands of objects for every garbage collection to scan.
-      if (values.length > 0) page.prepared = this.columnsOf(values);
-      this.onCheckpointed(page.rows as Entry[]);
+      if (values.length > 0) page.prepared = writePage(this.kind, values);
       done += page.rows.length;
     }
     return done;
@@ -275,25 +235,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     for (const { rows } of this.pages.values()) for (const row of rows) sum.mix(this.kind, row as Entry);
   }
 
-  /**
-   * Returns the checkpoint record for a page of rows. The list of rows is fixed now, but the rows are encoded only when
-   * the record's value is read. Encoding all pages at once would block the event loop.
-   */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
-    const key = checkpointKey(this.kind.letter, number);
-    if (prepared !== undefined) return { key, value: prepared };
+    if (prepared !== undefined) return { key: checkpointKey(this.kind.letter, number), value: prepared };
     const values = (rows as Entry[]).map(this.kind.valueOf);
-    const columns = () => this.columnsOf(values);
-    return {
-      key,
-      get value() {
-        return columns();
-      },
-    };
-  }
-
-  private columnsOf(values: readonly Value[]): readonly unknown[] {
-    return [values.length, this.kind.shape.write(values)];
+    return pageRecord(this.kind, number, () => values);
   }
 
   private pageWithRoom(): Page {

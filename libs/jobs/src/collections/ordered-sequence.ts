@@ -13,11 +13,8 @@ const SPARSE_SIZE = CHUNK_SIZE / 8;
  * A sorted collection of items with unique sort keys, stored as a list of small arrays (chunks). `Place` is the type of
  * the sort key. An item's key must not change while the item is in the collection.
  *
- * It is built for queues of a million jobs. Job ids increase, so nearly all inserts are at the end and nearly all
- * removals are near the start. Any other insert or removal costs two binary searches and a move within one chunk.
- *
- * A Map is not used because it stalls for 100 ms when it grows at that size. A heap is not used because it would keep
- * removed items until they reach the top.
+ * An insert or removal costs two binary searches and a move within one chunk. Jobs have their own such collection,
+ * `JobList`, which needs no object for each item.
  */
 export class OrderedSequence<Item extends Place, Place> {
   /** The items in sorted order, split into arrays of at most `CHUNK_SIZE`. None of the arrays is empty. */
@@ -32,10 +29,6 @@ export class OrderedSequence<Item extends Place, Place> {
 
   first(): Item | undefined {
     return this.chunks[0]?.[0];
-  }
-
-  last(): Item | undefined {
-    return this.chunks.at(-1)?.at(-1);
   }
 
   /** Inserts the item. Returns false and changes nothing if an item with the same sort key exists. */
@@ -75,47 +68,9 @@ export class OrderedSequence<Item extends Place, Place> {
     return item !== undefined && !this.isBefore(place, item) ? item : undefined;
   }
 
-  /**
-   * Returns the first item for which `isBehind` is true. This is a binary search, so `isBehind` must also be true for
-   * every later item.
-   */
-  firstThat(isBehind: (item: Item) => boolean): Item | undefined {
-    const chunk = this.chunks[firstIndex(this.chunks, (it) => isBehind(it[it.length - 1] as Item))];
-    return chunk?.[firstIndex(chunk, isBehind)];
-  }
-
-  /** Counts the items that sort before `place`. Takes time linear in the number of chunks, so avoid it on hot paths. */
-  countBefore(place: Place): number {
-    const chunkAt = this.chunkOf(place);
-    let before = 0;
-    for (let at = 0; at < chunkAt; at += 1) before += (this.chunks[at] as Item[]).length;
-    const chunk = this.chunks[chunkAt];
-    return chunk === undefined ? before : before + this.lowerBound(chunk, place);
-  }
-
   /** Iterates in ascending order. The iterator is valid until the next insert or removal. */
   *ascending(): IterableIterator<Item> {
     for (const chunk of this.chunks) yield* chunk;
-  }
-
-  /** Iterates in descending order, starting below `below`, or at the last item if `below` is undefined. */
-  *descending(below: Place | undefined): IterableIterator<Item> {
-    let chunkAt = this.chunks.length - 1;
-    let at = (this.chunks[chunkAt]?.length ?? 0) - 1;
-    if (below !== undefined) {
-      const found = this.chunkOf(below);
-      const chunk = this.chunks[found];
-      if (chunk !== undefined) {
-        chunkAt = found;
-        at = this.lowerBound(chunk, below) - 1;
-      }
-    }
-    while (chunkAt >= 0) {
-      const chunk = this.chunks[chunkAt] as Item[];
-      for (; at >= 0; at -= 1) yield chunk[at] as Item;
-      chunkAt -= 1;
-      at = (this.chunks[chunkAt]?.length ?? 0) - 1;
-    }
   }
 
   private insertWithin(item: Item): boolean {
@@ -173,16 +128,4 @@ export class OrderedSequence<Item extends Place, Place> {
     }
     return low;
   }
-}
-
-/** Binary search for the index of the first item that matches `isBehind`. Returns the length if no item matches. */
-function firstIndex<Item>(items: readonly Item[], isBehind: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBehind(items[middle] as Item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -26,7 +26,7 @@ describe('timer index', () => {
   it('fires what a sorted list would, by time, kind and id, after any settings and clearings', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400, size: 'max' }), fc.nat({ max: 30 }), (steps, nowMs) => {
-        const records = Array.from({ length: 60 }, (_, at) => new Record(KINDS[at % 3] ?? 'job', at));
+        const records = Array.from({ length: 60 }, (_, at) => new Record(KINDS[at % 3] ?? 'queue', at));
         const index = new TimerIndex();
         const due = new Map<Record, number>();
         for (const it of steps) {

@@ -1,11 +1,11 @@
 import { assert } from '@synod/base';
 
 /** The kinds of timers. Timers due at the same time fire in the order of these numbers, so never change them. */
-export const TIMER_KINDS = { job: 1, queue: 2, schedule: 3, key: 4, keyBucket: 5 } as const;
+export const TIMER_KINDS = { queue: 2, schedule: 3, key: 4, keyBucket: 5 } as const;
 
 export type TimerKind = keyof typeof TIMER_KINDS;
 
-/** A record in the replicated state, such as a job or a schedule, that can have one timer. */
+/** A record in the replicated state, such as a queue, that can have one timer. */
 export interface Timed {
   /** When the timer is due, on the state machine's clock. Only `TimerIndex` changes this field. */
   dueMs: number;
@@ -18,7 +18,7 @@ export interface Timed {
 
 /**
  * The pending timers of the state machine, ordered by due time, then by kind, then by `firesBefore`. Each due time is
- * also stored in its record, such as a job. So this index is not saved in checkpoints or hashed, and is rebuilt after a
+ * also stored in its record. So this index is not saved in checkpoints or hashed, and is rebuilt after a
  * restore.
  *
  * The index is a binary heap of the records themselves, and each record stores its heap position. Setting, moving or

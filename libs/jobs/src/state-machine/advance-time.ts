@@ -1,6 +1,5 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from './entry-context.js';
-import type { JobEntry } from '../features/jobs/state/job-entry.js';
 import type { JobsState } from './jobs-state.js';
 import type { KeyBucket } from '../features/queues/key-rates.js';
 import type { QueueSetup } from '../features/queues/queue-setup.js';
@@ -23,13 +22,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   if (slice !== undefined) endSlice(state, entry, slice);
   state.bundles.expire();
   let fired = 0;
-  while (fired < MAX_TIMERS_PER_COMMAND) {
-    const timed = state.timers.firstDue(entry.timeMs);
-    if (timed === undefined) break;
-    fire(state, entry, timed);
-    fired += 1;
-    assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
-  }
+  for (; fired < MAX_TIMERS_PER_COMMAND && state.nextTimerMs <= entry.timeMs; fired += 1) fireNext(state, entry);
   // Each `advanceTime` command creates only one batch of a large submission's jobs. The leader normally pauses between
   // these commands, so that other commands can run. If many jobs are waiting to be created, ask the leader to skip that
   // pause.
@@ -37,15 +30,25 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   return {
     type: 'timeAdvanced',
     fired,
-    moreDue: areSlicesPilingUp || state.timers.firstDue(entry.timeMs) !== undefined,
+    moreDue: areSlicesPilingUp || state.nextTimerMs <= entry.timeMs,
   };
+}
+
+/** Fires the earliest timer. Of timers that are due at the same time, those of jobs fire first. */
+function fireNext(state: JobsState, entry: EntryContext): void {
+  const job = state.jobs.timers.firstDue(state.nextTimerMs);
+  if (job !== undefined) {
+    fireJobTimer(state, entry, job);
+    assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
+    return;
+  }
+  const timed = state.timers.firstDue(entry.timeMs) as Timed;
+  fire(state, entry, timed);
+  assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
 }
 
 function fire(state: JobsState, entry: EntryContext, timed: Timed): void {
   switch (timed.timerKind) {
-    case 'job':
-      fireJobTimer(state, entry, timed as JobEntry);
-      break;
     case 'queue':
       state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
       break;

@@ -1,6 +1,15 @@
 import { HashLanes } from '../record-declarations/hash-lanes.js';
 import { stateHashOf } from './state-hash.js';
-import type { Row, RowKind } from '../checkpoints/rows.js';
+import type { RowKind } from '../checkpoints/rows.js';
+
+/**
+ * A row's hash, as it was last added to the sum. The hash is split into halves because V8 stores a 32-bit integer
+ * without allocating memory.
+ */
+export interface Summed {
+  summedA: number;
+  summedB: number;
+}
 
 /**
  * A hash of the whole state, kept as the sum of the hashes of its rows (jobs, workers and other records). The order of
@@ -16,7 +25,7 @@ export class HashSum {
    * Updates the sum after a row (a job, worker or other record) has changed: subtracts the row's previous hash, and
    * adds the hash of its new `value`.
    */
-  add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Row, value: Value): void {
+  add<Entry, Value>(kind: RowKind<Entry, Value>, row: Summed, value: Value): void {
     const { a, b } = this.hashOf(kind, value);
     this.replace(row, a, b);
   }
@@ -25,13 +34,13 @@ export class HashSum {
    * Adds the hash of a row (a job, worker or other record) to the sum. Use it to recompute a sum from scratch. Unlike
    * `add`, it doesn't update the hash that is cached in the row.
    */
-  mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
+  mix<Entry, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
     const { a, b } = this.hashOf(kind, kind.valueOf(row));
     this.a = (this.a + a) | 0;
     this.b = (this.b + b) | 0;
   }
 
-  replace(row: Row, a: number, b: number): void {
+  replace(row: Summed, a: number, b: number): void {
     this.a = (this.a - row.summedA + a) | 0;
     this.b = (this.b - row.summedB + b) | 0;
     row.summedA = a;
@@ -45,7 +54,7 @@ export class HashSum {
     return stateHashOf(lanes.finish());
   }
 
-  private hashOf<Entry extends Row, Value>({ letter, shape }: RowKind<Entry, Value>, value: Value): HashLanes {
+  private hashOf<Entry, Value>({ letter, shape }: RowKind<Entry, Value>, value: Value): HashLanes {
     shape.mix(this.lanes.begin(letter.charCodeAt(0)), value);
     return this.lanes.finish();
   }

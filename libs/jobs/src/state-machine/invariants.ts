@@ -10,7 +10,7 @@ import { checkQueues } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../features/jobs/job-filter.js';
 import { isIndexed } from '../features/jobs/state/job-index.js';
 import { isAssignedFirst } from '../features/jobs/state/ordered-jobs.js';
-import type { OrderedJobs } from '../features/jobs/state/ordered-jobs.js';
+import type { JobList } from '../features/jobs/storage/job-list.js';
 import { checkSchedules } from '../features/schedules/schedule-invariants.js';
 import type { JobsState } from './jobs-state.js';
 import type { WorkerEntry } from '../features/workers/worker-entry.js';
@@ -38,6 +38,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J13: Each job is indexed under its queue, its schedule and its workers, and under no others.
  * - J14: The bundles of unfinished jobs and of schedules are stored whole, and counted as in use.
  * - J15: The bytes that the backlog uses are the sum of the charges of its jobs.
+ * - J16: Each job is in one page, and only the object that its page holds is changed.
  */
 export function checkInvariants(state: JobsState): void {
   checkJobs(state);
@@ -67,10 +68,12 @@ function checkJobs(state: JobsState): void {
     counts[job.state] = (counts[job.state] ?? 0) + 1;
     assert(previousId < job.jobId, 'jobs are in order of id', () => job.jobId);
     previousId = job.jobId;
-    assert(state.jobs.find(job.jobId) === job, 'every job is found by its id', () => job.jobId);
+    assert(state.jobs.peek(job.jobId)?.handle === job.handle, 'every job is found by its id', () => job.jobId);
     checkAttempts(state, job, tokens);
   }
   assert(size === state.jobs.size, 'the table counts its jobs');
+  const inPages = [...state.jobs.store.pages.values()].reduce((sum, page) => sum + page.size, 0);
+  assert(inPages === size, 'J16 the pages hold nothing but the jobs');
   for (const [jobState, count] of Object.entries(state.jobs.counts())) {
     assert((counts[jobState as JobState] ?? 0) === count, 'jobs are counted by state', () => jobState);
   }
@@ -82,7 +85,7 @@ function checkIndex({ jobs }: JobsState): void {
   for (const job of jobs.values()) {
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
-    const isFound = (list: OrderedJobs<JobEntry>): boolean => list.at(job) === job;
+    const isFound = (list: JobList): boolean => list.has(job.handle);
     const { spec, state, jobId } = job;
     const scheduleId = scheduleIdOf(job);
     assert(isFound(queues.of(spec.queue)), 'J13 a job is found by its queue', () => jobId);
@@ -136,15 +139,15 @@ function checkAttempts(state: JobsState, job: JobEntry, tokens: Set<number>): vo
 }
 
 function checkTimers(state: JobsState): void {
-  let timed = 0;
+  let timedJobs = 0;
   for (const job of state.jobs.values()) {
-    const { nextDueMs, timerPlace, jobId } = job;
+    const { nextDueMs, jobId } = job;
     assert((job.waitReason !== undefined) === (job.state === 'waiting'), 'J10 a waiting job has a reason', () => jobId);
-    assert(timerPlace >= 0 === (nextDueMs !== undefined), 'J10 what waits for a time has a timer', () => jobId);
-    if (nextDueMs === undefined) continue;
-    assert(job.dueMs === nextDueMs, 'J10 a timer is due when its record says', () => jobId);
-    timed += 1;
+    assert(state.jobs.timers.dueMsOf(job) === nextDueMs, 'J10 a timer is due when its record says', () => jobId);
+    if (nextDueMs !== undefined) timedJobs += 1;
   }
+  assert(timedJobs === state.jobs.timers.size, 'J10 every timer is of a job that is there', () => `${timedJobs}`);
+  let timed = 0;
   for (const setup of state.queues.setupRecords()) {
     const { nextDueMs, timerPlace, dueMs, queue } = setup;
     assert(timerPlace >= 0 === (nextDueMs !== undefined), 'J10 a queue without tokens has a timer', () => queue);
@@ -226,7 +229,7 @@ function checkReadyIndex(state: JobsState): void {
   let previous: { readonly classKey: string; readonly job: JobEntry } | undefined;
   for (const [classKey, job] of state.jobs.ready.entries()) {
     const { jobId } = job;
-    const isIn = job.state === 'ready' && !job.parked && job.classKey === classKey;
+    const isIn = job.state === 'ready' && !state.queues.isParked(job) && job.classKey === classKey;
     assert(isIn, 'J6 ready jobs are in their class', () => jobId);
     const inOrder = previous?.classKey !== classKey || isAssignedFirst(previous.job, job);
     assert(inOrder, 'J6 ready jobs are in order', () => jobId);

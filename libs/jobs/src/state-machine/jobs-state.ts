@@ -29,7 +29,8 @@ import { HOLD_ROWS, HoldRow } from '../features/backup/hold-row.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import { IdempotencyKeys, KEY_ROWS } from '../features/jobs/state/idempotency-keys.js';
 import { COUNTERS_KEY } from '../checkpoints/checkpoint-keys.js';
-import { JOB_ROWS } from '../features/jobs/state/job-entry.js';
+import { JobRows } from '../features/jobs/storage/job-rows.js';
+import { JobStore } from '../features/jobs/storage/job-store.js';
 import { JobTable } from '../features/jobs/state/job-table.js';
 import { keyedRowKind, KeyedRows } from '../checkpoints/keyed-rows.js';
 import { MEMBERS_ROWS, MembersRow } from './members-row.js';
@@ -38,13 +39,15 @@ import { KEY_BUCKET_ROWS } from '../features/queues/key-rates.js';
 import { QUEUE_ROWS } from '../features/queues/queue-setup.js';
 import { QueueTable } from '../features/queues/queue-table.js';
 import { ReadyIndex } from '../features/queues/ready-index.js';
+import { ReadyLists } from '../features/queues/ready-list.js';
 import { HashSum } from './hash-sum.js';
 import { RowTable } from '../checkpoints/rows.js';
+import type { CheckpointedRows } from '../checkpoints/rows.js';
 import { SCHEDULE_ROWS } from '../features/schedules/schedule-entry.js';
 import { ScheduleTable } from '../features/schedules/schedule-table.js';
 import { SharedSpecs } from '../features/jobs/state/shared-specs.js';
-import { SpecPacker } from '../features/jobs/state/spec-packer.js';
 import { STAGED_ROWS, StagedJobs } from '../features/jobs/state/staged-jobs.js';
+import { compareText } from '../collections/compare.js';
 import { TimerIndex } from '../collections/timer-index.js';
 import { DELIVERY_ROWS, DeliveryTable } from '../features/webhooks/delivery-table.js';
 import { workdaySet } from '../features/workdays/workdays.js';
@@ -73,14 +76,12 @@ export type StateCounters = ValueOf<typeof stateCounters>;
 /** The whole replicated state, and the hash over it. */
 export class JobsState {
   private readonly hash = new HashSum();
-  private readonly packer = new SpecPacker();
   readonly rows = {
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
     backlog: new RowTable(BACKLOG_ROWS, this.hash),
     archives: new RowTable(ARCHIVE_ROWS, this.hash),
     chunks: new RowTable(CHUNK_ROWS, this.hash),
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
-    jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
     keys: new RowTable(KEY_ROWS, this.hash),
     keyBuckets: new RowTable(KEY_BUCKET_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
@@ -99,17 +100,16 @@ export class JobsState {
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
   };
-  private readonly allRows: readonly Pick<
-    RowTable,
-    'settle' | 'prepare' | 'take' | 'records' | 'addAllTo' | 'changedCount'
-  >[] = Object.values(this.rows);
+  readonly jobRows: JobRows;
+  private readonly allRows: readonly CheckpointedRows[];
 
   readonly specs = new SharedSpecs();
   readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, () => this.timeMs);
   readonly backlog = new BacklogAccount(this.rows.backlog);
   readonly staged = new StagedJobs(this.rows.staged, this.bundles, this.backlog);
+  /** The timers of queues and of their keys. Jobs have their own, in `jobs.timers`. */
   readonly timers = new TimerIndex();
-  readonly ready = new ReadyIndex();
+  readonly ready: ReadyIndex;
   readonly queues: QueueTable;
   readonly schedules: ScheduleTable;
   readonly jobs: JobTable;
@@ -150,12 +150,18 @@ export class JobsState {
   constructor(readonly options: JobsOptions) {
     this.appliedSlot = options.base;
     this.tokenCounter = options.base;
+    const store = new JobStore(options.groupId, this.specs);
+    this.jobRows = new JobRows(store, this.hash);
+    this.allRows = [this.jobRows, ...Object.values(this.rows)].sort((left, right) =>
+      compareText(left.letter, right.letter),
+    );
+    this.ready = new ReadyIndex(new ReadyLists(store));
     const { rows, timers, ready } = this;
     this.queues = new QueueTable(ready, rows.queues, rows.keyBuckets, timers, (revision) =>
       this.revisionAfter(revision),
     );
-    this.schedules = new ScheduleTable(rows.schedules);
-    this.jobs = new JobTable(options.groupId, rows.jobs, timers, ready, this.queues, this.schedules);
+    this.schedules = new ScheduleTable(rows.schedules, store);
+    this.jobs = new JobTable(options.groupId, this.jobRows, ready, this.queues, this.schedules);
     this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);
     this.nodes = new NodeTable(options.maxNodes, rows.nodes);
     this.sessions = new ClientSessions(rows.sessions);
@@ -180,13 +186,18 @@ export class JobsState {
     return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
   }
 
+  /** When the earliest timer of a job, a queue or a key is due, or Infinity. */
+  get nextTimerMs(): number {
+    return Math.min(this.jobs.timers.nextDueMs ?? Infinity, this.timers.nextDueMs ?? Infinity);
+  }
+
   /**
    * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle expires.
    * Undefined if none of these is pending.
    */
   get nextDueMs(): number | undefined {
-    const { timers, staged, bundles } = this;
-    const dueMs = Math.min(timers.nextDueMs ?? Infinity, staged.nextDueMs ?? Infinity, bundles.nextDueMs);
+    const { nextTimerMs, staged, bundles } = this;
+    const dueMs = Math.min(nextTimerMs, staged.nextDueMs ?? Infinity, bundles.nextDueMs);
     return dueMs === Infinity ? undefined : dueMs;
   }
 

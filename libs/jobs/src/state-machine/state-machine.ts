@@ -180,6 +180,7 @@ class StateMachine implements CheckedJobsStateMachine {
     const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0 };
     const replies = commands.map((envelope) => this.applyOnce(entry, envelope));
     const retired = state.jobs.retire(this.options);
+    state.jobs.store.unloadUnchanged();
     state.appliedSlot = slot;
     return { slot, timeMs: state.timeMs, replies, events: entry.events, retired };
   }
@@ -236,7 +237,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   job(jobId: JobId): JobRecord | undefined {
-    return this.state.jobs.find(jobId)?.toRecord();
+    return this.state.jobs.peek(jobId)?.toRecord();
   }
 
   knowsKey(idempotencyKey: string): boolean {
@@ -277,7 +278,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   activeAttempt(jobId: JobId): ActiveAttempt | undefined {
-    const job = this.state.jobs.find(jobId);
+    const job = this.state.jobs.peek(jobId);
     return job?.activeAttempt?.toActive(job);
   }
 
@@ -307,7 +308,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   mayPrefetch(jobId: JobId): boolean {
-    const job = this.state.jobs.find(jobId);
+    const job = this.state.jobs.peek(jobId);
     return job?.state === 'ready' && mayPrefetch(this.state, job);
   }
 
@@ -316,7 +317,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   readyPlace(jobId: JobId): ReadyPlace | undefined {
-    const job = this.state.jobs.find(jobId);
+    const job = this.state.jobs.peek(jobId);
     if (job === undefined || (job.state !== 'ready' && job.state !== 'waiting')) return undefined;
     return readyPlace(this.state, job);
   }

@@ -105,7 +105,7 @@ describe('listJobs', () => {
     const pages: (readonly (string | undefined)[])[] = [];
     let before: string | undefined;
     do {
-      const { jobs, next } = driver.machine.findJobs(filter, before, 10, 3);
+      const { jobs, next } = driver.replayed().findJobs(filter, before, 10, 3);
       pages.push(jobs.map(({ jobId }) => jobId));
       before = next;
     } while (before !== undefined);

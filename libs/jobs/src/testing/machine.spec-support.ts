@@ -152,8 +152,15 @@ export class Driver {
     this.log.push(envelopes);
     this.events.push(...applied.events);
     this.retired.push(...applied.retired);
+    this.afterEntry();
     this.machine.checkInvariants();
     return applied;
+  }
+
+  /** Packs the waiting jobs, as a checkpoint does. `replayed` never packs, so a comparison with it tests both forms. */
+  protected afterEntry(): void {
+    this.machine.prepareChanges(Infinity);
+    this.machine.takeChanges();
   }
 
   /** Applies one command in an entry of its own. */
@@ -279,3 +286,8 @@ export const refused = (refusal: Extract<CommandReply, { type: 'refused' }>['ref
   type: 'refused',
   refusal,
 });
+
+/** A driver for tests that take the machine's changes themselves. */
+export class DriverWithoutCheckpoints extends Driver {
+  protected override afterEntry(): void {}
+}

@@ -9,7 +9,7 @@ import { stateCounters } from '../../state-machine/jobs-state.js';
 import type { StateCounters } from '../../state-machine/jobs-state.js';
 import { NODE_ROWS } from '../../features/workers/node-table.js';
 import { QUEUE_ROWS } from '../../features/queues/queue-setup.js';
-import type { Row, RowKind } from '../rows.js';
+import type { RowKind } from '../rows.js';
 import { SCHEDULE_ROWS } from '../../features/schedules/schedule-entry.js';
 import { WORKER_ROWS } from '../../features/workers/worker-entry.js';
 import { replyOf } from './replies.js';
@@ -87,11 +87,11 @@ export class ReleasedCheckpoint {
  * and holds several items of the same kind.
  */
 class Pages {
-  private readonly open = new Map<RowKind<Row, unknown>, unknown[]>();
+  private readonly open = new Map<RowKind<unknown, unknown>, unknown[]>();
   private number = 0;
 
-  add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: object): readonly StateRecord[] {
-    const of = kind as unknown as RowKind<Row, unknown>;
+  add<Entry, Value>(kind: RowKind<Entry, Value>, row: object): readonly StateRecord[] {
+    const of = kind as unknown as RowKind<unknown, unknown>;
     const rows = this.open.get(of) ?? [];
     this.open.set(of, rows);
     rows.push(row);
@@ -102,7 +102,7 @@ class Pages {
     return [...this.open].map(([kind, rows]) => this.close(kind, rows));
   }
 
-  private close(kind: RowKind<Row, unknown>, rows: readonly unknown[]): StateRecord {
+  private close(kind: RowKind<unknown, unknown>, rows: readonly unknown[]): StateRecord {
     this.open.delete(kind);
     this.number += 1;
     return { key: checkpointKey(kind.letter, this.number), value: [rows.length, kind.shape.write(rows)] };

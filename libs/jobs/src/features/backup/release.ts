@@ -1,6 +1,7 @@
 import type { CommandType, Release } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
 import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -50,7 +51,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   // the backup.
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
-  for (const job of [...state.jobs.values()]) {
+  for (const job of loadAffectedJobs(state)) {
     if (hasChildren(job) && job.parts.states.size > 0) {
       failedJobs += failWaitingChildren(state, job);
       continue;
@@ -68,6 +69,15 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
     schedules += 1;
   }
   return { type: 'released', failedJobs, schedules };
+}
+
+/** Loads the jobs that are `atMostOnce` or may have such children, oldest first. */
+function loadAffectedJobs({ jobs }: JobsState): JobEntry[] {
+  const affected: JobEntry[] = [];
+  for (const { terms, parts, handle } of jobs.values()) {
+    if (terms.mode === 'atMostOnce' || parts !== undefined) affected.push(jobs.store.load(handle));
+  }
+  return affected;
 }
 
 /**

@@ -20,7 +20,7 @@ function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignm
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
-  if (job.parked) return 'keyFull';
+  if (state.queues.isParked(job)) return 'keyFull';
   const block = state.queues.block(job.terms.queue, entry.timeMs);
   if (block !== undefined) return block;
   const worker = state.workers.get(proposed.workerId);

@@ -137,7 +137,7 @@ describe('a prefetched attempt', () => {
 
   it('is restored from a checkpoint', () => {
     const { driver, jobId } = prefetched();
-    const replica = new CheckpointedReplica(driver.machine);
+    const replica = new CheckpointedReplica(driver.replayed());
     replica.flush();
     const { machine } = replica.restored({}, (records) => records);
     expect(machine.activeAttempt(jobId)?.prefetched).toBe(true);

@@ -3,9 +3,10 @@ import type { KeyPlace } from '../../state-machine/state-machine-port.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import { endOfPriority, isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
-import { OrderedSequence } from '../../collections/ordered-sequence.js';
 import { ShardedMap } from '../../collections/sharded-map.js';
 import type { KeyRates } from './key-rates.js';
+import { ReadyList } from './ready-list.js';
+import type { ReadyLists, ReadyRef } from './ready-list.js';
 
 /** The index of jobs that the planner may assign. */
 export interface ReadyJobs {
@@ -21,12 +22,17 @@ class KeyGroup {
    * The group's ready jobs that the planner may assign, in queue order. There are only as many as the limits
    * for the group's `limitKey` leave room for.
    */
-  readonly open = new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
+  readonly open: ReadyList;
   /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit. */
-  parked: OrderedSequence<JobEntry, ReadyOrder> | undefined = undefined;
+  readonly parked: ReadyList;
+
+  constructor(lists: ReadyLists) {
+    this.open = new ReadyList(lists);
+    this.parked = new ReadyList(lists);
+  }
 
   get isEmpty(): boolean {
-    return this.active === 0 && this.open.size === 0 && (this.parked?.size ?? 0) === 0;
+    return this.active === 0 && this.open.size === 0 && this.parked.size === 0;
   }
 }
 
@@ -48,6 +54,7 @@ export class KeyGroups {
     readonly limit: number,
     private readonly rates: KeyRates | undefined,
     private readonly ready: ReadyJobs,
+    private readonly lists: ReadyLists,
   ) {}
 
   /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
@@ -55,10 +62,16 @@ export class KeyGroups {
     return this.parkedCount;
   }
 
+  /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
+  isParked(job: JobEntry): boolean {
+    const { limitKey } = job.terms;
+    return limitKey !== undefined && this.byKey.get(limitKey)?.parked.has(job) === true;
+  }
+
   /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */
   placeOf(limitKey: string, job: JobEntry, isFair: boolean): KeyPlace | undefined {
-    const { active, open, parked } = this.byKey.get(limitKey) ?? new KeyGroup();
-    const before = open.countBefore(job) + (parked?.countBefore(job) ?? 0);
+    const { active, open, parked } = this.byKey.get(limitKey) ?? new KeyGroup(this.lists);
+    const before = open.countBefore(job) + parked.countBefore(job);
     if (before < this.room(limitKey, active)) return undefined;
     return {
       limitKey,
@@ -66,7 +79,7 @@ export class KeyGroups {
       active,
       nextTokenMs: this.rates?.nextTokenMs(limitKey),
       before,
-      highestPriority: before === 0 ? undefined : (open.first() ?? parked?.first())?.priority,
+      highestPriority: before === 0 ? undefined : (open.first() ?? parked.first())?.priority,
       // Where keys take turns, a younger job of another key may go first.
       ...this.othersBefore(limitKey, isFair ? endOfPriority(job.priority) : job),
     };
@@ -83,7 +96,7 @@ export class KeyGroups {
     let othersHighestPriority: number | undefined;
     for (const [key, { parked }] of this.groups()) {
       if ((scanned += 1) > MAX_SCANNED_KEYS) break;
-      const first = parked?.first();
+      const first = parked.first();
       if (key === limitKey || first === undefined || !isAssignedFirst(first, job)) continue;
       otherKeys += 1;
       othersHighestPriority = Math.max(first.priority, othersHighestPriority ?? first.priority);
@@ -97,18 +110,14 @@ export class KeyGroups {
    */
   enter(key: string, job: JobEntry): void {
     const group = this.ensure(key);
-    group.parked ??= new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
     assert(group.parked.insert(job), 'J11 a job is parked once', () => job.jobId);
-    job.parked = true;
     this.parkedCount += 1;
   }
 
   /** Removes a job that is no longer ready. */
   leave(key: string, job: JobEntry): void {
     const group = this.ensure(key);
-    if (job.parked) {
-      assert(group.parked?.remove(job) === true, 'J11 a parked job is in its group', () => job.jobId);
-      job.parked = false;
+    if (group.parked.remove(job)) {
       this.parkedCount -= 1;
     } else {
       this.close(group, job);
@@ -134,17 +143,16 @@ export class KeyGroups {
     if (group === undefined) return;
     const { open, parked } = group;
     const room = this.room(key, group.active);
-    while (parked !== undefined && parked.size > 0) {
-      const first = parked.first() as JobEntry;
+    while (parked.size > 0) {
+      const first = parked.first() as ReadyRef;
       if (open.size >= room) {
         const last = open.last();
         if (last === undefined || !isAssignedFirst(first, last)) break;
-        this.close(group, last);
-        assert(parked.insert(last), 'J11 a job is parked once', () => last.jobId);
-        last.parked = true;
+        this.close(group, this.lists.store.peek(last.handle));
+        assert(parked.insert(last), 'J11 a job is parked once', () => key);
         this.parkedCount += 1;
       }
-      this.openFirst(group, first);
+      this.openFirst(group, this.lists.store.peek(first.handle));
     }
     if (group.isEmpty) this.byKey.delete(key);
   }
@@ -160,8 +168,7 @@ export class KeyGroups {
   }
 
   private openFirst(group: KeyGroup, job: JobEntry): void {
-    group.parked?.remove(job);
-    job.parked = false;
+    group.parked.remove(job);
     this.parkedCount -= 1;
     group.open.insert(job);
     this.ready.add(job);
@@ -174,7 +181,7 @@ export class KeyGroups {
 
   private ensure(key: string): KeyGroup {
     let group = this.byKey.get(key);
-    if (group === undefined) this.byKey.set(key, (group = new KeyGroup()));
+    if (group === undefined) this.byKey.set(key, (group = new KeyGroup(this.lists)));
     return group;
   }
 }

@@ -3,9 +3,10 @@ import { OrderedSequence } from '../../collections/ordered-sequence.js';
 import { ShardedMap } from '../../collections/sharded-map.js';
 import type { ReadyJob } from '../../state-machine/state-machine-port.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
-import { endOfPriority, isAssignedFirst } from '../jobs/state/ordered-jobs.js';
-import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
+import { endOfPriority } from '../jobs/state/ordered-jobs.js';
 import { readyJob } from './ready-index.js';
+import { ReadyList } from './ready-list.js';
+import type { ReadyLists } from './ready-list.js';
 import type { KeyLane, TurnPlace } from './sharing.js';
 
 /** The most keys that are examined to tell a user how many jobs are ahead of a job. */
@@ -20,12 +21,14 @@ interface ReadyKey {
 
 /** The jobs of one key in one class. */
 class Lane implements KeyLane {
-  readonly ready = new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
   /** The capped priority of the lane's first job. Change it and `turn` only while the lane is out of its class. */
   priority = 0;
   turn = 0;
 
-  constructor(readonly classKey: string) {}
+  constructor(
+    readonly classKey: string,
+    readonly ready: ReadyList,
+  ) {}
 
   *jobs(): IterableIterator<ReadyJob> {
     for (const job of this.ready.ascending()) yield readyJob(job);
@@ -47,7 +50,10 @@ export class KeyTurns {
   private readonly lanesByClass = new Map<string, OrderedSequence<Lane, Lane>>();
   private lastTurn = 0;
 
-  constructor(private readonly maxPriority: number) {}
+  constructor(
+    private readonly maxPriority: number,
+    private readonly lists: ReadyLists,
+  ) {}
 
   add(job: JobEntry): void {
     const name = turnKeyOf(job);
@@ -58,7 +64,7 @@ export class KeyTurns {
     }
     let lane = key.lanes.find(({ classKey }) => classKey === job.classKey);
     if (lane === undefined) {
-      lane = new Lane(job.classKey);
+      lane = new Lane(job.classKey, new ReadyList(this.lists));
       key.lanes.push(lane);
     }
     assert(lane.ready.insert(job), 'J6 a job is in its lane once', () => job.jobId);

@@ -122,14 +122,14 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
    */
   regroup(jobs: Iterable<JobEntry>): void {
     const limit = this.setup?.settings.maxRunningPerKey || Infinity;
-    this.keys = this.limitsKeys ? new KeyGroups(limit, this.rates, this) : undefined;
+    const before = this.keys;
+    this.keys = this.limitsKeys ? new KeyGroups(limit, this.rates, this, this.ready.lists) : undefined;
     const touched = new Set<string>();
     for (const job of jobs) {
       const key = job.terms.limitKey;
       if (key === undefined) continue;
       if (job.state === 'ready') {
-        if (!job.parked) this.remove(job);
-        job.parked = false;
+        if (!before?.isParked(job)) this.remove(job);
         if (this.keys === undefined) this.add(job);
         else this.keys.enter(key, job);
       } else {
@@ -142,7 +142,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
 
   /** Starts a new rotation of the keys, or ends the rotation if the queue is no longer fair. */
   restartTurns(): void {
-    this.turns = this.isFair ? new KeyTurns(this.maxPriority) : undefined;
+    this.turns = this.isFair ? new KeyTurns(this.maxPriority, this.ready.lists) : undefined;
     if (this.turns === undefined) return;
     for (const job of this.ready.jobsOf(this.queue)) this.turns.add(job);
   }

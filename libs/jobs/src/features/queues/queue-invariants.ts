@@ -58,16 +58,17 @@ function countAll(state: JobsState): Map<string, Counted> {
     if (counted === undefined) all.set(queue, (counted = { queue, counts: {}, keys: new Map() }));
     const inQueue = stateInQueue(job, job.state);
     counted.counts[inQueue] = (counted.counts[inQueue] ?? 0) + 1;
-    assert(!job.parked || job.state === 'ready', 'J11 only ready jobs are parked', () => job.jobId);
+    const isParked = state.queues.isParked(job);
+    assert(!isParked || job.state === 'ready', 'J11 only ready jobs are parked', () => job.jobId);
     const isActive = inQueue === 'assigned' || inQueue === 'running';
     if (limitKey === undefined || !(isActive || job.state === 'ready')) {
-      assert(!job.parked, 'J11 a job without a key waits for no other', () => job.jobId);
+      assert(!isParked, 'J11 a job without a key waits for no other', () => job.jobId);
       continue;
     }
     let key = counted.keys.get(limitKey);
     if (key === undefined) counted.keys.set(limitKey, (key = { active: 0, open: [], parked: [] }));
     if (isActive) key.active += 1;
-    else (job.parked ? key.parked : key.open).push(job);
+    else (isParked ? key.parked : key.open).push(job);
   }
   return all;
 }
@@ -84,7 +85,7 @@ function checkKeys({ keys, queue }: QueueEntry, counted: Counted['keys']): void 
     const at = () => `${queue} ${key}`;
     const group = groups.get(key);
     assert(group?.active === active && group.open.size === open.length, 'J11 limits are held by attempts', at);
-    assert((group.parked?.size ?? 0) === parked.length, 'J11 parked jobs are counted', at);
+    assert(group.parked.size === parked.length, 'J11 parked jobs are counted', at);
     const room = keys.room(key, active);
     assert(open.length <= room, 'J11 no more jobs of a key are open than may start', at);
     assert(parked.length === 0 || open.length === room, 'J11 a job of a key is parked only when it must be', at);

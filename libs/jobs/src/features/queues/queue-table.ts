@@ -69,6 +69,11 @@ export class QueueTable implements SharingView {
     return this.ensure(job.terms.queue);
   }
 
+  /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
+  isParked(job: JobEntry): boolean {
+    return this.find(job.terms.queue)?.keys?.isParked(job) ?? false;
+  }
+
   ensure(queue: string): QueueEntry {
     let entry = this.byName.get(queue);
     if (entry === undefined) {

@@ -6,6 +6,8 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
 import { OrderedSequence } from '../../collections/ordered-sequence.js';
+import { ReadyList } from './ready-list.js';
+import type { ReadyLists } from './ready-list.js';
 
 /**
  * A class of ready jobs: those with the same queue and worker requirements. They are kept in the order in which they
@@ -24,12 +26,14 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
   readonly workerLabels: Readonly<Record<string, string>>;
   readonly resources: ReadyClass['resources'];
   readonly constraints: ReadyClass['constraints'];
-  readonly ready = new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
+  readonly ready: ReadyList;
 
   constructor(
     readonly classKey: string,
     spec: JobSpec,
+    private readonly lists: ReadyLists,
   ) {
+    this.ready = new ReadyList(lists);
     this.queue = spec.queue;
     const { task } = spec;
     this.task = task.kind === 'handler' ? { kind: 'handler', handler: task.handler } : { kind: task.kind };
@@ -41,7 +45,7 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
   first(): ReadyJob {
     const first = this.ready.first();
     assert(first !== undefined, 'a class has jobs');
-    return readyJob(first);
+    return readyJob(this.lists.store.peek(first.handle));
   }
 
   *jobs(): IterableIterator<ReadyJob> {
@@ -81,6 +85,8 @@ export class ReadyIndex {
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
 
+  constructor(readonly lists: ReadyLists) {}
+
   get size(): number {
     return this.count;
   }
@@ -89,7 +95,7 @@ export class ReadyIndex {
     const { classKey } = job;
     let readyClass = this.byKey.get(classKey);
     if (readyClass === undefined) {
-      readyClass = new ReadyClassEntry(classKey, job.spec);
+      readyClass = new ReadyClassEntry(classKey, job.spec, this.lists);
       this.byKey.set(classKey, readyClass);
     }
     const first = readyClass.ready.first();
@@ -103,7 +109,7 @@ export class ReadyIndex {
   remove(job: JobEntry): void {
     const { classKey } = job;
     const readyClass = this.byKey.get(classKey);
-    const led = readyClass?.ready.first() === job;
+    const led = readyClass !== undefined && readyClass.ready.first()?.handle === job.handle;
     if (led) this.inOrder.remove(readyClass);
     assert(readyClass?.ready.remove(job) === true, 'ready job is in its class', () => job.jobId);
     const first = readyClass.ready.first();
@@ -112,13 +118,8 @@ export class ReadyIndex {
     this.count -= 1;
   }
 
-  /**
-   * Inserts a group of ready jobs into the sorted list of groups, using the group's first job as the sort key. Also
-   * deserializes that job's spec, because the planner will read it repeatedly.
-   */
-  private file(readyClass: ReadyClassEntry, first: JobEntry): void {
-    first.unpack();
-    const { priority, slot, index } = first;
+  /** Inserts a group of ready jobs into the sorted list of groups, using the group's first job as the sort key. */
+  private file(readyClass: ReadyClassEntry, { priority, slot, index }: ReadyOrder): void {
     readyClass.priority = priority;
     readyClass.slot = slot;
     readyClass.index = index;

@@ -1,15 +1,17 @@
 import { assert } from '@synod/base';
 import type { ScheduleJobs, ScheduleRecord } from './schedule.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
+import { JobList } from '../jobs/storage/job-list.js';
+import type { JobStore } from '../jobs/storage/job-store.js';
 import { compareText } from '../../collections/compare.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
 
 /** The unfinished jobs that one schedule has submitted. These jobs are tracked even after the schedule is deleted. */
-class UnfinishedJobs {
-  readonly active = new Set<JobEntry>();
-  readonly waiting = new Set<JobEntry>();
+interface UnfinishedJobs {
+  readonly active: JobList;
+  readonly waiting: JobList;
 }
 
 const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
@@ -21,7 +23,10 @@ export class ScheduleTable {
   /** Cache of the sorted ids, cleared when a schedule is added or removed. */
   private sortedIds: readonly string[] | undefined = undefined;
 
-  constructor(private readonly rows: RowTable<ScheduleEntry>) {}
+  constructor(
+    private readonly rows: RowTable<ScheduleEntry>,
+    private readonly store: JobStore,
+  ) {}
 
   get size(): number {
     return this.byId.size;
@@ -70,16 +75,17 @@ export class ScheduleTable {
     const jobs = this.unfinished.get(scheduleId);
     if (job.finishedOrder > 0) {
       if (jobs === undefined) return;
-      jobs.active.delete(job);
-      jobs.waiting.delete(job);
+      jobs.active.remove(job.handle);
+      jobs.waiting.remove(job.handle);
       if (jobs.active.size + jobs.waiting.size === 0) this.unfinished.delete(scheduleId);
       return;
     }
-    const filed = jobs ?? new UnfinishedJobs();
+    const { handles } = this.store;
+    const filed = jobs ?? { active: new JobList(handles), waiting: new JobList(handles) };
     if (jobs === undefined) this.unfinished.set(scheduleId, filed);
     const waits = job.waitReason === 'overlap';
-    (waits ? filed.active : filed.waiting).delete(job);
-    (waits ? filed.waiting : filed.active).add(job);
+    (waits ? filed.active : filed.waiting).remove(job.handle);
+    (waits ? filed.waiting : filed.active).insert(job.handle);
   }
 
   activeCount(scheduleId: string): number {
@@ -90,16 +96,13 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
   }
 
-  /**
-   * Returns the schedule's active jobs. They are sorted by id so that the order is the same on every replica, even on
-   * one that has restarted and rebuilt its index.
-   */
+  /** Loads the schedule's active jobs, oldest first. */
   active(scheduleId: string): readonly JobEntry[] {
-    return inOrder(this.unfinished.get(scheduleId)?.active);
+    return this.loadAll(this.unfinished.get(scheduleId)?.active);
   }
 
   waiting(scheduleId: string): readonly JobEntry[] {
-    return inOrder(this.unfinished.get(scheduleId)?.waiting);
+    return this.loadAll(this.unfinished.get(scheduleId)?.waiting);
   }
 
   /**
@@ -107,17 +110,15 @@ export class ScheduleTable {
    * job.
    */
   firstWaiting(scheduleId: string): JobEntry | undefined {
-    let first: JobEntry | undefined;
-    for (const job of this.unfinished.get(scheduleId)?.waiting ?? []) {
-      if (first === undefined || job.jobId < first.jobId) first = job;
-    }
-    return first;
+    const first = this.unfinished.get(scheduleId)?.waiting.first();
+    return first === undefined ? undefined : this.store.load(first);
   }
 
   jobsOf(scheduleId: string): ScheduleJobs {
-    if (!this.unfinished.has(scheduleId)) return NO_JOBS;
-    const ids = (jobs: readonly JobEntry[]): string[] => jobs.map(({ jobId }) => jobId);
-    return { active: ids(this.active(scheduleId)), waiting: ids(this.waiting(scheduleId)) };
+    const jobs = this.unfinished.get(scheduleId);
+    if (jobs === undefined) return NO_JOBS;
+    const idsOf = (list: JobList): string[] => Array.from(list.ascending(), (handle) => this.store.idOf(handle));
+    return { active: idsOf(jobs.active), waiting: idsOf(jobs.waiting) };
   }
 
   /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
@@ -150,8 +151,8 @@ export class ScheduleTable {
   scheduleIdsWithJobs(): IterableIterator<string> {
     return this.unfinished.keys();
   }
-}
 
-function inOrder(jobs: ReadonlySet<JobEntry> | undefined): readonly JobEntry[] {
-  return jobs === undefined ? [] : [...jobs].sort((left, right) => compareText(left.jobId, right.jobId));
+  private loadAll(jobs: JobList | undefined): readonly JobEntry[] {
+    return Array.from(jobs?.ascending() ?? [], (handle) => this.store.load(handle));
+  }
 }

@@ -17,7 +17,7 @@ export function checkUniqueJobs({ jobs }: JobsState): void {
     assert(job.waitReason !== 'uniqueKey' || unique.isBlocked(job), 'U2 no job waits for a free key', jobId);
     if (!hasUniqueKey(job.terms) || FINAL_JOB_STATES.has(job.state)) continue;
     const indexed = hasStarted(job) ? unique.started(job.terms) : unique.pending(job.terms);
-    assert(indexed === job, 'U1 a key has at most one started and one pending job', jobId);
+    assert(indexed?.handle === job.handle, 'U1 a key has at most one started and one pending job', jobId);
     assert(job.state === 'waiting' || !unique.isBlocked(job), 'U2 a pending job waits for the started job', jobId);
     count += 1;
   }

@@ -1,7 +1,10 @@
-import { ShardedMap } from '../../collections/sharded-map.js';
+import { Column } from '../../collections/column.js';
+import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
 import type { JobSpec } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
+import { JobList } from '../jobs/storage/job-list.js';
+import type { JobStore } from '../jobs/storage/job-store.js';
 
 /** A unique key, and the queue in which it applies. */
 export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey'>;
@@ -26,21 +29,30 @@ export function hasStarted(job: JobEntry): boolean {
 /**
  * Finds unfinished jobs by queue and unique key. A key has at most one started job, and at most one pending job, which
  * has never started. The index is derived from the jobs, so checkpoints don't store it.
+ *
+ * The jobs are sorted by a hash of their key, so that the keys themselves can stay in the packed jobs.
  */
 export class UniqueKeys {
-  private readonly startedJobs = new ShardedMap<JobEntry>();
-  private readonly pendingJobs = new ShardedMap<JobEntry>();
+  private readonly hashes = new Column(Int32Array);
+  private readonly lanes = new HashLanes();
+  private readonly startedJobs: JobList;
+  private readonly pendingJobs: JobList;
+
+  constructor(private readonly store: JobStore) {
+    this.startedJobs = new JobList(store.handles, this.hashes);
+    this.pendingJobs = new JobList(store.handles, this.hashes);
+  }
 
   get jobCount(): number {
     return this.startedJobs.size + this.pendingJobs.size;
   }
 
-  started({ queue, uniqueKey }: KeyInQueue): JobEntry | undefined {
-    return uniqueKey === undefined ? undefined : this.startedJobs.get(scopedKey(queue, uniqueKey));
+  started(key: KeyInQueue): JobEntry | undefined {
+    return this.find(this.startedJobs, key);
   }
 
-  pending({ queue, uniqueKey }: KeyInQueue): JobEntry | undefined {
-    return uniqueKey === undefined ? undefined : this.pendingJobs.get(scopedKey(queue, uniqueKey));
+  pending(key: KeyInQueue): JobEntry | undefined {
+    return this.find(this.pendingJobs, key);
   }
 
   /** Returns the key's started job, or else its pending job. Undefined if the key is free. */
@@ -51,7 +63,7 @@ export class UniqueKeys {
   /** Whether another job with this job's key has started and is unfinished. */
   isBlocked(job: JobEntry): boolean {
     const started = this.started(job.terms);
-    return started !== undefined && started !== job;
+    return started !== undefined && started.handle !== job.handle;
   }
 
   /** Updates the index after a job has changed. */
@@ -61,15 +73,29 @@ export class UniqueKeys {
     this.remove(job);
     if (FINAL_JOB_STATES.has(job.state)) return;
     const jobs = hasStarted(job) ? this.startedJobs : this.pendingJobs;
-    jobs.set(scopedKey(queue, uniqueKey), job);
+    this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
+    jobs.insert(job.handle);
   }
 
   /** Removes a job from the index. Call this before the job's queue changes. */
-  remove(job: JobEntry): void {
-    const { queue, uniqueKey } = job.terms;
-    if (uniqueKey === undefined) return;
-    const key = scopedKey(queue, uniqueKey);
-    if (this.startedJobs.get(key) === job) this.startedJobs.delete(key);
-    if (this.pendingJobs.get(key) === job) this.pendingJobs.delete(key);
+  remove({ terms, handle }: JobEntry): void {
+    if (!hasUniqueKey(terms)) return;
+    this.startedJobs.remove(handle);
+    this.pendingJobs.remove(handle);
+  }
+
+  private find(jobs: JobList, { queue, uniqueKey }: KeyInQueue): JobEntry | undefined {
+    if (uniqueKey === undefined) return undefined;
+    const hash = this.hashOf(queue, uniqueKey);
+    for (const handle of jobs.ascending({ rank: hash, slot: 0, index: 0 })) {
+      if (this.hashes.get(handle) !== hash) break;
+      const job = this.store.load(handle);
+      if (job.terms.uniqueKey === uniqueKey && job.terms.queue === queue) return job;
+    }
+    return undefined;
+  }
+
+  private hashOf(queue: string, uniqueKey: string): number {
+    return this.lanes.begin(0).text(queue).text(uniqueKey).finish().a;
   }
 }

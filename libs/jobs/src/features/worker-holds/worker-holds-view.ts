@@ -49,8 +49,8 @@ function holdsInForce(state: JobsState): HoldInForce[] {
 }
 
 function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
-  const job = state.jobs.find(jobId);
-  if (job?.state !== 'ready' || job.parked) return undefined;
+  const job = state.jobs.peek(jobId);
+  if (job?.state !== 'ready' || state.queues.isParked(job)) return undefined;
   const { spec, classKey } = job;
   const block = state.queues.block(spec.queue, state.timeMs);
   if (block === 'queuePaused') return undefined;

@@ -5,6 +5,7 @@ import { LARGE_BACKLOG_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-mac
 import { scheduleIdOf } from '../jobs/job-filter.js';
 import type { JobSpec, Step } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
+import { isOlder } from '../jobs/state/ordered-jobs.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { beginJob, failJob } from '../jobs/transitions.js';
@@ -155,7 +156,7 @@ export function failBroadcastsTo(state: JobsState, entry: EntryContext, workerId
   const pinned = [...state.parents.running.values()].flatMap(({ spec, parts }) =>
     spec.broadcast ? (parts.live.get(parts.items.indexOf(workerId)) ?? []) : [],
   );
-  pinned.sort((left, right) => (left.firesBefore(right) ? -1 : 1));
+  pinned.sort((left, right) => (isOlder(left, right) ? -1 : 1));
   for (const job of pinned) failJob(state, entry, job, gone(workerId));
 }
 

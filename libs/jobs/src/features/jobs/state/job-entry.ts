@@ -11,11 +11,12 @@ import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { AttemptEntry } from './attempt-entry.js';
 import type { JobOrigin } from './job-origins.js';
-import { FIRST_FREE_FLAG, Row } from '../../../checkpoints/rows.js';
 import type { RowKind } from '../../../checkpoints/rows.js';
-import type { SharedSpec } from './shared-specs.js';
-import type { JobTerms, SpecPack } from './spec-packer.js';
-import type { Timed } from '../../../collections/timer-index.js';
+import type { Summed } from '../../../state-machine/hash-sum.js';
+import { encodeBase64 } from '../storage/encodings.js';
+import { NO_HANDLE } from '../storage/job-handles.js';
+import { withPayload } from '../storage/payloads.js';
+import type { ClassifiedSpec } from './shared-specs.js';
 
 const { source, part, parts, signal, snoozedAttempts, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
@@ -33,81 +34,67 @@ export type JobRow = ValueOf<typeof jobRow>;
 
 const NO_ATTEMPTS: readonly AttemptEntry[] = Object.freeze([]);
 
+/** The fields of a spec other than its task. */
+export type JobTerms = Omit<JobSpec, 'task'>;
+
 /**
- * The fields of a job that usually keep their default values until the job runs. They are in a separate object so that
- * all jobs with the defaults can share one instance, which saves memory.
+ * The mutable form of a job, used inside the state machine. Queries return an immutable {@link JobRecord} instead. A
+ * waiting job usually has no such object until `JobStore` makes one.
  */
-interface JobPast {
-  finishedAtMs: number | undefined;
-  finishedOrder: number;
-  cancelReason: string;
-  lostAttempts: number;
-  drainedAttempts: number;
-  failedAttempts: number;
-  retriedAtMs: number;
-  parts: ChildrenEntry | undefined;
-  /** Only `wait` steps have this property, so that it takes no memory in other jobs. */
-  signal?: Signal | undefined;
-  /** Only jobs that have snoozed have this property. */
-  snoozedAttempts?: number | undefined;
-}
-
-const NO_PAST: JobPast = Object.freeze({
-  finishedAtMs: undefined,
-  finishedOrder: 0,
-  cancelReason: '',
-  lostAttempts: 0,
-  drainedAttempts: 0,
-  failedAttempts: 0,
-  retriedAtMs: 0,
-  parts: undefined,
-});
-
-const CANCEL_REQUESTED = FIRST_FREE_FLAG;
-const TERMINATED = 2 * FIRST_FREE_FLAG;
-const PARKED = 4 * FIRST_FREE_FLAG;
-const PACKABLE = 8 * FIRST_FREE_FLAG;
-
-/** The mutable form of a job, used inside the state machine. Queries return an immutable {@link JobRecord} instead. */
-export class JobEntry extends Row implements Timed {
+export class JobEntry implements Summed {
   state: JobState = 'waiting';
   revision = 0;
   /** Why the job is waiting, or undefined if it is not waiting. */
   waitReason: WaitReason | undefined = undefined;
   waitsUntilMs = 0;
-  dueMs = 0;
-  timerPlace = -1;
-  /**
-   * Holds the fields that usually keep their default values until the job runs. To save memory, all jobs with only
-   * default values share one object, `NO_PAST`. A job gets its own object when one of the fields is set.
-   */
-  private past: JobPast = NO_PAST;
   /** The job's most recent attempts, oldest first. Jobs without attempts share one empty array. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
-
+  lostAttempts = 0;
+  drainedAttempts = 0;
+  failedAttempts = 0;
+  snoozedAttempts = 0;
+  /** When the job was last retried manually, or 0 if never. */
+  retriedAtMs = 0;
+  cancelRequested = false;
+  cancelReason = '';
+  /** True if the job was asked to stop without a grace period. */
+  terminated = false;
+  finishedAtMs: number | undefined = undefined;
   /**
-   * The job's spec without its task and labels. These fields are always cheap to read. The task and labels, in
-   * contrast, may be serialized to save memory.
+   * The job's rank in the order in which jobs finished, or 0 while it is unfinished. When finished jobs have to be
+   * removed from memory, the lowest rank goes first.
    */
-  terms: JobTerms;
-  /** Holds the spec's task and labels in serialized form, to save memory. Undefined if they are not serialized. */
-  private packed: SpecPack | undefined = undefined;
-  private placeInPack = 0;
+  finishedOrder = 0;
+  /** The child jobs of a workflow, an array or a broadcast. Undefined for other jobs. */
+  parts: ChildrenEntry | undefined = undefined;
+  /** The signal that ended a `wait` step. */
+  signal: Signal | undefined = undefined;
   /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
   classKey: string;
+
+  handle = NO_HANDLE;
+  /** When the job's timer is due, or undefined if none is set. See `JobTimers`. */
+  dueMs: number | undefined = undefined;
+  summedA = 0;
+  summedB = 0;
+  /** True if the job has changed since its contribution to the state hash was computed. */
+  isChanged = false;
+  /** True if this object was made from a packed job, and has not changed since. */
+  isPacked = false;
+  /** The job's spec. It lacks its payload while `packedPayload` is set. */
+  private decodedSpec: JobSpec;
+  private packedPayload: Uint8Array | undefined = undefined;
 
   constructor(
     private readonly groupId: number,
     readonly slot: number,
     readonly index: number,
-    { spec, classKey, isPackable }: SharedSpec,
+    { spec, classKey }: ClassifiedSpec,
     readonly submittedAtMs: number,
     private origin: JobOrigin,
   ) {
-    super();
-    this.terms = spec;
+    this.decodedSpec = spec;
     this.classKey = classKey;
-    this.setFlag(PACKABLE, isPackable);
   }
 
   /**
@@ -119,7 +106,7 @@ export class JobEntry extends Row implements Timed {
     groupId: number,
     slot: number,
     index: number,
-    shared: SharedSpec,
+    shared: ClassifiedSpec,
     origin: JobOrigin,
   ): JobEntry {
     const job = new JobEntry(
@@ -150,53 +137,39 @@ export class JobEntry extends Row implements Timed {
     return job;
   }
 
-  /** The full spec. If it is stored in serialized form to save memory, each read builds a new object. */
-  get spec(): JobSpec {
-    const { terms, packed } = this;
-    return packed === undefined ? (terms as JobSpec) : Object.assign({}, terms, packed.at(this.placeInPack));
+  /** The job's spec without its task. Unlike `spec`, this never has to decode a payload. */
+  get terms(): JobTerms {
+    return this.decodedSpec;
   }
 
-  /** Replaces the spec. The new spec is always kept as an object, never serialized to save memory. */
+  get spec(): JobSpec {
+    if (this.packedPayload !== undefined) this.spec = withPayload(this.decodedSpec, encodeBase64(this.packedPayload));
+    return this.decodedSpec;
+  }
+
   set spec(spec: JobSpec) {
-    this.terms = spec;
-    this.packed = undefined;
-    this.setFlag(PACKABLE, false);
+    this.decodedSpec = spec;
+    this.packedPayload = undefined;
   }
 
   /** Replaces the job's definition, and the record of who submitted it. */
-  redefine({ spec, classKey }: SharedSpec, origin: JobOrigin): void {
+  redefine({ spec, classKey }: ClassifiedSpec, origin: JobOrigin): void {
     this.spec = spec;
     this.classKey = classKey;
     this.origin = origin;
   }
 
-  get isPacked(): boolean {
-    return this.packed !== undefined;
+  /** Records that this object was made from a packed job, whose spec lacks `payload`. */
+  markPacked(payload: Uint8Array | undefined): void {
+    this.isPacked = true;
+    this.packedPayload = payload;
   }
 
-  /**
-   * Whether the job's spec may be kept in serialized form to save memory. A serialized spec must be decoded on every
-   * read, so this is false where reads are frequent: for workflows, arrays, their child jobs and started jobs.
-   */
-  get isPackable(): boolean {
-    const waits = this.state === 'waiting' || this.state === 'ready';
-    return this.hasFlag(PACKABLE) && waits && this.parts === undefined && this.part === undefined;
+  markChanged(): void {
+    this.isPacked = false;
+    this.isChanged = true;
   }
 
-  /** Switches the spec to its serialized form, which takes less memory. */
-  pack(terms: JobTerms, pack: SpecPack, place: number): void {
-    this.terms = terms;
-    this.packed = pack;
-    this.placeInPack = place;
-  }
-
-  /** If the job's spec was serialized to save memory, decodes it and keeps it as an object from now on. */
-  unpack(): void {
-    const { spec } = this;
-    this.spec = spec;
-  }
-
-  /** The job's id. It is computed on each read, because storing the ids of a million waiting jobs would take 40 MB. */
   get jobId(): JobId {
     return mintJobId(this.groupId, this.slot, this.index);
   }
@@ -219,18 +192,6 @@ export class JobEntry extends Row implements Timed {
   }
 
   /**
-   * Tracks this job's child jobs. Only a workflow, an array job or a broadcast job has children; for others it is
-   * undefined.
-   */
-  get parts(): ChildrenEntry | undefined {
-    return this.past.parts;
-  }
-
-  set parts(value: ChildrenEntry | undefined) {
-    this.setPast('parts', value);
-  }
-
-  /**
    * True if this finished job doesn't need to be stored in the job history. That is the case for a task of a very large
    * array that succeeded on its first attempt with no output and no result. The array's own record already shows that
    * the task succeeded.
@@ -238,116 +199,6 @@ export class JobEntry extends Row implements Timed {
   get leavesNoRecord(): boolean {
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
-  }
-
-  get cancelRequested(): boolean {
-    return this.hasFlag(CANCEL_REQUESTED);
-  }
-
-  set cancelRequested(value: boolean) {
-    this.setFlag(CANCEL_REQUESTED, value);
-  }
-
-  /** True if the job was asked to stop without a grace period. */
-  get terminated(): boolean {
-    return this.hasFlag(TERMINATED);
-  }
-
-  set terminated(value: boolean) {
-    this.setFlag(TERMINATED, value);
-  }
-
-  /** True if the job is ready but can't be assigned, because other jobs use up a limit for its `limitKey`. */
-  get parked(): boolean {
-    return this.hasFlag(PARKED);
-  }
-
-  set parked(value: boolean) {
-    this.setFlag(PARKED, value);
-  }
-
-  get finishedAtMs(): number | undefined {
-    return this.past.finishedAtMs;
-  }
-
-  set finishedAtMs(value: number | undefined) {
-    this.setPast('finishedAtMs', value);
-  }
-
-  /**
-   * The job's rank in the order in which jobs finished, or 0 while it is unfinished. When finished jobs have to be
-   * removed from memory, the lowest rank goes first.
-   */
-  get finishedOrder(): number {
-    return this.past.finishedOrder;
-  }
-
-  set finishedOrder(value: number) {
-    this.setPast('finishedOrder', value);
-  }
-
-  get cancelReason(): string {
-    return this.past.cancelReason;
-  }
-
-  set cancelReason(value: string) {
-    this.setPast('cancelReason', value);
-  }
-
-  get lostAttempts(): number {
-    return this.past.lostAttempts;
-  }
-
-  set lostAttempts(value: number) {
-    this.setPast('lostAttempts', value);
-  }
-
-  get drainedAttempts(): number {
-    return this.past.drainedAttempts;
-  }
-
-  set drainedAttempts(value: number) {
-    this.setPast('drainedAttempts', value);
-  }
-
-  get failedAttempts(): number {
-    return this.past.failedAttempts;
-  }
-
-  set failedAttempts(value: number) {
-    this.setPast('failedAttempts', value);
-  }
-
-  get snoozedAttempts(): number {
-    return this.past.snoozedAttempts ?? 0;
-  }
-
-  set snoozedAttempts(value: number) {
-    this.setPast('snoozedAttempts', value === 0 ? undefined : value);
-  }
-
-  /** When the job was last retried manually, or 0 if never. */
-  get retriedAtMs(): number {
-    return this.past.retriedAtMs;
-  }
-
-  set retriedAtMs(value: number) {
-    this.setPast('retriedAtMs', value);
-  }
-
-  /** The signal that ended a `wait` step. */
-  get signal(): Signal | undefined {
-    return this.past.signal;
-  }
-
-  set signal(value: Signal | undefined) {
-    this.setPast('signal', value);
-  }
-
-  private setPast<Field extends keyof JobPast>(field: Field, value: JobPast[Field]): void {
-    if (this.past[field] === value) return;
-    if (this.past === NO_PAST) this.past = { ...NO_PAST };
-    this.past[field] = value;
   }
 
   /** The total length of all strings in the job's record, in UTF-16 units. Computing it reads every string. */
@@ -365,14 +216,6 @@ export class JobEntry extends Row implements Timed {
 
   get lastAttemptNumber(): number {
     return this.attempts.at(-1)?.attempt ?? this.part?.previous?.lastAttempt ?? 0;
-  }
-
-  get timerKind(): 'job' {
-    return 'job';
-  }
-
-  firesBefore(other: JobEntry): boolean {
-    return this.slot < other.slot || (this.slot === other.slot && this.index < other.index);
   }
 
   get priority(): number {
@@ -447,6 +290,14 @@ export class JobEntry extends Row implements Timed {
     const { finishedOrder } = this;
     return finishedOrder === 0 ? this.toRecord() : Object.assign(this.toRecord(), { finishedOrder });
   }
+}
+
+/**
+ * Whether a job may be kept without an object. Workflows, arrays and their child jobs may not, because they refer to
+ * each other's objects.
+ */
+export function isPackable({ state, part, parts }: JobRow | JobEntry): boolean {
+  return (state === 'waiting' || state === 'ready') && part === undefined && parts === undefined;
 }
 
 export const JOB_ROWS: RowKind<JobEntry, JobRow> = {

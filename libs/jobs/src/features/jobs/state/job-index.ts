@@ -3,28 +3,34 @@ import { parseJobId } from '../job-id.js';
 import type { JobId, JobRecord, JobState } from '../job.js';
 import type { FoundJobs, JobFilter } from '../../../state-machine/state-machine-port.js';
 import { textSearchCost } from '../text-search.js';
+import type { JobHandles } from '../storage/job-handles.js';
+import { JobList, keyOfId } from '../storage/job-list.js';
+import type { JobPack } from '../storage/job-pack.js';
+import type { JobStore } from '../storage/job-store.js';
 import type { JobEntry } from './job-entry.js';
-import { isOlder, OrderedJobs } from './ordered-jobs.js';
+import { isOlder } from './ordered-jobs.js';
 import type { JobOrder } from './ordered-jobs.js';
 
 /** Lists of jobs, indexed by a string such as a queue name, schedule id or worker id. */
 class JobsByWord {
-  private readonly lists = new Map<string, OrderedJobs<JobEntry>>();
+  private readonly lists = new Map<string, JobList>();
 
-  of(word: string): OrderedJobs<JobEntry> {
-    return this.lists.get(word) ?? NO_JOBS;
+  constructor(private readonly handles: JobHandles) {}
+
+  of(word: string): JobList {
+    return this.lists.get(word) ?? new JobList(this.handles);
   }
 
   /** Adds the job to the list for `word`. Adding a job twice has no effect. */
   add(word: string, job: JobEntry): void {
     let list = this.lists.get(word);
-    if (list === undefined) this.lists.set(word, (list = new OrderedJobs()));
-    list.insert(job);
+    if (list === undefined) this.lists.set(word, (list = new JobList(this.handles)));
+    list.insert(job.handle);
   }
 
   remove(word: string, job: JobEntry): void {
     const list = this.lists.get(word);
-    if (list?.remove(job) === true && list.size === 0) this.lists.delete(word);
+    if (list?.remove(job.handle) === true && list.size === 0) this.lists.delete(word);
   }
 
   /** The total number of entries in all lists, for invariant checks. */
@@ -36,28 +42,35 @@ class JobsByWord {
 }
 
 const MAX_SCANNED_FOR_READY = 2_000;
-/**
- * Estimates the cost of a search: deserializing one batch of job specs takes about as long as scanning this many jobs.
- */
+/** Decoding a pack of jobs takes about as long as checking this many jobs, plus one for each `BYTES_PER_SCAN`. */
 const UNPACK_SCAN_COST = 100;
-const NO_JOBS = new OrderedJobs<JobEntry>();
+const BYTES_PER_SCAN = 1_024;
 
 /**
  * Indexes of jobs by queue, schedule and worker, so that listing jobs needs no full scan. They are derived from the
  * jobs and never affect what a command does. They need little memory: a job that is waiting to run usually costs just
- * one pointer, in the list for its queue.
+ * one handle, in the list for its queue.
  */
 export class JobIndex {
-  readonly queues = new JobsByWord();
-  readonly schedules = new JobsByWord();
+  readonly queues: JobsByWord;
+  readonly schedules: JobsByWord;
   /** For each worker id, the jobs whose record lists an attempt on that worker. */
-  readonly workers = new JobsByWord();
+  readonly workers: JobsByWord;
   /** The jobs that have been assigned to a worker, are running or have finished. */
-  readonly begun = new OrderedJobs<JobEntry>();
+  readonly begun: JobList;
   /** The jobs of `wait` steps. */
-  readonly waitSteps = new OrderedJobs<JobEntry>();
+  readonly waitSteps: JobList;
 
-  constructor(private readonly all: OrderedJobs<JobEntry>) {}
+  constructor(
+    private readonly all: JobList,
+    private readonly store: JobStore,
+  ) {
+    this.queues = new JobsByWord(store.handles);
+    this.schedules = new JobsByWord(store.handles);
+    this.workers = new JobsByWord(store.handles);
+    this.begun = new JobList(store.handles);
+    this.waitSteps = new JobList(store.handles);
+  }
 
   add(job: JobEntry): void {
     if (!isIndexed(job)) return;
@@ -65,8 +78,8 @@ export class JobIndex {
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
-    if (hasBegun(job.state)) this.begun.insert(job);
-    if (isWaitStep(job)) this.waitSteps.insert(job);
+    if (hasBegun(job.state)) this.begun.insert(job.handle);
+    if (isWaitStep(job)) this.waitSteps.insert(job.handle);
   }
 
   remove(job: JobEntry): void {
@@ -75,16 +88,16 @@ export class JobIndex {
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
-    if (hasBegun(job.state)) this.begun.remove(job);
-    if (isWaitStep(job)) this.waitSteps.remove(job);
+    if (hasBegun(job.state)) this.begun.remove(job.handle);
+    if (isWaitStep(job)) this.waitSteps.remove(job.handle);
   }
 
   /** Updates the indexes after the job's state changed. `from` is the previous state. */
   moved(job: JobEntry, from: JobState): void {
     if (job.part?.quiet) return this.add(job);
     if (hasBegun(from) === hasBegun(job.state)) return;
-    if (hasBegun(job.state)) this.begun.insert(job);
-    else this.begun.remove(job);
+    if (hasBegun(job.state)) this.begun.insert(job.handle);
+    else this.begun.remove(job.handle);
   }
 
   /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
@@ -93,13 +106,18 @@ export class JobIndex {
     const found: JobRecord[] = [];
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let scanned = 0;
-    let lastPage: JobEntry['page'];
-    for (const job of this.shortest(filter).descending(this.endOf(filter, before))) {
+    let lastPack: JobPack | undefined;
+    const end = this.endOf(filter, before);
+    for (const handle of this.shortest(filter).descending(end && keyOfId(end))) {
+      const job = this.store.peek(handle);
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(job.toRecord());
-      scanned += job.isPacked && job.page !== lastPage ? UNPACK_SCAN_COST : 1;
-      if (filter.text !== undefined && !job.isPacked) scanned += textSearchCost(job.spec.task) - 1;
-      lastPage = job.page;
+      scanned += filter.text === undefined ? 1 : textSearchCost(job.spec.task);
+      const pack = job.isPacked ? this.store.pageOf(handle).pack : undefined;
+      if (pack !== undefined && pack !== lastPack) {
+        scanned += UNPACK_SCAN_COST + Math.floor(pack.length / BYTES_PER_SCAN);
+        lastPack = pack;
+      }
       if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: job.jobId };
     }
     return { jobs: found, next: undefined };
@@ -107,7 +125,8 @@ export class JobIndex {
 
   oldestReady(queue: string): JobEntry | undefined {
     let scanned = 0;
-    for (const job of this.queues.of(queue).ascending()) {
+    for (const handle of this.queues.of(queue).ascending()) {
+      const job = this.store.peek(handle);
       if (job.state === 'ready') return job;
       if ((scanned += 1) >= MAX_SCANNED_FOR_READY) break;
     }
@@ -117,7 +136,7 @@ export class JobIndex {
   /**
    * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
    */
-  private shortest({ states, queue, schedule = '', worker = '', awaitingSignal }: JobFilter): OrderedJobs<JobEntry> {
+  private shortest({ states, queue, schedule = '', worker = '', awaitingSignal }: JobFilter): JobList {
     const lists = [this.all];
     if (queue !== '') lists.push(this.queues.of(queue));
     if (schedule !== '') lists.push(this.schedules.of(schedule));
@@ -133,7 +152,9 @@ export class JobIndex {
    * position because the jobs are sorted by id, and ids grow with submission time.
    */
   private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
-    const end = untilMs === undefined ? undefined : this.all.firstThat((job) => job.submittedAtMs >= untilMs);
+    if (untilMs === undefined) return before;
+    const firstTooNew = this.all.firstThat((handle) => this.store.peek(handle).submittedAtMs >= untilMs);
+    const end = firstTooNew === undefined ? undefined : this.store.handles.orderOf(firstTooNew);
     return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
   }
 }

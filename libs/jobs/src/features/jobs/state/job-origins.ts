@@ -17,7 +17,7 @@ const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, fir
 const MAX_KNOWN = 4_096;
 
 /**
- * Deduplicates the objects that say where jobs come from, so that a million jobs from one submitter share one object.
+ * Deduplicates the objects that say where jobs come from, so that all jobs from one submitter share one object.
  * This is only a cache: its contents affect memory use, never behaviour.
  */
 export class JobOrigins {

@@ -10,14 +10,16 @@ import type { JobRow } from './job-entry.js';
 import { isIndexed, JobIndex } from './job-index.js';
 import { JobOrigins } from './job-origins.js';
 import type { JobOrigin } from './job-origins.js';
-import { OrderedJobs } from './ordered-jobs.js';
+import { JobTimers } from './job-timers.js';
+import type { JobHandle } from '../storage/job-handles.js';
+import { JobList, keyOfId } from '../storage/job-list.js';
+import type { JobRows } from '../storage/job-rows.js';
+import type { JobStore } from '../storage/job-store.js';
 import type { ChildrenEntry } from '../../workflows/children-entry.js';
 import type { QueueTable } from '../../queues/queue-table.js';
 import type { ReadyIndex } from '../../queues/ready-index.js';
-import type { RowTable } from '../../../checkpoints/rows.js';
 import type { ScheduleTable } from '../../schedules/schedule-table.js';
-import type { SharedSpec } from './shared-specs.js';
-import type { TimerIndex } from '../../../collections/timer-index.js';
+import type { ClassifiedSpec, SharedSpec } from './shared-specs.js';
 import { UniqueKeys } from '../../unique-jobs/unique-keys.js';
 
 export interface FinishedBounds {
@@ -32,7 +34,8 @@ export interface FinishedBounds {
  * finished jobs.
  */
 export class JobTable {
-  private readonly jobs = new OrderedJobs<JobEntry>();
+  readonly store: JobStore;
+  private readonly jobs: JobList;
   /** Failed and expired jobs, which users may want to inspect or retry. */
   private readonly deadLetters = new FinishedJobs();
   /**
@@ -52,19 +55,25 @@ export class JobTable {
   /** Whether `left` counts child jobs too, as it does below feature level 10. */
   leftHasChildren = true;
   readonly origins = new JobOrigins();
-  readonly index = new JobIndex(this.jobs);
-  readonly unique = new UniqueKeys();
+  readonly index: JobIndex;
+  readonly unique: UniqueKeys;
+  readonly timers: JobTimers;
   private readonly byState = noJobsByState();
   private readonly childrenByState = noJobsByState();
 
   constructor(
     private readonly groupId: number,
-    private readonly rows: RowTable<JobEntry>,
-    private readonly timers: TimerIndex,
+    private readonly rows: JobRows,
     readonly ready: ReadyIndex,
     readonly queues: QueueTable,
     readonly schedules: ScheduleTable,
-  ) {}
+  ) {
+    this.store = rows.store;
+    this.jobs = new JobList(this.store.handles);
+    this.index = new JobIndex(this.jobs, this.store);
+    this.unique = new UniqueKeys(this.store);
+    this.timers = new JobTimers(this.store);
+  }
 
   get size(): number {
     return this.jobs.size;
@@ -83,19 +92,30 @@ export class JobTable {
     return { finished, deadLetters };
   }
 
+  /** Returns a job that may be changed. */
   find(jobId: JobId): JobEntry | undefined {
-    const parts = parseJobId(jobId);
-    return parts === undefined || parts.groupId !== this.groupId ? undefined : this.jobs.find(parts.slot, parts.index);
+    const handle = this.handleOf(jobId);
+    return handle === undefined ? undefined : this.store.load(handle);
+  }
+
+  /** Returns a job for reading. Unlike `find`, this leaves no object behind. */
+  peek(jobId: JobId): JobEntry | undefined {
+    const handle = this.handleOf(jobId);
+    return handle === undefined ? undefined : this.store.peek(handle);
+  }
+
+  private handleOf(jobId: JobId): JobHandle | undefined {
+    const id = parseJobId(jobId);
+    return id?.groupId === this.groupId ? this.jobs.find(keyOfId(id)) : undefined;
   }
 
   add(job: JobEntry): void {
-    assert(this.jobs.insert(job), 'job id is minted once', () => job.jobId);
+    this.rows.add(job);
+    assert(this.jobs.insert(job.handle), 'job id is minted once', () => job.jobId);
     this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
     this.index.add(job);
     this.unique.update(job);
-    if (job.parts === undefined) this.rows.add(job);
-    else this.rows.addAlone(job);
   }
 
   /** Adds a new attempt to the job. The caller then changes the job's state with `move`. */
@@ -115,7 +135,6 @@ export class JobTable {
 
   private shift(job: JobEntry, state: JobState): void {
     const from = job.state;
-    if (state !== 'waiting' && state !== 'ready') job.unpack();
     this.count(job, from, -1);
     this.count(job, state, 1);
     job.state = state;
@@ -199,7 +218,7 @@ export class JobTable {
    */
   touch(job: JobEntry): void {
     job.revision += 1;
-    this.timers.set(job, job.nextDueMs);
+    this.timers.update(job);
     this.schedules.file(job);
     this.unique.update(job);
     this.rows.change(job);
@@ -273,7 +292,8 @@ export class JobTable {
     return job;
   }
 
-  private entryOf(row: JobRow, shared: SharedSpec): JobEntry | undefined {
+  /** Makes the object for a stored row. Returns undefined if the row's id is invalid or of another group. */
+  entryOf(row: JobRow, shared: ClassifiedSpec): JobEntry | undefined {
     const id = parseJobId(row.jobId);
     if (id?.groupId !== this.groupId) return undefined;
     return JobEntry.of(
@@ -291,19 +311,18 @@ export class JobTable {
   }
 
   /**
-   * Adds a job that was read from a checkpoint. Returns undefined if the job's id is invalid or already in the table.
+   * Indexes a job that was read from a checkpoint. Returns false if the job's id is already in the table.
    * For a finished job, the caller must afterwards call `restoreFinished` too.
    */
-  restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
-    const job = this.entryOf(row, shared);
-    if (job === undefined || !this.jobs.insert(job)) return undefined;
+  restore(job: JobEntry): boolean {
+    if (!this.jobs.insert(job.handle)) return false;
     this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
-    this.timers.set(job, job.nextDueMs);
+    this.timers.update(job);
     this.schedules.file(job);
     this.unique.update(job);
     this.index.add(job);
-    return job;
+    return true;
   }
 
   /**
@@ -344,7 +363,7 @@ export class JobTable {
     if (this.settledLeave && this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
       this.left[job.state] += 1;
     this.count(job, job.state, -1);
-    assert(this.jobs.remove(job), 'finished job is in the table', () => job.jobId);
+    assert(this.jobs.remove(job.handle), 'finished job is in the table', () => job.jobId);
     this.index.remove(job);
     const queue = this.queues.of(job);
     queue.moved(job, job.state, undefined);
@@ -371,9 +390,9 @@ export class JobTable {
     return { ...this.byState };
   }
 
-  /** Iterates over all jobs, oldest first. */
-  values(): IterableIterator<JobEntry> {
-    return this.jobs.ascending();
+  /** Yields all jobs for reading, oldest first. */
+  *values(): IterableIterator<JobEntry> {
+    for (const handle of this.jobs.ascending()) yield this.store.peek(handle);
   }
 }
 

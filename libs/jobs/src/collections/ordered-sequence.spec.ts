@@ -1,6 +1,7 @@
 import fc from 'fast-check';
-import { OrderedJobs } from './ordered-jobs.js';
-import type { JobOrder } from './ordered-jobs.js';
+import { isOlder } from '../features/jobs/state/ordered-jobs.js';
+import type { JobOrder } from '../features/jobs/state/ordered-jobs.js';
+import { OrderedSequence } from './ordered-sequence.js';
 
 const byOrder = (left: JobOrder, right: JobOrder) => left.slot - right.slot || left.index - right.index;
 const keyOf = ({ slot, index }: JobOrder) => slot * 1_000 + index;
@@ -8,11 +9,11 @@ const keyOf = ({ slot, index }: JobOrder) => slot * 1_000 + index;
 const place = fc.record({ slot: fc.integer({ min: 1, max: 60 }), index: fc.nat({ max: 20 }) });
 const step = fc.record({ place, removes: fc.boolean() });
 
-describe('ordered jobs', () => {
+describe('ordered sequences', () => {
   it('hold what a sorted list holds, after any insertions and removals', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 1_500, size: 'max' }), (steps) => {
-        const jobs = new OrderedJobs<JobOrder>();
+        const jobs = new OrderedSequence<JobOrder, JobOrder>(isOlder);
         const model = new Map<number, JobOrder>();
         for (const it of steps) {
           const key = keyOf(it.place);
@@ -29,11 +30,8 @@ describe('ordered jobs', () => {
         expect(jobs.size).toBe(expected.length);
         expect(jobs.first()).toBe(expected[0]);
         expect([...jobs.ascending()]).toEqual(expected);
-        expect([...jobs.descending(undefined)]).toEqual(expected.slice().reverse());
         for (const it of steps.slice(0, 20)) {
-          expect(jobs.find(it.place.slot, it.place.index)).toBe(model.get(keyOf(it.place)));
-          const below = expected.filter((job) => byOrder(job, it.place) < 0);
-          expect([...jobs.descending(it.place)]).toEqual(below.reverse());
+          expect(jobs.at(it.place)).toBe(model.get(keyOf(it.place)));
         }
       }),
       { numRuns: 10 },
@@ -41,14 +39,14 @@ describe('ordered jobs', () => {
   });
 
   it('do not remove another job of the same place', () => {
-    const jobs = new OrderedJobs<JobOrder>();
+    const jobs = new OrderedSequence<JobOrder, JobOrder>(isOlder);
     jobs.insert({ slot: 1, index: 0 });
     expect(jobs.remove({ slot: 1, index: 0 })).toBe(false);
     expect(jobs.size).toBe(1);
   });
 
   it('give back their chunks when all but a few scattered jobs are removed', () => {
-    const jobs = new OrderedJobs<JobOrder>();
+    const jobs = new OrderedSequence<JobOrder, JobOrder>(isOlder);
     const all = Array.from({ length: 20_000 }, (_, at) => ({ slot: 1 + at, index: 0 }));
     for (const job of all) jobs.insert(job);
     for (const [at, job] of all.entries()) if (at % 200 !== 0) jobs.remove(job);

@@ -1,6 +1,12 @@
-import { checkpointOf, recordsOf, viewOf } from '../../../testing/checkpoint-replicas.spec-support.js';
+import { HashLanes } from '../../../record-declarations/hash-lanes.js';
+import {
+  CheckpointedReplica,
+  checkpointOf,
+  recordsOf,
+  viewOf,
+} from '../../../testing/checkpoint-replicas.spec-support.js';
 import type { JobId, JobSpec } from '../job.js';
-import { anHttpTask, aSpec, aWorker, Driver } from '../../../testing/machine.spec-support.js';
+import { anHttpTask, aSpec, aWorker, Driver, DriverWithoutCheckpoints } from '../../../testing/machine.spec-support.js';
 import type { JobFilter } from '../../../state-machine/state-machine-port.js';
 import { restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../../state-machine/state-machine.js';
@@ -31,17 +37,11 @@ function mixedSpec(at: number): JobSpec {
   });
 }
 
-function writeCheckpoint({ machine }: Driver): void {
-  machine.prepareChanges(Infinity);
-  machine.takeChanges();
-}
-
 function checkpointed(specOf: (at: number) => JobSpec): { driver: Driver; specs: JobSpec[]; ids: readonly JobId[] } {
   const driver = new Driver();
   driver.raiseLevel();
   const specs = Array.from({ length: JOBS }, (_, at) => specOf(at));
   const ids = driver.submit(...specs);
-  writeCheckpoint(driver);
   return { driver, specs, ids };
 }
 
@@ -54,38 +54,83 @@ function restored(machine: CheckedJobsStateMachine): CheckedJobsStateMachine {
   );
 }
 
-/**
- * Counts the jobs whose spec is stored as encoded text (packed). Such a spec is decoded on each read, so two reads
- * return different objects.
- */
-function packedCount(machine: CheckedJobsStateMachine, ids: readonly JobId[]): number {
-  return ids.filter((id) => machine.job(id)?.spec !== machine.job(id)?.spec).length;
+function pageSizes({ machine }: Driver): number[] {
+  const pages = [...machine.records()].filter(({ key }) => key.startsWith('j/'));
+  return pages.map(({ value }) => (value as [size: number])[0]);
 }
 
-describe('the specs of jobs that wait', () => {
-  test.each([orderSpec, mixedSpec])(
-    'are packed once they are in a checkpoint, and read as they were given: %p',
-    (of) => {
-      const { driver, specs, ids } = checkpointed((at) => of(at));
-      for (const machine of [driver.machine, restored(driver.machine)]) {
-        const firstOfClasses = [...machine.readyClasses()].length;
-        expect(packedCount(machine, ids)).toBe(JOBS - firstOfClasses);
-        expect(ids.map((id) => machine.job(id)?.spec)).toStrictEqual(specs);
-        expect(viewOf(machine)).toBe(viewOf(driver.replayed()));
-        machine.checkInvariants();
-      }
-    },
-  );
+function payloadSpec(payload: string): JobSpec {
+  return aSpec({ task: { kind: 'handler', handler: 'mail', payload } });
+}
 
-  test.each([1, 2])('stay shared where %i take turns, also over a restart', (kinds) => {
-    const { driver, ids } = checkpointed((at) => orderSpec(at % kinds));
-    for (const machine of [driver.machine, restored(driver.machine)])
-      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(kinds);
+function base64Of(length: number): string {
+  return Buffer.alloc(length, `\0${length}ü`).toString('base64');
+}
+
+describe('packed jobs', () => {
+  test.each<[string, (at: number) => JobSpec]>([
+    ['commands', orderSpec],
+    ['all kinds', mixedSpec],
+    ['payloads of any length', (at) => payloadSpec(base64Of(at))],
+    ['runs of equal payloads', (at) => payloadSpec(base64Of(Math.floor(at / 5) % 3))],
+    ['request bodies', (at) => aSpec({ task: anHttpTask({ body: base64Of(at) }) })],
+    ['payloads that are not canonical base64', (at) => payloadSpec(['cB==', 'cA', 'cA==', 'ü'][at % 4] as string)],
+  ])('are read as they were submitted, also after a restart: %s', (_, specOf) => {
+    const { driver, specs, ids } = checkpointed((at) => specOf(at));
+    for (const machine of [driver.machine, restored(driver.machine)]) {
+      expect(ids.map((id) => machine.job(id)?.spec)).toEqual(specs);
+      expect(viewOf(machine)).toBe(viewOf(driver.replayed()));
+      machine.checkInvariants();
+    }
   });
 
-  test('are not packed where they are long', () => {
-    const { driver, ids } = checkpointed((at) => orderSpec(at, { placementKey: 'x'.repeat(1_000) }));
-    expect(packedCount(driver.machine, ids)).toBe(0);
+  test('no longer refer to the submitted objects', () => {
+    const { driver, specs, ids } = checkpointed(mixedSpec);
+    const kept = (machine: CheckedJobsStateMachine) => ids.filter((id, at) => machine.job(id)?.spec === specs[at]);
+    expect(kept(driver.replayed())).toEqual(ids);
+    expect(kept(driver.machine)).toEqual([]);
+  });
+
+  test('share a page once their neighbours have left', () => {
+    const driver = new DriverWithoutCheckpoints();
+    driver.raiseLevel();
+    const replica = new CheckpointedReplica(driver.machine);
+    const ids = driver.submit(...Array.from({ length: 129 }, (_, at) => payloadSpec(base64Of(at))));
+    driver.machine.prepareChanges(Infinity);
+    replica.flush();
+    expect(pageSizes(driver)).toEqual([32, 32, 32, 32, 1]);
+
+    const cancelled = ids.filter((_, at) => at % 16 !== 0);
+    driver.apply(...cancelled.map((jobId) => driver.envelope({ type: 'cancelJob', jobId, reason: '' })));
+    driver.machine.prepareChanges(Infinity);
+    replica.flush();
+    expect(pageSizes(driver)).toEqual([8, 1]);
+    expect(viewOf(replica.restored({}, (records) => records).machine)).toBe(viewOf(driver.replayed()));
+  });
+
+  test('stay in a record that was taken before they left', () => {
+    const { driver, ids } = checkpointed(mixedSpec);
+    const records = [...driver.machine.records()];
+    const expected = checkpointOf(driver.machine.records());
+    driver.apply(...ids.map((jobId) => driver.envelope({ type: 'cancelJob', jobId, reason: '' })));
+    driver.submit(orderSpec(1), orderSpec(2));
+    expect(checkpointOf(records)).toEqual(expected);
+  });
+
+  test('keep their unique keys apart when the hashes of the keys collide', () => {
+    const keyByHash = new Map<number, string>();
+    const hashOf = (key: string): number => new HashLanes().begin(0).text('default').text(key).finish().a;
+    let key = 'key-0';
+    while (!keyByHash.has(hashOf(key))) {
+      keyByHash.set(hashOf(key), key);
+      key = `key-${keyByHash.size}`;
+    }
+    const specs = [key, keyByHash.get(hashOf(key)) as string].map((uniqueKey) => aSpec({ uniqueKey }));
+    const driver = new Driver();
+    driver.raiseLevel();
+    const ids = specs.flatMap((spec) => driver.submit(spec));
+    expect(new Set(ids).size).toBe(2);
+    expect(driver.submit(...specs)).toEqual(ids);
   });
 
   test('cost more of the scan budget of an incremental search', () => {
@@ -116,15 +161,10 @@ describe('the specs of jobs that wait', () => {
     driver.command({ type: 'cancelJob', jobId: cancelled, reason: '' });
     for (const jobId of others.slice(0, 28)) {
       const attempt = driver.assign(jobId, 'w1');
-      writeCheckpoint(driver);
       driver.finish('w1', attempt);
     }
-    writeCheckpoint(driver);
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The specs of the first 32 jobs were stored together in one encoded string. Most of those jobs have finished. So
-    // the specs of the others were decoded into objects, which lets the string be freed.
-    expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });

@@ -1,0 +1,34 @@
+import { readAll } from '../record-declarations/shape.js';
+import { checkpointKey } from './checkpoint-keys.js';
+import type { RowKind } from './rows.js';
+import type { StateRecord } from './state-record.js';
+
+/** The most rows in one page. Released versions refuse a checkpoint with larger pages. */
+export const MAX_ROWS_PER_PAGE = 256;
+
+type PageKind<Value> = Pick<RowKind<never, Value>, 'letter' | 'shape'>;
+
+/** Encodes rows as the value of a checkpoint record. */
+export function writePage<Value>({ shape }: PageKind<Value>, rows: readonly Value[]): readonly unknown[] {
+  return [rows.length, shape.write(rows)];
+}
+
+/** The inverse of {@link writePage}. Returns undefined if the value is not a page. */
+export function readPage<Value>({ shape }: PageKind<Value>, value: unknown): readonly Value[] | undefined {
+  const [size, columns] = Array.isArray(value) ? (value as readonly unknown[]) : [];
+  if (typeof size !== 'number' || !Number.isInteger(size) || size < 1 || size > MAX_ROWS_PER_PAGE) return undefined;
+  return readAll(shape, columns, size);
+}
+
+/**
+ * Returns the checkpoint record of a page. Its rows are encoded only when its value is read, because encoding all pages
+ * at once would block the event loop.
+ */
+export function pageRecord<Value>(kind: PageKind<Value>, number: number, rows: () => readonly Value[]): StateRecord {
+  return {
+    key: checkpointKey(kind.letter, number),
+    get value() {
+      return writePage(kind, rows());
+    },
+  };
+}

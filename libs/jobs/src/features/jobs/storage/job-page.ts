@@ -1,0 +1,28 @@
+import type { StateRecord } from '../../../checkpoints/state-record.js';
+import type { JobEntry } from '../state/job-entry.js';
+import type { JobHandle } from './job-handles.js';
+import type { JobPack } from './job-pack.js';
+
+/** The jobs that are stored in one checkpoint record. */
+export class JobPage {
+  /** Each place holds a job's object, the handle of a job that is only in `pack`, or nothing if the job has left. */
+  jobs: (JobEntry | JobHandle | undefined)[] = [];
+  pack: JobPack | undefined = undefined;
+  /** The number of places that hold a job. */
+  size = 0;
+  /** True if the page has changed since the last checkpoint. */
+  isChanged = false;
+  /** True if a job of the page has changed since the state hash was last updated. */
+  isUnsettled = false;
+  /** True if the stored checkpoint contains this page. */
+  isCheckpointed = false;
+  /** The page's record for the next checkpoint, if it was made in advance and the page has not changed since. */
+  prepared: StateRecord | undefined = undefined;
+
+  constructor(readonly number: number) {}
+
+  /** A workflow or array has a large row that changes often, so it gets a page of its own. */
+  get holdsParent(): boolean {
+    return this.jobs.some((job) => typeof job === 'object' && job.parts !== undefined);
+  }
+}
