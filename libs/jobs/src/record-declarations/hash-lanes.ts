@@ -24,14 +24,8 @@ export class HashLanes {
 
   /** Adds a 32-bit integer to the hash. */
   word(value: number): this {
-    let mixed = Math.imul(value, 0xcc9e2d51);
-    mixed = Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
-    let lane = this.a ^ mixed;
-    this.a = (Math.imul((lane << 13) | (lane >>> 19), 5) + 0xe6546b64) | 0;
-    mixed = Math.imul(value, 0x239b961b);
-    mixed = Math.imul((mixed << 16) | (mixed >>> 16), 0xab0e9789);
-    lane = this.b ^ mixed;
-    this.b = (Math.imul((lane << 17) | (lane >>> 15), 5) + 0x561ccd1b) | 0;
+    this.a = mixIntoA(this.a, value);
+    this.b = mixIntoB(this.b, value);
     return this;
   }
 
@@ -50,7 +44,15 @@ export class HashLanes {
     this.textUnits += length;
     this.word(length);
     const even = length & ~1;
-    for (let at = 0; at < even; at += 2) this.word(value.charCodeAt(at) | (value.charCodeAt(at + 1) << 16));
+    // Payloads make this the hottest loop of a restart, and local variables stay in registers.
+    let { a, b } = this;
+    for (let at = 0; at < even; at += 2) {
+      const pair = value.charCodeAt(at) | (value.charCodeAt(at + 1) << 16);
+      a = mixIntoA(a, pair);
+      b = mixIntoB(b, pair);
+    }
+    this.a = a;
+    this.b = b;
     return even === length ? this : this.word(value.charCodeAt(even));
   }
 
@@ -79,6 +81,20 @@ export class HashLanes {
     this.b = (this.b + this.a) | 0;
     return this;
   }
+}
+
+function mixIntoA(lane: number, value: number): number {
+  const mixed = Math.imul(rotateLeft(Math.imul(value, 0xcc9e2d51), 15), 0x1b873593);
+  return (Math.imul(rotateLeft(lane ^ mixed, 13), 5) + 0xe6546b64) | 0;
+}
+
+function mixIntoB(lane: number, value: number): number {
+  const mixed = Math.imul(rotateLeft(Math.imul(value, 0x239b961b), 16), 0xab0e9789);
+  return (Math.imul(rotateLeft(lane ^ mixed, 17), 5) + 0x561ccd1b) | 0;
+}
+
+function rotateLeft(value: number, bits: number): number {
+  return (value << bits) | (value >>> (32 - bits));
 }
 
 function avalanche(value: number): number {

@@ -118,7 +118,10 @@ export const HANDLER_PREFETCH_LEVEL = 11;
 /** The feature level that lets many teams share a cluster: fair share, room for large jobs, unique jobs and snoozing. */
 export const SHARING_LEVEL = 11;
 
-/** The feature level from which a cluster holds ten million unfinished jobs, within a budget in bytes. */
+/**
+ * The feature level from which a cluster holds ten million unfinished jobs, within a budget in bytes, and works through
+ * them in small slices.
+ */
 export const LARGE_BACKLOG_LEVEL = 12;
 
 function needsLargeBacklogLevel(command: Command): boolean {

@@ -80,9 +80,12 @@ function checkJobs(state: JobsState): void {
 }
 
 function checkIndex({ jobs }: JobsState): void {
-  const { queues, schedules, workers, begun } = jobs.index;
-  const expected = { queues: 0, schedules: 0, workers: 0, begun: 0 };
+  const { queues, schedules, workers, begun, children } = jobs.index;
+  const expected = { queues: 0, schedules: 0, workers: 0, begun: 0, children: 0 };
   for (const job of jobs.values()) {
+    const isChild = job.part !== undefined;
+    assert(children.has(job.handle) === isChild, 'J13 child jobs are apart', () => job.jobId);
+    expected.children += isChild ? 1 : 0;
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: JobList): boolean => list.has(job.handle);
@@ -98,7 +101,13 @@ function checkIndex({ jobs }: JobsState): void {
     expected.workers += workerIds.size;
     expected.begun += hasBegun ? 1 : 0;
   }
-  const found = { queues: queues.count, schedules: schedules.count, workers: workers.count, begun: begun.size };
+  const found = {
+    queues: queues.count,
+    schedules: schedules.count,
+    workers: workers.count,
+    begun: begun.size,
+    children: children.size,
+  };
   const isExact = Object.entries(expected).every(([name, count]) => found[name as keyof typeof found] === count);
   assert(isExact, 'J13 the index holds nothing else', () => JSON.stringify({ expected, found }));
 }

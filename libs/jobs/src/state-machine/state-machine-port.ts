@@ -101,6 +101,8 @@ export interface JobsView {
    * leader must propose the command `advanceTime`, which fires the timer.
    */
   readonly nextDueMs: number | undefined;
+  /** How many rows and records the next checkpoint has to write, at most. The value differs between replicas. */
+  readonly changedCount: number;
   job(jobId: JobId): JobRecord | undefined;
   /** Whether the cluster still remembers a submission that it accepted with this idempotency key. */
   knowsKey(idempotencyKey: string): boolean;
@@ -342,8 +344,6 @@ export interface JobsStateMachine extends JobsView {
    * changes takes at most one pointer per record.
    */
   takeChanges(): readonly StateChange[];
-  /** An upper bound on the number of records that `takeChanges` would return now. */
-  readonly changedCount: number;
   /**
    * Yields all records of the state in key order, which together form a full checkpoint. The iterator is valid only
    * until the next log entry is applied.

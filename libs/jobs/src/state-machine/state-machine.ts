@@ -180,7 +180,7 @@ class StateMachine implements CheckedJobsStateMachine {
     const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0 };
     const replies = commands.map((envelope) => this.applyOnce(entry, envelope));
     const retired = state.jobs.retire(this.options);
-    state.jobs.store.unloadUnchanged();
+    state.jobRows.repackLoaded();
     state.appliedSlot = slot;
     return { slot, timeMs: state.timeMs, replies, events: entry.events, retired };
   }

@@ -6,8 +6,6 @@ import type { JobFilter } from '../../state-machine/state-machine-port.js';
 /** The fields of a job that filters read. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
   readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
-  /** A cheaper way to the queue and labels, for a job whose `spec` has to decode a payload. */
-  readonly terms?: Pick<JobRecord['spec'], 'queue' | 'labels'>;
   readonly firing?: { readonly scheduleId: string } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
@@ -25,10 +23,10 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
-  const terms = job.terms ?? job.spec;
-  if (queue !== '' && queue !== terms.queue) return false;
+  if (queue !== '' && queue !== job.spec.queue) return false;
   for (const label in labels) {
-    if (!Object.hasOwn(terms.labels, label) || terms.labels[label] !== labels[label]) return false;
+    const own = job.spec.labels;
+    if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
   return filter.text === undefined || containsText(job, filter.text);
 }

@@ -1,4 +1,3 @@
-import { MAX_TIMERS_PER_COMMAND } from '../../state-machine/advance-time.js';
 import { aSpec, anEnd, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
 import type { JobSpec, RetryPolicy } from './job.js';
 
@@ -70,13 +69,30 @@ describe('a delayed job', () => {
   });
 });
 
-it('one command fires a bounded number of timers, and says that more are due', () => {
+it.each([
+  [11, 1_000],
+  [12, 250],
+])('one command fires a bounded number of timers, and says that more are due (level %i)', (level, limit) => {
   const driver = new Driver();
-  driver.raiseLevel();
-  driver.submit(...Array.from({ length: MAX_TIMERS_PER_COMMAND + 1 }, () => aSpec({ delayMs: 10 })));
-  const full = { type: 'timeAdvanced', fired: MAX_TIMERS_PER_COMMAND, moreDue: true };
-  expect(advance(driver, 10)).toEqual(full);
+  driver.command({ type: 'setFeatureLevel', level });
+  driver.submit(...Array.from({ length: limit + 1 }, () => aSpec({ delayMs: 10 })));
+  expect(advance(driver, 10)).toEqual({ type: 'timeAdvanced', fired: limit, moreDue: true });
   expect(advance(driver, 0)).toEqual({ type: 'timeAdvanced', fired: 1, moreDue: false });
+});
+
+it('a flood of timers fires the earliest with its due neighbours, and no timer early', () => {
+  const driver = begun();
+  const delaysMs = Array.from({ length: 1_500 }, (_, at) => (at % 10 === 1 ? 5_000 : 2 + ((at * 379) % 997)));
+  delaysMs[700] = 1;
+  const jobIds = driver.submit(...delaysMs.map((delayMs) => aSpec({ delayMs })));
+  const expected = delaysMs.map((delayMs) => (delayMs === 5_000 ? 'waiting' : 'ready'));
+  const states = () => jobIds.map((jobId) => driver.job(jobId).state);
+
+  expect(advance(driver, 1_000)).toEqual({ type: 'timeAdvanced', fired: 250, moreDue: true });
+  expect(states().slice(600, 801)).toEqual(expected.slice(600, 801));
+  for (let command = 0; command < 5; command += 1) advance(driver, 0);
+  expect(states()).toEqual(expected);
+  expect(driver.replayed().stateHash()).toBe(driver.machine.stateHash());
 });
 
 describe('a deadline', () => {

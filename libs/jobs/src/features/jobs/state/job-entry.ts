@@ -14,6 +14,7 @@ import type { JobOrigin } from './job-origins.js';
 import type { RowKind } from '../../../checkpoints/rows.js';
 import type { Summed } from '../../../state-machine/hash-sum.js';
 import { encodeBase64 } from '../storage/encodings.js';
+import type { ByteRange } from '../storage/encodings.js';
 import { NO_HANDLE } from '../storage/job-handles.js';
 import { withPayload } from '../storage/payloads.js';
 import type { ClassifiedSpec } from './shared-specs.js';
@@ -83,7 +84,7 @@ export class JobEntry implements Summed {
   isPacked = false;
   /** The job's spec. It lacks its payload while `packedPayload` is set. */
   private decodedSpec: JobSpec;
-  private packedPayload: Uint8Array | undefined = undefined;
+  private packedPayload: ByteRange | undefined = undefined;
 
   constructor(
     private readonly groupId: number,
@@ -160,7 +161,7 @@ export class JobEntry implements Summed {
   }
 
   /** Records that this object was made from a packed job, whose spec lacks `payload`. */
-  markPacked(payload: Uint8Array | undefined): void {
+  markPacked(payload: ByteRange | undefined): void {
     this.isPacked = true;
     this.packedPayload = payload;
   }

@@ -60,19 +60,24 @@ export class JobIndex {
   readonly begun: JobList;
   /** The jobs of `wait` steps. */
   readonly waitSteps: JobList;
+  /** The child jobs of workflows and arrays, including those that are in no other index. */
+  readonly children: JobList;
 
   constructor(
     private readonly all: JobList,
     private readonly store: JobStore,
+    private readonly counts: Readonly<Record<JobState, number>>,
   ) {
     this.queues = new JobsByWord(store.handles);
     this.schedules = new JobsByWord(store.handles);
     this.workers = new JobsByWord(store.handles);
     this.begun = new JobList(store.handles);
     this.waitSteps = new JobList(store.handles);
+    this.children = new JobList(store.handles);
   }
 
   add(job: JobEntry): void {
+    if (job.part !== undefined) this.children.insert(job.handle);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
     const scheduleId = scheduleIdOf(job);
@@ -83,6 +88,7 @@ export class JobIndex {
   }
 
   remove(job: JobEntry): void {
+    if (job.part !== undefined) this.children.remove(job.handle);
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
     const scheduleId = scheduleIdOf(job);
@@ -109,16 +115,16 @@ export class JobIndex {
     let lastPack: JobPack | undefined;
     const end = this.endOf(filter, before);
     for (const handle of this.shortest(filter).descending(end && keyOfId(end))) {
-      const job = this.store.peek(handle);
+      const job = filter.text === undefined ? this.store.fieldsOf(handle) : this.store.peek(handle);
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
-      if (matchesFilter(job, filter)) found.push(job.toRecord());
+      if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
       scanned += filter.text === undefined ? 1 : textSearchCost(job.spec.task);
-      const pack = job.isPacked ? this.store.pageOf(handle).pack : undefined;
+      const { pack } = this.store.pageOf(handle);
       if (pack !== undefined && pack !== lastPack) {
         scanned += UNPACK_SCAN_COST + Math.floor(pack.length / BYTES_PER_SCAN);
         lastPack = pack;
       }
-      if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: job.jobId };
+      if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: this.store.idOf(handle) };
     }
     return { jobs: found, next: undefined };
   }
@@ -126,8 +132,7 @@ export class JobIndex {
   oldestReady(queue: string): JobEntry | undefined {
     let scanned = 0;
     for (const handle of this.queues.of(queue).ascending()) {
-      const job = this.store.peek(handle);
-      if (job.state === 'ready') return job;
+      if (this.store.fieldsOf(handle).state === 'ready') return this.store.peek(handle);
       if ((scanned += 1) >= MAX_SCANNED_FOR_READY) break;
     }
     return undefined;
@@ -136,12 +141,16 @@ export class JobIndex {
   /**
    * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
    */
-  private shortest({ states, queue, schedule = '', worker = '', awaitingSignal }: JobFilter): JobList {
+  private shortest(filter: JobFilter): JobList {
+    const { states, queue, schedule = '', worker = '', parent, childJobs, awaitingSignal } = filter;
+    // A state without jobs needs no search. That shortcut isn't taken for child jobs, of which `begun` lacks some.
+    const isUnused = (state: JobState): boolean => this.counts[state] === 0 && parent === undefined && !childJobs;
     const lists = [this.all];
     if (queue !== '') lists.push(this.queues.of(queue));
     if (schedule !== '') lists.push(this.schedules.of(schedule));
     if (worker !== '') lists.push(this.workers.of(worker));
-    if (states.length > 0 && states.every(hasBegun)) lists.push(this.begun);
+    if (parent !== undefined) lists.push(this.children);
+    if (states.length > 0 && states.every((state) => hasBegun(state) || isUnused(state))) lists.push(this.begun);
     if (awaitingSignal) lists.push(this.waitSteps);
     return lists.reduce((shortest, list) => (list.size < shortest.size ? list : shortest));
   }
@@ -153,7 +162,7 @@ export class JobIndex {
    */
   private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
     if (untilMs === undefined) return before;
-    const firstTooNew = this.all.firstThat((handle) => this.store.peek(handle).submittedAtMs >= untilMs);
+    const firstTooNew = this.all.firstThat((handle) => this.store.fieldsOf(handle).submittedAtMs >= untilMs);
     const end = firstTooNew === undefined ? undefined : this.store.handles.orderOf(firstTooNew);
     return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
   }

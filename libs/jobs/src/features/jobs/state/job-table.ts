@@ -70,7 +70,7 @@ export class JobTable {
   ) {
     this.store = rows.store;
     this.jobs = new JobList(this.store.handles);
-    this.index = new JobIndex(this.jobs, this.store);
+    this.index = new JobIndex(this.jobs, this.store, this.byState);
     this.unique = new UniqueKeys(this.store);
     this.timers = new JobTimers(this.store);
   }
@@ -102,6 +102,15 @@ export class JobTable {
   peek(jobId: JobId): JobEntry | undefined {
     const handle = this.handleOf(jobId);
     return handle === undefined ? undefined : this.store.peek(handle);
+  }
+
+  /** Returns the job with up to `count` older and `count` newer ones, in order of creation. */
+  neighboursOf(job: JobEntry, count: number): JobHandle[] {
+    const key = keyOfId(job);
+    return [
+      ...takeFirst(this.jobs.descending(key), count).reverse(),
+      ...takeFirst(this.jobs.ascending(key), count + 1),
+    ];
   }
 
   private handleOf(jobId: JobId): JobHandle | undefined {
@@ -394,6 +403,15 @@ export class JobTable {
   *values(): IterableIterator<JobEntry> {
     for (const handle of this.jobs.ascending()) yield this.store.peek(handle);
   }
+}
+
+function takeFirst<Item>(items: Iterable<Item>, count: number): Item[] {
+  const taken: Item[] = [];
+  for (const item of items) {
+    if (taken.length === count) break;
+    taken.push(item);
+  }
+  return taken;
 }
 
 function noJobsByState(): Record<JobState, number> {

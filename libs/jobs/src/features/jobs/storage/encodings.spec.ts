@@ -6,7 +6,7 @@ describe('base64', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const text = Buffer.from(bytes).toString('base64');
-        expect(encodeBase64(bytes)).toBe(text);
+        expect(encodeBase64({ buffer: bytes, start: 0, end: bytes.length })).toBe(text);
         const target = new Uint8Array(decodedLength(text) + 2).fill(7);
         decodeBase64Into(text, target, 1);
         expect([...target]).toEqual([7, ...bytes, 7]);
@@ -29,6 +29,6 @@ describe('base64', () => {
     const bytes = Buffer.alloc(4 * 2 ** 20, 'synod');
     const text = bytes.toString('base64');
     expect(isCanonicalBase64(text)).toBe(true);
-    expect(encodeBase64(bytes) === text).toBe(true);
+    expect(encodeBase64({ buffer: bytes, start: 0, end: bytes.length }) === text).toBe(true);
   });
 });

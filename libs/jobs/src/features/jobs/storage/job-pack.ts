@@ -1,8 +1,11 @@
 import { integer, orUndefined } from '../../../record-declarations/cells.js';
+import { record } from '../../../record-declarations/records.js';
 import { readAll } from '../../../record-declarations/shape.js';
-import type { Base64, JobId } from '../job.js';
+import { mintJobId } from '../job-id.js';
+import type { Base64 } from '../job.js';
 import { JOB_ROWS } from '../state/job-entry.js';
-import type { JobRow } from '../state/job-entry.js';
+import type { JobEntry, JobRow } from '../state/job-entry.js';
+import type { JobOrder } from '../state/ordered-jobs.js';
 import {
   decodeBase64Into,
   decodedLength,
@@ -11,6 +14,7 @@ import {
   utf8Decoder,
   utf8Encoder,
 } from './encodings.js';
+import type { ByteRange } from './encodings.js';
 import { payloadOf, withPayload } from './payloads.js';
 
 /**
@@ -19,32 +23,34 @@ import { payloadOf, withPayload } from './payloads.js';
  */
 export type JobPack = Uint8Array;
 
-/** A job's row without its id and payload. Most of what remains is equal among neighbours, and is stored once. */
-export interface PackedJob<Payload = Uint8Array> {
+export interface PackedJob<Payload = ByteRange> extends JobOrder {
+  /** The job's row without its id and payload. Most of it is equal among neighbours, and is stored once. */
   readonly fields: JobRow;
   readonly payload: Payload | undefined;
 }
 
 /** A job that goes into a pack, either from an older pack or from an object. */
-export type JobToPack = PackedJob<Uint8Array | Base64>;
+export type JobToPack = PackedJob<ByteRange | Base64>;
 
 /** The jobs of a pack by their place in the page. The places of jobs that are not packed are empty. */
 export type PackedJobs = readonly (PackedJob | undefined)[];
 
-const packedFields = orUndefined(JOB_ROWS.shape);
+const packedRows = orUndefined(record({ slot: integer, index: integer, fields: JOB_ROWS.shape }));
 /** Stands in place of a payload's length when the previous job has the same payload. */
 const SAME_PAYLOAD = -1;
 
-export function splitRow(row: JobRow): JobToPack {
-  const payload = payloadOf(row.spec);
-  if (payload === '' || !isCanonicalBase64(payload)) return { fields: { ...row, jobId: '' }, payload: undefined };
-  return { fields: { ...row, jobId: '', spec: withPayload(row.spec, '') }, payload };
+export function splitJob(job: JobEntry): JobToPack {
+  const { slot, index, spec } = job;
+  const text = payloadOf(spec);
+  const payload = text !== '' && isCanonicalBase64(text) ? text : undefined;
+  const fields = { ...job.toRow(), jobId: '', spec: payload === undefined ? spec : withPayload(spec, '') };
+  return { slot, index, fields, payload };
 }
 
-/** The inverse of {@link splitRow}. */
-export function joinRow({ fields, payload }: PackedJob, jobId: JobId): JobRow {
+/** Returns the whole row of a packed job. */
+export function joinRow({ slot, index, fields, payload }: PackedJob, groupId: number): JobRow {
   const spec = payload === undefined ? fields.spec : withPayload(fields.spec, encodeBase64(payload));
-  return { ...fields, jobId, spec };
+  return { ...fields, jobId: mintJobId(groupId, slot, index), spec };
 }
 
 export function packJobs(jobs: readonly (JobToPack | undefined)[]): JobPack {
@@ -52,9 +58,9 @@ export function packJobs(jobs: readonly (JobToPack | undefined)[]): JobPack {
   const lengths = payloads.map((payload, place) => {
     if (payload === undefined) return 0;
     if (place > 0 && payload === payloads[place - 1]) return SAME_PAYLOAD;
-    return typeof payload === 'string' ? decodedLength(payload) : payload.length;
+    return typeof payload === 'string' ? decodedLength(payload) : payload.end - payload.start;
   });
-  const columns = [jobs.length, packedFields.write(jobs.map((job) => job?.fields)), integer.write(lengths)];
+  const columns = [jobs.length, packedRows.write(jobs), integer.write(lengths)];
   const json = utf8Encoder.encode(JSON.stringify(columns));
   let offset = json.length + 1;
   const pack = new Uint8Array(lengths.reduce((sum, length) => sum + Math.max(0, length), offset));
@@ -63,26 +69,26 @@ export function packJobs(jobs: readonly (JobToPack | undefined)[]): JobPack {
     const length = lengths[place] as number;
     if (payload === undefined || length === SAME_PAYLOAD) return;
     if (typeof payload === 'string') decodeBase64Into(payload, pack, offset);
-    else pack.set(payload, offset);
+    else pack.set(payload.buffer.subarray(payload.start, payload.end), offset);
     offset += length;
   });
   return pack;
 }
 
-/** Decodes the rows of a pack. The payloads are views of the pack, so their size costs no time. */
+/** Decodes the rows of a pack. The payloads stay in the pack, so their size costs no time. */
 export function unpackJobs(pack: JobPack): PackedJobs {
   const jsonLength = pack.indexOf(0);
   const json = utf8Decoder.decode(pack.subarray(0, jsonLength));
-  const [size, fieldColumns, lengthColumn] = JSON.parse(json) as [number, unknown, unknown];
+  const [size, rowColumns, lengthColumn] = JSON.parse(json) as [number, unknown, unknown];
   const lengths = readAll(integer, lengthColumn, size);
   let offset = jsonLength + 1;
-  let payload: Uint8Array | undefined;
-  return readAll(packedFields, fieldColumns, size).map((fields, place) => {
+  let payload: ByteRange | undefined;
+  return readAll(packedRows, rowColumns, size).map((row, place) => {
     const length = lengths[place] as number;
     if (length !== SAME_PAYLOAD) {
-      payload = length === 0 ? undefined : pack.subarray(offset, offset + length);
+      payload = length === 0 ? undefined : { buffer: pack, start: offset, end: offset + length };
       offset += length;
     }
-    return fields && { fields, payload };
+    return row && { slot: row.slot, index: row.index, fields: row.fields, payload };
   });
 }

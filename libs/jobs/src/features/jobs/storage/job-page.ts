@@ -1,4 +1,5 @@
 import type { StateRecord } from '../../../checkpoints/state-record.js';
+import { isPackable } from '../state/job-entry.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobHandle } from './job-handles.js';
 import type { JobPack } from './job-pack.js';
@@ -20,6 +21,11 @@ export class JobPage {
   prepared: StateRecord | undefined = undefined;
 
   constructor(readonly number: number) {}
+
+  /** True if the page has no empty place, and no object for a job that could be packed. */
+  get isCompact(): boolean {
+    return this.jobs.every((job) => typeof job === 'number' || (job !== undefined && !isPackable(job)));
+  }
 
   /** A workflow or array has a large row that changes often, so it gets a page of its own. */
   get holdsParent(): boolean {

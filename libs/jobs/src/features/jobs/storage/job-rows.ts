@@ -11,6 +11,8 @@ import type { JobStore } from './job-store.js';
 
 /** Hashing and packing this many bytes takes about as long as preparing one ordinary job. */
 const BYTES_PER_JOB = 1_024;
+/** Bounds the time that one log entry spends on packing. The next checkpoint packs the rest. */
+const MAX_REPACKED_BYTES = 2 * 2 ** 20;
 
 /**
  * Keeps the state hash and the checkpoint up to date with the jobs, as `RowTable` does for all other rows. A job that
@@ -79,6 +81,21 @@ export class JobRows implements CheckpointedRows {
     }
     this.store.pack(page);
     return jobs;
+  }
+
+  /**
+   * Ends a log entry by packing again the jobs that it has loaded and that still wait. Otherwise a million jobs that
+   * fall due together would be objects until the next checkpoint, and would then be hashed all at once.
+   */
+  repackLoaded(): void {
+    let bytes = 0;
+    for (const page of this.store.unload()) {
+      if (page.isCompact) continue;
+      bytes += page.pack?.length ?? 0;
+      if (bytes > MAX_REPACKED_BYTES) return;
+      this.hashChanged(page);
+      this.store.pack(page);
+    }
   }
 
   settle(): void {

@@ -7,7 +7,7 @@ import type { JobRow } from '../state/job-entry.js';
 import type { SharedSpecs } from '../state/shared-specs.js';
 import { JobHandles } from './job-handles.js';
 import type { JobHandle } from './job-handles.js';
-import { joinRow, packJobs, splitRow, unpackJobs } from './job-pack.js';
+import { joinRow, packJobs, splitJob, unpackJobs } from './job-pack.js';
 import type { JobPack, JobToPack, PackedJob } from './job-pack.js';
 import type { JobPage } from './job-page.js';
 import { PackCache } from './pack-cache.js';
@@ -28,7 +28,7 @@ export class JobStore {
   private readonly hashesA = new Column(Int32Array);
   private readonly hashesB = new Column(Int32Array);
   private readonly cache = new PackCache();
-  private loaded: JobEntry[] = [];
+  private readonly loaded: JobEntry[] = [];
 
   constructor(
     private readonly groupId: number,
@@ -52,9 +52,8 @@ export class JobStore {
     const stored = page.jobs[place];
     if (typeof stored === 'object') return stored;
     assert(stored === handle, 'J16 a job is in its page');
-    const { fields, payload } = this.packedAt(page, place);
+    const { slot, index, fields, payload } = this.packedAt(page, place);
     const { spec, principal, source, firing } = fields;
-    const { slot, index } = this.handles.orderOf(handle);
     const job = JobEntry.of(fields, this.groupId, slot, index, this.specs.classify(spec), {
       principal,
       source,
@@ -66,6 +65,14 @@ export class JobStore {
     job.dueMs = job.nextDueMs;
     job.markPacked(payload);
     return job;
+  }
+
+  /** Returns the fields that filters other than text search read. This is cheaper than `peek`. */
+  fieldsOf(handle: JobHandle): JobEntry | JobRow {
+    const page = this.pageOf(handle);
+    const place = this.places.get(handle);
+    const stored = page.jobs[place];
+    return typeof stored === 'object' ? stored : this.packedAt(page, place).fields;
   }
 
   /** Returns a job that may be changed. Until the log entry ends, each call returns the same object. */
@@ -80,16 +87,19 @@ export class JobStore {
 
   /** Whether this is the object that the store keeps for the job, rather than a copy. */
   holds(job: JobEntry): boolean {
-    return this.pageOf(job.handle).jobs[this.places.get(job.handle)] === job;
+    return this.pages.get(this.pageNumbers.get(job.handle))?.jobs[this.places.get(job.handle)] === job;
   }
 
-  /** Drops the objects of the jobs that were loaded but not changed. */
-  unloadUnchanged(): void {
-    if (this.loaded.length === 0) return;
-    for (const { handle, isPacked } of this.loaded) {
-      if (isPacked) this.pageOf(handle).jobs[this.places.get(handle)] = handle;
+  /** Drops the objects of the loaded jobs that have not changed. Returns the pages of those that changed and still wait. */
+  unload(): JobPage[] {
+    const toRepack: JobPage[] = [];
+    for (const job of this.loaded.splice(0)) {
+      if (!isPackable(job) || !this.holds(job)) continue;
+      const page = this.pageOf(job.handle);
+      if (job.isPacked) page.jobs[this.places.get(job.handle)] = job.handle;
+      else if (page !== toRepack.at(-1)) toRepack.push(page);
     }
-    this.loaded = [];
+    return toRepack;
   }
 
   /** Gives a job its handle, and puts it at the end of the page. */
@@ -113,7 +123,7 @@ export class JobStore {
    * hashes of all these jobs must be up to date.
    */
   pack(page: JobPage, absorbed: readonly JobPage[] = []): void {
-    this.unloadUnchanged();
+    if (absorbed.length === 0 && page.isCompact) return;
     const jobs: (JobEntry | JobHandle)[] = [];
     const toPack: (JobToPack | undefined)[] = [];
     for (const source of [page, ...absorbed]) {
@@ -137,11 +147,11 @@ export class JobStore {
 
   /** Captures the rows of a page as they are now. The packed ones are decoded only when the result is called. */
   captureRows({ jobs, pack }: JobPage): () => JobRow[] {
-    const captured = jobs.map((job) => (typeof job === 'number' ? this.idOf(job) : job?.toRow()));
+    const captured = jobs.map((job) => (typeof job === 'number' ? job : job?.toRow()));
     return () => {
       const packed = pack === undefined ? [] : unpackJobs(pack);
       return captured
-        .map((job, place) => (typeof job === 'string' ? joinRow(packed[place] as PackedJob, job) : job))
+        .map((job, place) => (typeof job === 'number' ? joinRow(packed[place] as PackedJob, this.groupId) : job))
         .filter((row) => row !== undefined);
     };
   }
@@ -151,7 +161,7 @@ export class JobStore {
     assert(!job.isChanged, 'J9 a job is hashed before it is packed', () => job.jobId);
     this.hashesA.set(job.handle, job.summedA);
     this.hashesB.set(job.handle, job.summedB);
-    return splitRow(job.toRow());
+    return splitJob(job);
   }
 
   private packedAt({ pack }: JobPage, place: number): PackedJob {

@@ -91,6 +91,19 @@ describe('packed jobs', () => {
     expect(kept(driver.machine)).toEqual([]);
   });
 
+  test('are packed again by the entry that changes them, without a checkpoint', () => {
+    const driver = new DriverWithoutCheckpoints();
+    driver.raiseLevel();
+    const jobId = driver.submitOne({ ...payloadSpec(base64Of(9)), delayMs: 10 });
+    // Each read of a packed job decodes its payload into a new spec.
+    const isPacked = () => driver.job(jobId).spec !== driver.job(jobId).spec;
+    expect(isPacked()).toBe(false);
+    driver.machine.prepareChanges(Infinity);
+    driver.nowMs += 10;
+    driver.command({ type: 'advanceTime' });
+    expect([driver.job(jobId).state, isPacked()]).toEqual(['ready', true]);
+  });
+
   test('share a page once their neighbours have left', () => {
     const driver = new DriverWithoutCheckpoints();
     driver.raiseLevel();

@@ -1,0 +1,76 @@
+import { assert, InvariantViolation, unreachable } from '@synod/base';
+import type { Timed } from '../collections/timer-index.js';
+import type { JobEntry } from '../features/jobs/state/job-entry.js';
+import { fireJobTimer } from '../features/jobs/transitions.js';
+import type { KeyBucket } from '../features/queues/key-rates.js';
+import type { QueueSetup } from '../features/queues/queue-setup.js';
+import type { EntryContext } from './entry-context.js';
+import { LARGE_BACKLOG_LEVEL } from './feature-levels.js';
+import type { JobsState } from './jobs-state.js';
+
+// Changing any of these figures needs a new feature level.
+
+/** The most timers that one command fires, so that it stays quick to apply. */
+const MAX_TIMERS = 250;
+const MAX_TIMERS_BELOW_LEVEL_12 = 1_000;
+/** More due jobs than this are a flood. */
+const FLOOD_JOBS = 1_000;
+/** In a flood, a job takes along the due ones among this many older and this many newer jobs. */
+const NEIGHBOURS = 100;
+
+/**
+ * Fires a bounded number of due timers, earliest first, and returns that number. Of timers that are due at the same
+ * time, those of jobs fire first.
+ *
+ * In a flood, each job takes its due neighbours along. Jobs are stored in pages in the order of submission, so following
+ * the due times strictly would rewrite a whole page for every job.
+ */
+export function fireTimers(state: JobsState, entry: EntryContext): number {
+  const { jobs } = state;
+  const isLargeBacklogLevel = state.featureLevel >= LARGE_BACKLOG_LEVEL;
+  const limit = isLargeBacklogLevel ? MAX_TIMERS : MAX_TIMERS_BELOW_LEVEL_12;
+  const isFlood = isLargeBacklogLevel && jobs.timers.countDue(entry.timeMs) > FLOOD_JOBS;
+  let fired = 0;
+  while (fired < limit && state.nextTimerMs <= entry.timeMs) {
+    const job = jobs.timers.firstDue(state.nextTimerMs);
+    if (job === undefined) fireQueueTimer(state, entry, state.timers.firstDue(entry.timeMs) as Timed);
+    else fireJob(state, entry, job);
+    fired += 1;
+    if (job !== undefined && isFlood) fired += fireNeighbours(state, entry, job, limit - fired);
+  }
+  return fired;
+}
+
+function fireNeighbours(state: JobsState, entry: EntryContext, job: JobEntry, limit: number): number {
+  const { jobs } = state;
+  let fired = 0;
+  for (const handle of jobs.neighboursOf(job, NEIGHBOURS)) {
+    if (fired === limit) break;
+    if (!jobs.timers.isDue(handle, entry.timeMs)) continue;
+    fireJob(state, entry, jobs.store.load(handle));
+    fired += 1;
+  }
+  return fired;
+}
+
+function fireJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  fireJobTimer(state, entry, job);
+  assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
+}
+
+function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {
+  switch (timed.timerKind) {
+    case 'queue':
+      state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
+      break;
+    case 'keyBucket':
+      state.queues.fireKeyTimer(timed as KeyBucket, entry.timeMs);
+      break;
+    case 'schedule':
+    case 'key':
+      throw new InvariantViolation(`J10 no timer of kind ${timed.timerKind} is in the index`);
+    default:
+      unreachable(timed.timerKind);
+  }
+  assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
+}
