@@ -2,6 +2,7 @@ import { open, rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { renameDurably, writeAll } from './durable-file.js';
+import { DEFAULT_READING_MS } from './checkpoint-store.js';
 import type { CheckpointReading, CheckpointStore } from './checkpoint-store.js';
 import {
   ChunkBuilder,
@@ -26,7 +27,7 @@ export interface WriteSnapshotOptions {
   /**
    * The time limit for writing the snapshot. When it expires, the call rejects with `readingTooLong` and leaves no
    * file. There is a limit because LMDB can't reuse pages while the checkpoint is being read, so the checkpoint's file
-   * keeps growing. Default 180 s, enough for about four million records.
+   * keeps growing. Default 180 s, plus 250 ms for each MiB of the checkpoint.
    */
   readonly maxDurationMs?: number;
 }
@@ -43,6 +44,7 @@ const SHARE_OF_TIME = 0.25;
  * the cap the pauses could be far too long.
  */
 const LONGEST_TURN_MS = 5;
+const READING_MS_PER_MIB = 250;
 
 /**
  * Copies the current checkpoint to a snapshot file at `path`, atomically and durably. The checkpoint may keep receiving
@@ -54,8 +56,9 @@ export async function writeSnapshot(
   path: string,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo | undefined> {
-  const { maxDurationMs } = options;
-  const reading = checkpoint.openReading(maxDurationMs === undefined ? {} : { maxDurationMs });
+  const sizeMib = Math.floor(checkpoint.stats().bytesOnDisk / 2 ** 20);
+  const { maxDurationMs = DEFAULT_READING_MS + READING_MS_PER_MIB * sizeMib } = options;
+  const reading = checkpoint.openReading({ maxDurationMs });
   if (reading === undefined) return undefined;
   const part = `${path}.part`;
   let file: FileHandle | undefined;

@@ -1,11 +1,11 @@
 import { createReadStream } from 'node:fs';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
-import { encodeStateRecord } from '@synod/contracts';
 import type { JobsStateMachine } from '@synod/jobs';
 import { decodeSnapshotChunk } from '@synod/storage';
 import type { CheckpointRecord } from '@synod/storage';
 import type { Durable } from '../../kernel/storage/data-directory.js';
+import { replaceCheckpoint } from '../../kernel/state/replace-checkpoint.js';
 import { restoreState } from '../../kernel/state/restore-state.js';
 import type { RestoreModules } from '../../kernel/state/restore-state.js';
 import { BackupError, decodeBackup } from './backup-file.js';
@@ -34,8 +34,6 @@ class HistoryWriter {
     this.bytes = 0;
   }
 }
-
-const RECORDS_PER_WRITE = 500;
 
 /** Reads a backup file, in which the state comes before the finished jobs. */
 export class BackupReader {
@@ -107,23 +105,7 @@ export async function seedGroup(
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
   machine.beginNewGroup(slot, restoredAtMs);
-  await writeCheckpoint(checkpoint, machine);
+  await replaceCheckpoint(checkpoint, machine);
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
-}
-
-/**
- * Writes the whole state to disk as a checkpoint. It also clears the state machine's list of unsaved changes, because
- * this checkpoint already includes them.
- */
-async function writeCheckpoint(checkpoint: Durable['checkpoint'], machine: JobsStateMachine): Promise<void> {
-  machine.takeChanges();
-  const records: CheckpointRecord[] = [];
-  for (const record of machine.records()) records.push(encodeStateRecord(record));
-  async function* inBatches(): AsyncGenerator<readonly CheckpointRecord[]> {
-    for (let from = 0; from < records.length; from += RECORDS_PER_WRITE)
-      yield records.slice(from, from + RECORDS_PER_WRITE);
-  }
-  const state = { slot: machine.appliedSlot, stateHash: machine.stateHash(), records: records.length };
-  await checkpoint.replace(state, inBatches());
 }

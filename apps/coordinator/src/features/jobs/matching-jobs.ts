@@ -5,6 +5,7 @@ import { unavailable } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import type { History } from '../../kernel/history/history.js';
+import { SeenJobIds } from './seen-job-ids.js';
 
 export interface MatchingModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job'>;
@@ -28,11 +29,11 @@ export async function* matchingJobs(
   if (needsHistory && ownHistory.missing !== undefined) throw historyIncomplete();
   const isVisible = ({ spec }: JobRecord): boolean => maySeeSpec(call, spec);
   // An active job may move to the history during the scan, so remember its id to avoid yielding it twice.
-  const seen = new Set<JobId>();
+  const seen = new SeenJobIds();
   let before: JobId | undefined;
   do {
     const { jobs, next } = view.findJobs(filter, before, SCAN_BATCH_SIZE, SCAN_BATCH_SIZE);
-    if (needsHistory) for (const { jobId } of jobs) seen.add(jobId);
+    if (needsHistory) seen.add(jobs.map(({ jobId }) => jobId));
     yield jobs.filter(isVisible);
     before = next;
     await yieldToEventLoop();

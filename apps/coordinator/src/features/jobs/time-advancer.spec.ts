@@ -1,7 +1,7 @@
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
-import { TimeAdvancer } from './time-advancer.js';
+import { MAX_UNWRITTEN_ROWS, TimeAdvancer } from './time-advancer.js';
 
 /**
  * Creates a `TimeAdvancer` with a real state machine. Each command that it proposes is applied with the virtual clock's
@@ -23,7 +23,8 @@ function setUp() {
       if (log.refuses) return Promise.reject(new Error('no longer leading'));
       state.nowMs = clock.wallMs() + log.stampOffsetMs;
       const [reply] = state.apply(command).replies;
-      advancer.wake();
+      // A real entry is never applied before `propose` has returned.
+      queueMicrotask(() => advancer.wake());
       return Promise.resolve(reply as NonNullable<typeof reply>);
     },
   });
@@ -98,6 +99,20 @@ describe('the time advancer of a leader', () => {
     expect(proposed).toHaveLength(3);
     await advance(clock, 1, 1);
     expect(proposed).toHaveLength(4);
+  });
+
+  it('slows down, but goes on, while the checkpoint is far behind', async () => {
+    const { clock, state, advancer, proposed } = setUp();
+    state.nowMs = clock.wallMs();
+    state.submit(2_500, { delayMs: 10 });
+    const changedCount = jest.spyOn(state.machine, 'changedCount', 'get').mockReturnValue(MAX_UNWRITTEN_ROWS + 1);
+    await advance(clock, 10, 10);
+    startLeaderTask(advancer);
+    await advance(clock, 200, 10);
+    expect(proposed).toHaveLength(1);
+    changedCount.mockRestore();
+    await advance(clock, 100, 10);
+    expect(proposed).toHaveLength(3);
   });
 
   it('retries shortly after a proposal fails', async () => {

@@ -4,7 +4,7 @@ import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 
 export interface TimeAdvancerModules {
-  readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs'>;
+  readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs' | 'changedCount'>;
   /**
    * The clock that also timestamps the log entries. With any other clock, this class could propose `advanceTime` for a
    * timer that is due, and the command's timestamp could still be too early to fire that timer.
@@ -27,6 +27,12 @@ const MAX_SLEEP_MS = 1_000;
  * minimum doesn't apply if the previous command could not fire all timers that were due.
  */
 const MIN_INTERVAL_MS = 10;
+/**
+ * While the next checkpoint has more rows than this to write, due timers are fired slowly. Otherwise millions of jobs
+ * that fall due together would make one checkpoint so large that writing it would block the event loop.
+ */
+export const MAX_UNWRITTEN_ROWS = 50_000;
+const THROTTLED_INTERVAL_MS = 250;
 /** The retry delay after a proposal whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
 
@@ -66,10 +72,11 @@ export class TimeAdvancer implements LeaderTask {
   }
 
   private async propose(): Promise<number> {
-    const { logger, propose } = this.modules;
+    const { logger, propose, view } = this.modules;
     try {
       const reply = await propose({ type: 'advanceTime' });
-      return reply.type === 'timeAdvanced' && reply.moreDue ? 0 : MIN_INTERVAL_MS;
+      if (reply.type !== 'timeAdvanced' || !reply.moreDue) return MIN_INTERVAL_MS;
+      return reply.fired > 0 && view.changedCount > MAX_UNWRITTEN_ROWS ? THROTTLED_INTERVAL_MS : 0;
     } catch (error) {
       logger.info({ error }, 'could not propose advancing the time; the leader will retry');
       return RETRY_AFTER_MS;

@@ -1,6 +1,6 @@
 import { pageTokenToWire, specBytesBound, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import type { AttemptRecord, JobRecord, JobsView } from '@synod/jobs';
+import type { AttemptRecord, FoundJobs, JobRecord, JobsView } from '@synod/jobs';
 import type { History } from './history.js';
 
 export interface ListJobsModules {
@@ -10,6 +10,11 @@ export interface ListJobsModules {
 
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const SCANNED_AT_ONCE = 10_000;
+/**
+ * A page ends after this many scans, which cover over two million ordinary jobs. A search of a larger backlog then takes
+ * several pages instead of running into the caller's deadline.
+ */
+export const MAX_SCANS_PER_PAGE = 1_000;
 /**
  * The maximum size of the jobs in one page of results. It leaves a wide margin below the 8 MiB limit on a message to
  * the client.
@@ -35,11 +40,16 @@ export async function listJobs(
   // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
   // results. In the opposite order, it would appear in neither.
   const active = await activeJobs(modules.view, query);
-  const { records, nextBeforeJobId: seenThrough } = await modules.history.list(filter, beforeJobId, limit);
+  const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit);
+  // Either search may have stopped early. The page may only have jobs from the range that both have covered.
+  const seenThrough = [active.next, nextBeforeJobId]
+    .filter((jobId) => jobId !== undefined)
+    .sort()
+    .at(-1);
   // Drop history records of jobs that are in the live state. A retried job is active again, so its history record is
   // out of date.
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
-  const found = merged(active, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
+  const found = merged(active.jobs, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
   const all = summary ? found.map(summaryOf) : found;
   const jobs = all.slice(0, fitting(all, limit));
   const isCut = jobs.length === limit || jobs.length < all.length;
@@ -50,15 +60,16 @@ export async function listJobs(
 }
 
 /**
- * Returns the active jobs that match the query. Some filters, such as labels, have no index, so this may have to scan a
- * million jobs. It therefore scans in batches, and yields to the event loop between them.
+ * Returns the active jobs that match the query. Some filters, such as labels, have no index, so this may have to scan
+ * millions of jobs. It therefore scans in batches, and yields to the event loop between them.
  */
-async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<readonly JobRecord[]> {
+async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<FoundJobs> {
   const found: JobRecord[] = [];
-  for (let before = query.beforeJobId; ;) {
+  let before = query.beforeJobId;
+  for (let scans = 1; ; scans += 1) {
     const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, SCANNED_AT_ONCE);
     found.push(...jobs);
-    if (next === undefined || found.length >= query.limit) return found;
+    if (next === undefined || found.length >= query.limit || scans >= MAX_SCANS_PER_PAGE) return { jobs: found, next };
     before = next;
     await new Promise((resolve) => setImmediate(resolve));
   }

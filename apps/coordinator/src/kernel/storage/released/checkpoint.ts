@@ -1,7 +1,8 @@
-import { decodeStateRecord, encodeStateRecord, isReleasedCheckpointRecord } from '@synod/contracts';
+import { decodeStateRecord, isReleasedCheckpointRecord } from '@synod/contracts';
 import { ReleasedCheckpoint } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
 import type { CheckpointRecord, CheckpointStore } from '@synod/storage';
+import { replaceCheckpoint } from '../../state/replace-checkpoint.js';
 import { restoreState } from '../../state/restore-state.js';
 import type { RestoreModules } from '../../state/restore-state.js';
 
@@ -29,9 +30,7 @@ export async function migrateCheckpoint(
     begin: modules.begin,
     decode: (record) => record,
   });
-  let records = 0;
-  for (const _ of machine.records()) records += 1;
-  await checkpoint.replace({ slot, stateHash: machine.stateHash(), records }, encoded(machine));
+  await replaceCheckpoint(checkpoint, machine);
   return machine;
 }
 
@@ -39,8 +38,4 @@ async function* converted(chunks: AsyncIterable<readonly CheckpointRecord[]>) {
   const released = new ReleasedCheckpoint();
   for await (const chunk of chunks) yield chunk.flatMap((record) => released.add(decodeStateRecord(record)));
   yield released.finish();
-}
-
-async function* encoded(machine: JobsStateMachine) {
-  for (const record of machine.records()) yield [encodeStateRecord(record)];
 }
