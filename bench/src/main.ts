@@ -97,10 +97,10 @@ const OPTIONS = defineOptions({
       unit: 'jobs',
     }),
     backlogJobs: option.integer({
-      summary: 'backlog, disaster: separate jobs that wait',
+      summary: 'backlog, restart, flood, disaster: separate jobs that wait',
       default: 1_000_000,
       min: 1_000,
-      max: 1_900_000,
+      max: 10_000_000,
       unit: 'jobs',
     }),
     docs: option.string({

@@ -1,6 +1,8 @@
 import { measureAgents } from './agents.js';
 import { measureArray } from './array.js';
 import { measureBacklog } from './backlog/backlog.js';
+import { measureFlood } from './backlog/flood.js';
+import { measureRestart } from './backlog/restart.js';
 import { measureChurn } from './churn.js';
 import { measureConsole } from './console/console.js';
 import { measureDisaster } from './disaster.js';
@@ -146,6 +148,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a million separate jobs wait: memory of coordinators, time of the planner',
     byDefault: false,
     measure: measureBacklog,
+  },
+  restart: {
+    summary: 'a million jobs wait on one coordinator: its memory, a restart, a search, the first 100,000 in order',
+    byDefault: false,
+    measure: measureRestart,
+  },
+  flood: {
+    summary: 'a million jobs fall due in one second: the time until all are ready, and whether the leader stays',
+    byDefault: false,
+    measure: measureFlood,
   },
   disaster: {
     summary: 'a million separate jobs wait: a backup, a lost member replaced, a cluster restored',

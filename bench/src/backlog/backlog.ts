@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LocalCluster, untilWithin } from '@synod/e2e';
 import { startHandlers } from '../programs.js';
 import type { Row } from '../report.js';
 import { checkpointsWritten, submitSeparate } from './separate-jobs.js';
 import { measurePlanning } from './planning.js';
+import { memoryOf } from './probes.js';
+import type { Memory } from './probes.js';
 
 export interface BacklogOptions {
   /** The number of distinct jobs in the backlog. */
@@ -125,17 +126,4 @@ function memoryRows(what: string, cluster: LocalCluster, leader: string): Row[] 
   const [most] = followers.map((id) => memoryOf(cluster, id)).sort((a, b) => b.residentMib - a.residentMib);
   if (most === undefined) throw new Error('there is no follower');
   return [...of('leader', memoryOf(cluster, leader)), ...of('follower', most)];
-}
-
-interface Memory {
-  readonly residentMib: number;
-  readonly ownMib: number;
-  readonly peakMib: number;
-}
-
-function memoryOf(cluster: LocalCluster, id: string): Memory {
-  const status = readFileSync(`/proc/${cluster.process(id).pid}/status`, 'utf8');
-  const mib = (name: string): number =>
-    Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? NaN) / 1_024;
-  return { residentMib: mib('VmRSS'), ownMib: mib('RssAnon'), peakMib: mib('VmHWM') };
 }

@@ -1,6 +1,10 @@
+import { randomFillSync } from 'node:crypto';
+import type { JobInput } from '@synod/client';
 import { untilWithin } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 
+export const PAYLOAD_HANDLER = 'remind';
+const PAYLOAD_BYTES = 200;
 const BATCH_JOBS = 1_000;
 /**
  * A checkpoint counts as up to date if it is at most this many log slots behind. Even an idle cluster adds a few slots,
@@ -25,15 +29,31 @@ export async function checkpointsWritten(cluster: LocalCluster): Promise<void> {
   );
 }
 
-/** Submits jobs that each have their own command line and label. They stay ready, because the cluster has no agents. */
-export async function submitSeparate(cluster: LocalCluster, count: number): Promise<void> {
+/** A command with its own arguments and label. */
+function commandJob(number: number): JobInput {
+  return {
+    exec: { command: '/usr/bin/process-order', args: ['--order', `order-${number}`] },
+    labels: { order: `order-${number}` },
+  };
+}
+
+/** A handler job whose payload is its number followed by random bytes, which can't be compressed. */
+export function payloadJob(number: number): JobInput {
+  const payload = randomFillSync(Buffer.allocUnsafe(PAYLOAD_BYTES));
+  payload.writeUInt32BE(number);
+  return { handler: { handler: PAYLOAD_HANDLER, payload } };
+}
+
+export function numberOfPayload(payload: Uint8Array): number {
+  return Buffer.from(payload).readUInt32BE();
+}
+
+/** Submits jobs that all differ. They wait as long as the cluster has no worker for them. */
+export async function submitSeparate(cluster: LocalCluster, count: number, jobOf = commandJob): Promise<void> {
   const submitter = cluster.client.submitter({ maxBatchJobs: BATCH_JOBS, maxInFlightBatches: 4 });
   const answers: Promise<unknown>[] = [];
   for (let sent = 0; sent < count; sent += BATCH_JOBS) {
-    const jobs = Array.from({ length: Math.min(BATCH_JOBS, count - sent) }, (_, at) => ({
-      exec: { command: '/usr/bin/process-order', args: ['--order', `order-${sent + at}`] },
-      labels: { order: `order-${sent + at}` },
-    }));
+    const jobs = Array.from({ length: Math.min(BATCH_JOBS, count - sent) }, (_, at) => jobOf(sent + at));
     answers.push(submitter.submitMany(jobs));
     if (answers.length >= 8) await answers.shift();
   }

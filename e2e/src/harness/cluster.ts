@@ -39,6 +39,8 @@ export interface ClusterOptions {
   readonly agentWrapperOf?: (id: string) => readonly string[];
   /** The network that the processes run on. Default: loopback. Stopping the cluster closes the network. */
   readonly network?: ClusterNetwork;
+  /** How long a process may take to start. Loading millions of jobs takes longer than the default allows. */
+  readonly startLimitMs?: number;
   /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
   readonly apps?: string | undefined;
 }
@@ -372,7 +374,7 @@ export class LocalCluster {
       this.apps,
     );
     this.processes.set(id, process);
-    const { httpAddress } = await process.ready();
+    const { httpAddress } = await process.ready(this.options.startLimitMs);
     if (httpAddress !== undefined) this.httpAddresses.set(id, httpAddress);
     return process;
   }

@@ -88,8 +88,8 @@ export class AppProcess {
    * Waits for the JSON line that the process prints on stdout when it is ready, and returns that line parsed. Rejects
    * if the process exits first.
    */
-  async ready(): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
-    const line = await this.lineThat((text) => text.startsWith('{"ready":true'));
+  async ready(limitMs = HANG_LIMIT_MS): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
+    const line = await this.lineThat((text) => text.startsWith('{"ready":true'), limitMs);
     return JSON.parse(line) as { id: string; address?: string; httpAddress?: string };
   }
 
@@ -98,11 +98,11 @@ export class AppProcess {
     await this.lineThat((line) => line === text);
   }
 
-  private lineThat(matches: (line: string) => boolean): Promise<string> {
+  private lineThat(matches: (line: string) => boolean, limitMs = HANG_LIMIT_MS): Promise<string> {
     return new Promise((settle, reject) => {
       const hangTimer = setTimeout(() => {
-        reject(new Error(`${this.app} ${this.id} was not ready after ${String(HANG_LIMIT_MS)} ms: ${this.stderr}`));
-      }, HANG_LIMIT_MS);
+        reject(new Error(`${this.app} ${this.id} was not ready after ${String(limitMs)} ms: ${this.stderr}`));
+      }, limitMs);
       let text = '';
       this.child.stdout?.on('data', (data: Buffer) => {
         text += data.toString();

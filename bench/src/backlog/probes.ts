@@ -1,0 +1,49 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { untilWithin } from '@synod/e2e';
+import type { LocalCluster } from '@synod/e2e';
+
+const COLLECTION_LIMIT_MS = 60_000;
+
+export interface Memory {
+  readonly residentMib: number;
+  /** Anonymous memory, which leaves out the mapped database files. */
+  readonly ownMib: number;
+  readonly peakMib: number;
+}
+
+/** A `coordinatorWrapper` that preloads the programs which `heapMib` and `longestTurnMs` need. */
+export function withProbes(id: string, directory: string): string[] {
+  return [
+    'env',
+    `NODE_OPTIONS=--require "${join(__dirname, 'turn-probe.cjs')}" --require "${join(__dirname, 'heap-probe.cjs')}"`,
+    `SYNOD_BENCH_TURNS_FILE=${join(directory, `${id}.turns`)}`,
+    `SYNOD_BENCH_HEAP_FILE=${join(directory, `${id}.heap`)}`,
+  ];
+}
+
+/** The size of a coordinator's JavaScript heap after a full garbage collection. */
+export function heapMib(cluster: LocalCluster, id: string): Promise<number> {
+  const file = join(cluster.directory, `${id}.heap`);
+  writeFileSync(file, '');
+  process.kill(cluster.process(id).pid, 'SIGUSR2');
+  const read = () => Promise.resolve(Number(readFileSync(file, 'utf8')) / 2 ** 20 || undefined);
+  return untilWithin('a garbage collection', read, COLLECTION_LIMIT_MS);
+}
+
+/** Does `work`, and returns the CPU time of the longest turn of a coordinator's event loop meanwhile. */
+export async function longestTurnMs(cluster: LocalCluster, id: string, work: () => Promise<unknown>): Promise<number> {
+  const file = join(cluster.directory, `${id}.turns`);
+  writeFileSync(file, '');
+  await work();
+  return readFileSync(file, 'utf8')
+    .split('\n')
+    .reduce((longest, line) => Math.max(longest, Number(line)), 0);
+}
+
+export function memoryOf(cluster: LocalCluster, id: string): Memory {
+  const status = readFileSync(`/proc/${cluster.process(id).pid}/status`, 'utf8');
+  const mib = (name: string): number =>
+    Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? NaN) / 1_024;
+  return { residentMib: mib('VmRSS'), ownMib: mib('RssAnon'), peakMib: mib('VmHWM') };
+}
