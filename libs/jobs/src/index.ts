@@ -156,6 +156,7 @@ export type { Placement, PlacementOptions, PlacementPolicy, PlacementRequest } f
 export type {
   ActiveAttempt,
   AppliedEntry,
+  FoundJobs,
   JobFilter,
   JobsStateMachine,
   JobsView,

@@ -53,7 +53,15 @@ describe('the backlog', () => {
       withPayload(300, { onFailure: withPayload(0) }),
       withPayload(300, anArray(1_000)),
     ];
-    expect(specs.map(specCharge)).toEqual([481, 494, 1_984, 784, 662, 9_126]);
+    expect(specs.map(specCharge)).toEqual([481, 494, 482, 482, 662, 9_126]);
+  });
+
+  it('charges a limit key once, for as long as it has an unfinished job', () => {
+    const jobBytes = specCharge(aSpec({ limitKey: 'a' }));
+    const [first = '', , other = ''] = driver.submit(...['a', 'a', 'b'].map((limitKey) => aSpec({ limitKey })));
+    expect(usedBytes()).toBe(3 * jobBytes + 2 * 2_100);
+    for (const jobId of [first, other]) driver.command({ type: 'cancelJob', jobId, reason: '' });
+    expect(usedBytes()).toBe(jobBytes + 2_100);
   });
 
   it('refuses a submission whole, answers a repeated one, and has room again when a job ends', () => {

@@ -26,9 +26,8 @@ const HEAP_BYTES = {
   /** A step's definition, and the child job that will run the step. */
   step: 1_600,
   arrayTask: 500,
-  /** A key's place in its queue's turns. Each job pays for it, because each job may have a key of its own. */
-  limitKey: 500,
-  uniqueKey: 100,
+  /** A key's place in its queue's turns or limits. */
+  limitKey: 700,
 };
 
 const chargesOfSteps = new WeakMap<readonly Step[], number>();
@@ -47,7 +46,7 @@ export function jobCharge(job: JobEntry): number {
 /** Returns the charge of a newly submitted job. It includes the job's steps and its `onFailure` job. */
 export function specCharge(spec: JobSpec): number {
   const own = isParent(spec) ? parentCharge(spec) : JOB_BYTES + textBytes(spec);
-  return own + keysCharge(spec) + (spec.onFailure === undefined ? 0 : specCharge(spec.onFailure));
+  return own + (spec.onFailure === undefined ? 0 : specCharge(spec.onFailure));
 }
 
 export function specsCharge(specs: readonly JobSpec[]): number {
@@ -74,6 +73,11 @@ export function resultsCharge(units: number): number {
   return HEAP_WEIGHT * units;
 }
 
+/** Returns the charge of this many different limit keys. All jobs with one key share its charge. */
+export function limitKeysCharge(keyCount: number): number {
+  return HEAP_WEIGHT * HEAP_BYTES.limitKey * keyCount;
+}
+
 function parentCharge(spec: JobSpec): number {
   const own = heapCharge(HEAP_BYTES.parent, textBytes(spec));
   if (spec.task.kind !== 'workflow') return own;
@@ -96,18 +100,12 @@ function stepCharge({ name, job, needs, when, forEach, items }: Step): number {
   const hasTasks = isParent(job) || forEach !== undefined || items !== undefined;
   const objectBytes = HEAP_BYTES.step + (hasTasks ? HEAP_BYTES.parent : 0);
   const bytes = name.length + mapBytes(needs) + valueBytes(when) + valueBytes(items) + textBytes(job);
-  return heapCharge(objectBytes, bytes) + keysCharge(job);
+  return heapCharge(objectBytes, bytes);
 }
 
 /** Texts count twice on the heap, where bytes are kept in base64 and a child job may hold a copy. */
 function heapCharge(objectBytes: number, bytesOfTexts: number): number {
   return HEAP_WEIGHT * (objectBytes + 2 * bytesOfTexts);
-}
-
-function keysCharge({ limitKey, uniqueKey }: JobSpec): number {
-  const limitBytes = limitKey ? HEAP_BYTES.limitKey + limitKey.length : 0;
-  const uniqueBytes = uniqueKey ? HEAP_BYTES.uniqueKey + uniqueKey.length : 0;
-  return HEAP_WEIGHT * (limitBytes + uniqueBytes);
 }
 
 /** Returns the size of the parts of a spec that a user can make long, except for steps and the `onFailure` job. */
@@ -118,6 +116,8 @@ function textBytes(spec: JobSpec): number {
     mapBytes(spec.workerLabels) +
     mapBytes(spec.resources) +
     spec.placementKey.length +
+    valueBytes(spec.limitKey) +
+    valueBytes(spec.uniqueKey) +
     valueBytes(spec.constraints) +
     valueBytes(spec.retry?.notRetriedErrors) +
     valueBytes(spec.inputs)

@@ -1,6 +1,6 @@
 // The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual retry.
-// What follows from an accepted job (child jobs, results and failed attempts) counts, but is never refused. Otherwise a
-// full cluster could not finish the jobs that fill it.
+// What follows from an accepted job (a new limit key, child jobs, results and failed attempts) counts, but is never
+// refused. Otherwise a full cluster could not finish the jobs that fill it.
 import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
