@@ -34,9 +34,9 @@ const CHUNK_INTERVAL_MS = 25;
 const PREPARING_INTERVAL_MS = 2_000;
 /**
  * A member that fetched a snapshot needs the log entries that follow it. They are kept for that member for at most this
- * long.
+ * long, which is enough to fetch and restore a full backlog on a slow machine.
  */
-const MAX_HOLD_MS = 10 * 60_000;
+const MAX_HOLD_MS = 30 * 60_000;
 /** A member counts as caught up when it is at most this many slots behind. */
 const CAUGHT_UP_SLOTS = 2_000;
 
