@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto';
-import type { JobInput } from '@synod/client';
+import type { JobSpec } from '@synod/client';
 import { untilWithin } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 
@@ -30,7 +30,7 @@ export async function checkpointsWritten(cluster: LocalCluster): Promise<void> {
 }
 
 /** A command with its own arguments and label. */
-function commandJob(number: number): JobInput {
+function commandJob(number: number): JobSpec {
   return {
     exec: { command: '/usr/bin/process-order', args: ['--order', `order-${number}`] },
     labels: { order: `order-${number}` },
@@ -38,7 +38,7 @@ function commandJob(number: number): JobInput {
 }
 
 /** A handler job whose payload is its number followed by random bytes, which can't be compressed. */
-export function payloadJob(number: number): JobInput {
+export function payloadJob(number: number): JobSpec {
   const payload = randomFillSync(Buffer.allocUnsafe(PAYLOAD_BYTES));
   payload.writeUInt32BE(number);
   return { handler: { handler: PAYLOAD_HANDLER, payload } };

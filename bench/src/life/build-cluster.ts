@@ -76,6 +76,11 @@ export class BuildCluster {
     return [...this.cluster.pids().values()].reduce((sum, pid) => sum + cpuSeconds(pid), 0);
   }
 
+  /** The CPU seconds that the current leader has used so far. */
+  async leaderSeconds(): Promise<number> {
+    return cpuSeconds(this.cluster.process(await this.cluster.leader()).pid);
+  }
+
   /** Waits until the coordinators have finished their background work. */
   quiet(): Promise<void> {
     return untilQuiet(() => this.coordinatorSeconds());

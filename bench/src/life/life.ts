@@ -21,6 +21,7 @@ const WARM_UP_BATCH = 100;
 const IDLE_MS = 10_000;
 const RATE = 'jobs';
 const CPU = "coordinators' CPU for each job";
+const LEADER_CPU = "leader's CPU for each job";
 const IDLE_CPU = 'CPU of a coordinator';
 
 /**
@@ -47,7 +48,11 @@ export async function measureLife(
       // case, so that a benchmark round takes about the same time.
       const ofRound = batch === 1 ? Math.ceil(jobs / 4) : jobs;
       const results = await takeTurns(scenario, builds, rounds, (build) => measureRound(build, ofRound, batch));
-      rows.push(...comparedRows(scenario, RATE, '1/s', results), ...comparedRows(scenario, CPU, 'us', results));
+      rows.push(
+        ...comparedRows(scenario, RATE, '1/s', results),
+        ...comparedRows(scenario, CPU, 'us', results),
+        ...comparedRows(scenario, LEADER_CPU, 'us', results),
+      );
     }
     return [...rows, ...(await measureLatency(builds, rounds)), ...(await measureIdle(builds))];
   } finally {
@@ -78,10 +83,15 @@ export async function measureWithRedis(options: LifeOptions): Promise<Row[]> {
 }
 
 async function measureRound(build: BuildCluster, jobs: number, batch: number): Promise<Figures> {
+  const leaderBefore = await build.leaderSeconds();
   const usedBefore = build.coordinatorSeconds();
   const seconds = await runJobs(build.client, jobs, batch);
   await build.quiet();
-  return { [RATE]: jobs / seconds, [CPU]: ((build.coordinatorSeconds() - usedBefore) * 1e6) / jobs };
+  return {
+    [RATE]: jobs / seconds,
+    [CPU]: ((build.coordinatorSeconds() - usedBefore) * 1e6) / jobs,
+    [LEADER_CPU]: (((await build.leaderSeconds()) - leaderBefore) * 1e6) / jobs,
+  };
 }
 
 /** Measures the mean CPU use of an idle coordinator, for all clusters at the same time. */
