@@ -88,7 +88,9 @@ export class AppProcess {
    * Waits for the JSON line that the process prints on stdout when it is ready, and returns that line parsed. Rejects
    * if the process exits first.
    */
-  async ready(limitMs = HANG_LIMIT_MS): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
+  async ready(
+    limitMs = HANG_LIMIT_MS,
+  ): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
     const line = await this.lineThat((text) => text.startsWith('{"ready":true'), limitMs);
     return JSON.parse(line) as { id: string; address?: string; httpAddress?: string };
   }
