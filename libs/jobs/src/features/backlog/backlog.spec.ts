@@ -59,9 +59,9 @@ describe('the backlog', () => {
   it('charges a limit key once, for as long as it has an unfinished job', () => {
     const jobBytes = specCharge(aSpec({ limitKey: 'a' }));
     const [first = '', , other = ''] = driver.submit(...['a', 'a', 'b'].map((limitKey) => aSpec({ limitKey })));
-    expect(usedBytes()).toBe(3 * jobBytes + 2 * 2_100);
+    expect(usedBytes()).toBe(3 * jobBytes + 2 * 4_200);
     for (const jobId of [first, other]) driver.command({ type: 'cancelJob', jobId, reason: '' });
-    expect(usedBytes()).toBe(jobBytes + 2_100);
+    expect(usedBytes()).toBe(jobBytes + 4_200);
   });
 
   it('refuses a submission whole, answers a repeated one, and has room again when a job ends', () => {

@@ -26,8 +26,8 @@ const HEAP_BYTES = {
   /** A step's definition, and the child job that will run the step. */
   step: 1_600,
   arrayTask: 500,
-  /** A key's place in its queue's turns or limits. */
-  limitKey: 700,
+  /** A key's place in its queue's turns and limits. */
+  limitKey: 1_400,
 };
 
 const chargesOfSteps = new WeakMap<readonly Step[], number>();
