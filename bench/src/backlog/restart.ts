@@ -23,6 +23,7 @@ export async function measureRestart({ backlogJobs }: BacklogOptions): Promise<R
   const scenario = `${backlogJobs} jobs of 200 bytes wait on one coordinator`;
   const rows: Row[] = [];
   const measure = async (what: string, work: () => Promise<unknown>): Promise<void> => {
+    process.stderr.write(`${scenario}: ${what}\n`);
     let mostMib = 0;
     const sample = (): void => {
       mostMib = Math.max(mostMib, memoryOf(cluster, ID).ownMib);
@@ -62,6 +63,9 @@ export async function measureRestart({ backlogJobs }: BacklogOptions): Promise<R
       rows.push({ scenario, metric: 'jobs started out of order', value: misplaced.length, unit: '', atMost: 0 });
     });
     return rows;
+  } catch (error) {
+    cluster.keepDirectory();
+    throw error;
   } finally {
     await cluster.stop();
   }

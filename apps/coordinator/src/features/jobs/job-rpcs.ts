@@ -257,7 +257,14 @@ async function listVisible(
 
 async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
   const { parent: jobId } = query.filter;
-  if (jobId === undefined) return listJobs(modules, query, ({ spec }) => maySeeSpec(call, spec));
+  if (jobId === undefined) {
+    // Searching millions of jobs takes longer than a client waits, so a page gets half of the time to the deadline.
+    const reservedMs = call.remainingMs / 2;
+    return listJobs(modules, query, {
+      isVisible: ({ spec }) => maySeeSpec(call, spec),
+      isOutOfTime: () => call.signal.aborted || call.remainingMs < reservedMs,
+    });
+  }
   const parent = await findJobFor(call, modules.findJob)(jobId);
   if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   return listChildren({ view: modules.view, findJob: modules.findJob, history: modules.ownHistory }, parent, query);

@@ -1,14 +1,16 @@
 import { pageTokenToWire } from '@synod/contracts';
 import type { JobId } from '@synod/jobs';
 import { TestState } from '../../testing/basics.spec-support.js';
-import { listJobs, MAX_SCANS_PER_PAGE } from './list-jobs.js';
+import { listJobs } from './list-jobs.js';
 import type { ListJobsModules } from './list-jobs.js';
 
-test('a search of a large backlog goes on in the next page, and skips no job', async () => {
+const SCANS_PER_PAGE = 5;
+
+test('a search that runs out of time goes on in the next page, and skips no job', async () => {
   const state = new TestState();
   const labels = { order: '7' };
   const [retiredId = '', oldId] = state.submit(2, { labels });
-  const others = state.submit(MAX_SCANS_PER_PAGE);
+  const others = state.submit(SCANS_PER_PAGE);
   const [newId] = state.submit(1, { labels });
   state.apply({ type: 'setFeatureLevel', level: 4 });
   const { retired } = state.apply({ type: 'cancelJob', jobId: retiredId, reason: '' });
@@ -22,7 +24,12 @@ test('a search of a large backlog goes on in the next page, and skips no job', a
   };
   const pageBefore = async (beforeJobId: JobId | undefined) => {
     const query = { filter: { states: [], queue: '', labels }, limit: 10, beforeJobId, summary: false };
-    const { jobs, nextPageToken } = await listJobs(modules, query);
+    let scans = 0;
+    const isOutOfTime = (): boolean => {
+      scans += 1;
+      return scans === SCANS_PER_PAGE;
+    };
+    const { jobs, nextPageToken } = await listJobs(modules, query, { isOutOfTime });
     return [jobs.map(({ jobId }) => jobId), nextPageToken];
   };
 

@@ -11,16 +11,17 @@ export interface ListJobsModules {
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const SCANNED_AT_ONCE = 10_000;
 /**
- * A page ends after this many scans, which cover over two million ordinary jobs. A search of a larger backlog then takes
- * several pages instead of running into the caller's deadline.
- */
-export const MAX_SCANS_PER_PAGE = 1_000;
-/**
  * The maximum size of the jobs in one page of results. It leaves a wide margin below the 8 MiB limit on a message to
  * the client.
  */
 const MAX_PAGE_BYTES = 4 * 1024 * 1024;
 const ATTEMPT_FRAME_BYTES = 300;
+
+export interface ListJobsOptions {
+  readonly isVisible?: (job: JobRecord) => boolean;
+  /** Ends the search of the active jobs early. The next page goes on from there. */
+  readonly isOutOfTime?: () => boolean;
+}
 
 export interface JobsPage {
   readonly jobs: readonly JobRecord[];
@@ -34,12 +35,12 @@ export interface JobsPage {
 export async function listJobs(
   modules: ListJobsModules,
   query: ListJobsQuery,
-  isVisible: (job: JobRecord) => boolean = () => true,
+  { isVisible = () => true, isOutOfTime = () => false }: ListJobsOptions = {},
 ): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
   // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
   // results. In the opposite order, it would appear in neither.
-  const active = await activeJobs(modules.view, query);
+  const active = await activeJobs(modules.view, query, isOutOfTime);
   const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit);
   // Either search may have stopped early. The page may only have jobs from the range that both have covered.
   const seenThrough = [active.next, nextBeforeJobId]
@@ -63,13 +64,17 @@ export async function listJobs(
  * Returns the active jobs that match the query. Some filters, such as labels, have no index, so this may have to scan
  * millions of jobs. It therefore scans in batches, and yields to the event loop between them.
  */
-async function activeJobs(view: ListJobsModules['view'], query: ListJobsQuery): Promise<FoundJobs> {
+async function activeJobs(
+  view: ListJobsModules['view'],
+  query: ListJobsQuery,
+  isOutOfTime: () => boolean,
+): Promise<FoundJobs> {
   const found: JobRecord[] = [];
   let before = query.beforeJobId;
-  for (let scans = 1; ; scans += 1) {
+  for (;;) {
     const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, SCANNED_AT_ONCE);
     found.push(...jobs);
-    if (next === undefined || found.length >= query.limit || scans >= MAX_SCANS_PER_PAGE) return { jobs: found, next };
+    if (next === undefined || found.length >= query.limit || isOutOfTime()) return { jobs: found, next };
     before = next;
     await new Promise((resolve) => setImmediate(resolve));
   }
